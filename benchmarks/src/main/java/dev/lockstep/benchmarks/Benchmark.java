@@ -62,6 +62,8 @@ public final class Benchmark {
                   load.replyBytes(),
                   clients.timer(),
                   meter);
+      // The first look loads classes, for which replicas throw compiled code away.
+      cluster.sample();
       generator.start();
       double warmup = warmUp(cluster, meter, options.warmupSeconds(), progress);
       Map<String, Long> failedBefore = meter.failures();

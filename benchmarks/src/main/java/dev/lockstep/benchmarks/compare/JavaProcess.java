@@ -34,6 +34,7 @@ final class JavaProcess {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(OPTIONS);
     command.addAll(ProcessCluster.COMPILERS);
+    command.addAll(ProcessCluster.PAGES);
     command.add("-Djava.io.tmpdir=" + temporary);
     command.add("-cp");
     command.add(classPath);

@@ -47,16 +47,16 @@ import java.util.stream.Stream;
  */
 public final class ProcessCluster implements AutoCloseable {
   /**
-   * How processes of Lockstep compile: the second compiler takes only what runs three times as
-   * often as usual. It has less to do in the first minute, in which it takes the processors from
-   * the requests. The launch script has the same.
+   * How processes of Lockstep compile: the second compiler makes small pieces of code. Left alone
+   * it copies the whole path of a request into each method on it, and takes half of two processors
+   * for the first minute of a group. The launch script has the same.
    */
   public static final List<String> COMPILERS =
       List.of(
-          "-XX:Tier4InvocationThreshold=15000",
-          "-XX:Tier4MinInvocationThreshold=1800",
-          "-XX:Tier4CompileThreshold=45000",
-          "-XX:Tier4BackEdgeThreshold=120000");
+          "-XX:FreqInlineSize=50",
+          "-XX:InlineSmallCode=500",
+          "-XX:MaxInlineLevel=4",
+          "-XX:LoopOptsCount=5");
 
   /**
    * How replicas use memory: what a request leaves behind lives for milliseconds, so a young
@@ -66,6 +66,12 @@ public final class ProcessCluster implements AutoCloseable {
    */
   public static final List<String> MEMORY =
       List.of("-XX:MaxNewSize=96m", "-Dio.netty.leakDetection.level=disabled");
+
+  /**
+   * Large pages, with which a processor finds memory sooner, if the launch script found that the
+   * system has them.
+   */
+  public static final List<String> PAGES = ownOptions("-XX:+UseTransparentHugePages");
 
   private static final Duration START = Duration.ofSeconds(120);
   private static final long POLL_MILLIS = 50;
@@ -253,7 +259,10 @@ public final class ProcessCluster implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(COMPILERS);
     command.addAll(MEMORY);
-    command.addAll(archiveOfClasses());
+    command.addAll(PAGES);
+    // Where the launch script gave this process an archive of its classes, a replica has it too.
+    command.addAll(ownOptions("-XX:SharedArchiveFile"));
+    command.addAll(ownOptions("-Xlog:cds"));
     command.addAll(javaOptions);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
@@ -263,11 +272,9 @@ public final class ProcessCluster implements AutoCloseable {
     return command;
   }
 
-  /** Where the launch script gave this process an archive of its classes, a replica has it too. */
-  private static List<String> archiveOfClasses() {
+  private static List<String> ownOptions(String beginning) {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(
-            option -> option.startsWith("-XX:SharedArchiveFile") || option.startsWith("-Xlog:cds"))
+        .filter(option -> option.startsWith(beginning))
         .toList();
   }
 
