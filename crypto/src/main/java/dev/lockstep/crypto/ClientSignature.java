@@ -42,6 +42,16 @@ record ClientSignature(ClientKey key, Bytes endorsement, Bytes signature) {
                     key, endorsed ? part(array, 1) : Bytes.EMPTY, part(array, endorsed ? 2 : 1)));
   }
 
+  /** Of any bytes those that would say who signs: the same in all signatures of a client. */
+  static Bytes signer(Bytes bytes) {
+    return new Bytes(Arrays.copyOf(bytes.array(), Math.max(0, bytes.length() - PART)));
+  }
+
+  /** The rest of bytes that begin with a signer. */
+  static byte[] withoutSigner(Bytes bytes) {
+    return Arrays.copyOfRange(bytes.array(), bytes.length() - PART, bytes.length());
+  }
+
   private static Bytes part(byte[] array, int index) {
     int from = 1 + index * PART;
     return new Bytes(Arrays.copyOfRange(array, from, from + PART));

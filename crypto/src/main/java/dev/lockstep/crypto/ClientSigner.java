@@ -16,15 +16,20 @@ public final class ClientSigner implements Signer {
   private final ClientKey publicKey;
   private final SignatureProvider provider = SignatureProvider.best();
 
+  /** Kept from the first use on: to read the key takes longer than to sign. */
+  private Signature signature;
+
   public ClientSigner(ClientCredentials credentials) {
     this.credentials = credentials;
     publicKey = credentials.publicKey();
   }
 
   @Override
-  public Bytes sign(byte[] statement) {
+  public synchronized Bytes sign(byte[] statement) {
     try {
-      Signature signature = provider.p256Signer(credentials.key());
+      if (signature == null) {
+        signature = provider.p256Signer(credentials.key());
+      }
       signature.update(statement);
       return new ClientSignature(publicKey, credentials.endorsement(), new Bytes(signature.sign()))
           .encode();

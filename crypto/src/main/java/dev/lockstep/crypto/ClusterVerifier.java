@@ -1,16 +1,18 @@
 package dev.lockstep.crypto;
 
+import dev.lockstep.crypto.SignatureProvider.Check;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * Checks the signatures of a cluster's replicas and of its clients. Thread-safe. What it answers
@@ -18,17 +20,24 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ClusterVerifier implements Verifier {
   private static final int KNOWN_CLIENTS = 4096;
+  private static final int RECENT = 4096;
 
   private final Digest cluster;
-  private final Map<Integer, PublicKey> replicas = new ConcurrentHashMap<>();
+  private final Map<Integer, Check> replicas = new ConcurrentHashMap<>();
   private final List<PublicKey> authorities;
   private final SignatureProvider provider;
   private final Map<ClientId, KnownClient> known;
 
+  /** A request comes from its client and with the leader's proposal, and is checked once. */
+  private final AtomicReferenceArray<Right> recent = new AtomicReferenceArray<>(RECENT);
+
   /**
    * A client whose endorsement was checked: for these very bytes the check need not be repeated.
    */
-  private record KnownClient(ClientKey key, Bytes endorsement, PublicKey publicKey) {}
+  private record KnownClient(Bytes signer, Check check) {}
+
+  /** A signature that was right. */
+  private record Right(ClientId client, byte[] statement, Bytes signature) {}
 
   /**
    * @param cluster names the cluster in what is signed
@@ -47,67 +56,80 @@ public final class ClusterVerifier implements Verifier {
       SignatureProvider provider,
       int knownClients) {
     this.cluster = cluster;
+    this.provider = provider;
     replicas.forEach(this::add);
     this.authorities = authorities.stream().map(X509Certificate::getPublicKey).toList();
-    this.provider = provider;
+
     known = new LeastRecentlyUsed(knownClients);
   }
 
   /** Another replica belongs to the group; an id has one key for ever. */
   public void add(int replica, SigningPublicKey key) {
-    replicas.putIfAbsent(replica, key.toPublicKey());
+    replicas.putIfAbsent(replica, provider.ed25519Check(key.toPublicKey()));
   }
 
   @Override
   public boolean replica(int replica, byte[] statement, Bytes signature) {
-    PublicKey key = replicas.get(replica);
-    return key != null && provider.verifyEd25519(key, statement, signature.array());
+    Check check = replicas.get(replica);
+    return check != null && check.verify(statement, signature.array());
   }
 
   @Override
   public boolean client(ClientId client, byte[] statement, Bytes signature) {
-    Optional<ClientSignature> decoded = ClientSignature.decode(signature, !authorities.isEmpty());
-    if (decoded.isEmpty()) {
+    int place = Math.floorMod(Arrays.hashCode(statement), RECENT);
+    Right right = recent.get(place);
+    if (right != null
+        && right.signature.equals(signature)
+        && right.client.equals(client)
+        && Arrays.equals(right.statement, statement)) {
+      return true;
+    }
+    Check check = checkOrNull(client, signature);
+    if (check == null || !check.verify(statement, ClientSignature.withoutSigner(signature))) {
       return false;
     }
-    PublicKey key = keyOf(client, decoded.get());
-    return key != null && provider.verifyP256(key, statement, decoded.get().signature().array());
+    recent.set(place, new Right(client, statement.clone(), signature));
+    return true;
   }
 
   @Override
   public boolean key(Bytes publicKey, byte[] statement, Bytes signature) {
     SigningPublicKey key = SigningPublicKey.ofOrNull(publicKey);
-    return key != null && provider.verifyEd25519(key.toPublicKey(), statement, signature.array());
+    return key != null
+        && provider.ed25519Check(key.toPublicKey()).verify(statement, signature.array());
   }
 
-  /** The key with which this client may sign, or null if it is not the one that the bytes name. */
-  private PublicKey keyOf(ClientId client, ClientSignature signature) {
+  /**
+   * For the key with which this client may sign, or null if it is not the one that the bytes name.
+   */
+  private Check checkOrNull(ClientId client, Bytes bytes) {
+    Bytes signer = ClientSignature.signer(bytes);
     KnownClient last;
     synchronized (known) {
       last = known.get(client);
     }
     // With another endorsement, even of a known key, the verdict must not depend on what is known.
-    if (last != null
-        && last.key.equals(signature.key())
-        && last.endorsement.equals(signature.endorsement())) {
-      return last.publicKey;
+    if (last != null && last.signer.equals(signer)) {
+      return last.check;
     }
-    if (!signature.key().id().equals(client) || !isEndorsed(signature)) {
+    ClientSignature signature = ClientSignature.decode(bytes, !authorities.isEmpty()).orElse(null);
+    if (signature == null || !signature.key().id().equals(client) || !isEndorsed(signature)) {
       return null;
     }
     KnownClient checked =
-        new KnownClient(signature.key(), signature.endorsement(), signature.key().toPublicKey());
+        new KnownClient(signer, provider.p256Check(signature.key().toPublicKey()));
     synchronized (known) {
       known.put(client, checked);
     }
-    return checked.publicKey;
+    return checked.check;
   }
 
   private boolean isEndorsed(ClientSignature signature) {
     byte[] statement = ClientAuthority.endorsement(cluster, signature.key());
     byte[] endorsement = signature.endorsement().array();
     return authorities.isEmpty()
-        || authorities.stream().anyMatch(each -> provider.verifyP256(each, statement, endorsement));
+        || authorities.stream()
+            .anyMatch(each -> provider.p256Check(each).verify(statement, endorsement));
   }
 
   /** How many clients are remembered. */

@@ -3,6 +3,8 @@ package dev.lockstep.crypto;
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.Provider;
@@ -12,6 +14,8 @@ import java.security.Signature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
@@ -78,8 +82,8 @@ public final class SignatureProvider {
     byte[] statement = {1, 2, 3};
     KeyPair signing = KeyPairs.ed25519();
     KeyPair client = KeyPairs.p256();
-    return verifyEd25519(signing.getPublic(), statement, signEd25519(signing, statement))
-        && verifyP256(client.getPublic(), statement, signP256(client, statement));
+    return ed25519Check(signing.getPublic()).verify(statement, signEd25519(signing, statement))
+        && p256Check(client.getPublic()).verify(statement, signP256(client, statement));
   }
 
   private byte[] signEd25519(KeyPair keys, byte[] statement) throws GeneralSecurityException {
@@ -105,6 +109,11 @@ public final class SignatureProvider {
     return provider;
   }
 
+  /** The same key of P-256 in the provider's own form, which it need not read again at each use. */
+  public Key p256Key(Key key) throws GeneralSecurityException {
+    return KeyFactory.getInstance("EC", provider).translateKey(key);
+  }
+
   /** Ready to sign; not thread-safe. */
   Signature ed25519Signer(PrivateKey key) throws GeneralSecurityException {
     Signature signature = Signature.getInstance(ED25519, provider);
@@ -120,18 +129,20 @@ public final class SignatureProvider {
   }
 
   /**
-   * Checks an Ed25519 signature. Implementations differ in what they make of points that are not in
+   * Checks Ed25519 signatures. Implementations differ in what they make of points that are not in
    * the group of prime order, which a faulty signer can choose. The key is known to be in it
    * ({@link SigningPublicKey}); then all but Bouncy Castle accept no other first half either, and
    * Bouncy Castle is helped. The neutral element, on which they differ too, is refused by all. The
    * length is checked because the JDK 17 ignores bytes behind a signature.
    */
-  boolean verifyEd25519(PublicKey key, byte[] statement, byte[] signature) {
-    return signature.length == SIGNATURE_BYTES
-        && !startsWithNeutral(signature)
-        && (!(provider instanceof BouncyCastleProvider)
-            || Ed25519.validatePublicKeyFull(signature, 0))
-        && verify(ED25519, key, statement, signature);
+  Check ed25519Check(PublicKey key) {
+    return new Check(
+        ED25519,
+        key,
+        signature ->
+            !startsWithNeutral(signature)
+                && (!(provider instanceof BouncyCastleProvider)
+                    || Ed25519.validatePublicKeyFull(signature, 0)));
   }
 
   /** The encoding of the neutral element is a one and 31 zeros. */
@@ -144,14 +155,14 @@ public final class SignatureProvider {
   }
 
   /**
-   * Checks an ECDSA signature, the two numbers r and s of 32 bytes each. The ranges are checked
+   * Checks ECDSA signatures, the two numbers r and s of 32 bytes each. The ranges are checked
    * because not every JDK 17 does (r = s = 0).
    */
-  public boolean verifyP256(PublicKey key, byte[] statement, byte[] signature) {
-    return signature.length == SIGNATURE_BYTES
-        && inRange(signature, 0)
-        && inRange(signature, SIGNATURE_BYTES / 2)
-        && verify(ECDSA_P256, key, statement, signature);
+  public Check p256Check(PublicKey key) {
+    return new Check(
+        ECDSA_P256,
+        key,
+        signature -> inRange(signature, 0) && inRange(signature, SIGNATURE_BYTES / 2));
   }
 
   private static boolean inRange(byte[] signature, int from) {
@@ -160,15 +171,45 @@ public final class SignatureProvider {
     return number.signum() > 0 && number.compareTo(P256_ORDER) < 0;
   }
 
-  /** Providers throw for many signatures that are just wrong, and not only checked exceptions. */
-  private boolean verify(String algorithm, PublicKey key, byte[] statement, byte[] bytes) {
-    try {
-      Signature signature = Signature.getInstance(algorithm, provider);
-      signature.initVerify(key);
-      signature.update(statement);
-      return signature.verify(bytes);
-    } catch (GeneralSecurityException | RuntimeException e) {
-      return false;
+  /**
+   * Checks signatures of one key. To be kept where there are many: it reads the key once.
+   * Thread-safe.
+   */
+  public final class Check {
+    private final String algorithm;
+    private final PublicKey key;
+    private final Predicate<byte[]> isWellFormed;
+
+    /** One that has read the key, and that nobody uses now. */
+    private final AtomicReference<Signature> idle = new AtomicReference<>();
+
+    private Check(String algorithm, PublicKey key, Predicate<byte[]> isWellFormed) {
+      this.algorithm = algorithm;
+      this.key = key;
+      this.isWellFormed = isWellFormed;
+    }
+
+    /** Whether the bytes, which may be anything, are the key's signature of the statement. */
+    public boolean verify(byte[] statement, byte[] bytes) {
+      if (bytes.length != SIGNATURE_BYTES || !isWellFormed.test(bytes)) {
+        return false;
+      }
+      try {
+        Signature signature = idle.getAndSet(null);
+        if (signature == null) {
+          signature = Signature.getInstance(algorithm, provider);
+          signature.initVerify(key);
+        }
+        signature.update(statement);
+        boolean valid = signature.verify(bytes);
+        if (valid) {
+          idle.set(signature); // after a wrong one a provider may still hold the statement
+        }
+        return valid;
+      } catch (GeneralSecurityException | RuntimeException e) {
+        // Providers throw for many signatures that are just wrong, and not only checked exceptions.
+        return false;
+      }
     }
   }
 }

@@ -170,4 +170,14 @@ class ClusterVerifierTest {
           .isFalse();
     }
   }
+
+  @Test
+  void aSignatureThatWasRightIsSoForNoOtherStatement() {
+    byte[] sameHash = {2, 7, 0, 39};
+    assertThat(Arrays.hashCode(sameHash)).isEqualTo(Arrays.hashCode(STATEMENT));
+    ClusterVerifier verifier = verifier();
+    Bytes signature = signedBy(alice);
+    assertThat(verifier.client(alice.id(), STATEMENT, signature)).isTrue();
+    assertThat(verifier.client(alice.id(), sameHash, signature)).isFalse();
+  }
 }

@@ -13,6 +13,7 @@ import java.security.interfaces.EdECPrivateKey;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
@@ -62,10 +63,12 @@ class SignatureProviderTest {
       byte[] byClient = sign(provider.p256Signer(client.getPrivate()));
       assertThat(byReplica).hasSize(64);
       assertThat(byClient).hasSize(64);
-      assertThat(other.verifyEd25519(signingKey.toPublicKey(), STATEMENT, byReplica)).isTrue();
-      assertThat(other.verifyP256(client.getPublic(), STATEMENT, byClient)).isTrue();
-      assertThat(other.verifyEd25519(signingKey.toPublicKey(), new byte[5], byReplica)).isFalse();
-      assertThat(other.verifyP256(client.getPublic(), new byte[5], byClient)).isFalse();
+      assertThat(other.ed25519Check(signingKey.toPublicKey()).verify(STATEMENT, byReplica))
+          .isTrue();
+      assertThat(other.p256Check(client.getPublic()).verify(STATEMENT, byClient)).isTrue();
+      assertThat(other.ed25519Check(signingKey.toPublicKey()).verify(new byte[5], byReplica))
+          .isFalse();
+      assertThat(other.p256Check(client.getPublic()).verify(new byte[5], byClient)).isFalse();
     }
   }
 
@@ -80,7 +83,8 @@ class SignatureProviderTest {
         hex.parseHex(
             "6291d657deec24024827e69c3abe01a30ce548a284743a445e3680d7db5ac3ac"
                 + "18ff9b538d16f290ae67f760984dc6594a7c15e9716ed28dc027beceea1ec40a");
-    assertThat(provider.verifyEd25519(key.toPublicKey(), hex.parseHex("af82"), signature)).isTrue();
+    assertThat(provider.ed25519Check(key.toPublicKey()).verify(hex.parseHex("af82"), signature))
+        .isTrue();
   }
 
   @ParameterizedTest
@@ -89,9 +93,10 @@ class SignatureProviderTest {
     byte[] byReplica = sign(provider.ed25519Signer(signing.getPrivate()));
     byte[] byClient = sign(provider.p256Signer(client.getPrivate()));
     for (int bit = 0; bit < 8 * 64; bit += 7) {
-      assertThat(provider.verifyEd25519(signing.getPublic(), STATEMENT, flipped(byReplica, bit)))
+      assertThat(
+              provider.ed25519Check(signing.getPublic()).verify(STATEMENT, flipped(byReplica, bit)))
           .isFalse();
-      assertThat(provider.verifyP256(client.getPublic(), STATEMENT, flipped(byClient, bit)))
+      assertThat(provider.p256Check(client.getPublic()).verify(STATEMENT, flipped(byClient, bit)))
           .isFalse();
     }
   }
@@ -114,16 +119,19 @@ class SignatureProviderTest {
       byte[] ones = new byte[length];
       Arrays.fill(ones, (byte) 0xff);
       for (byte[] bad : List.of(noise, ones, new byte[length])) {
-        assertThat(provider.verifyEd25519(signing.getPublic(), STATEMENT, bad)).isFalse();
-        assertThat(provider.verifyP256(client.getPublic(), STATEMENT, bad)).isFalse();
+        assertThat(provider.ed25519Check(signing.getPublic()).verify(STATEMENT, bad)).isFalse();
+        assertThat(provider.p256Check(client.getPublic()).verify(STATEMENT, bad)).isFalse();
       }
       if (length != 64) {
         assertThat(
-                provider.verifyEd25519(
-                    signing.getPublic(), STATEMENT, Arrays.copyOf(byReplica, length)))
+                provider
+                    .ed25519Check(signing.getPublic())
+                    .verify(STATEMENT, Arrays.copyOf(byReplica, length)))
             .isFalse();
         assertThat(
-                provider.verifyP256(client.getPublic(), STATEMENT, Arrays.copyOf(byClient, length)))
+                provider
+                    .p256Check(client.getPublic())
+                    .verify(STATEMENT, Arrays.copyOf(byClient, length)))
             .isFalse();
       }
     }
@@ -136,7 +144,7 @@ class SignatureProviderTest {
     BigInteger s = littleEndian(Arrays.copyOfRange(byReplica, 32, 64));
     byte[] malleated = byReplica.clone();
     System.arraycopy(littleEndian(s.add(ORDER)), 0, malleated, 32, 32);
-    assertThat(provider.verifyEd25519(signing.getPublic(), STATEMENT, malleated)).isFalse();
+    assertThat(provider.ed25519Check(signing.getPublic()).verify(STATEMENT, malleated)).isFalse();
 
     byte[] order = new byte[32];
     System.arraycopy(P256_ORDER.toByteArray(), 1, order, 0, 32);
@@ -145,12 +153,12 @@ class SignatureProviderTest {
       for (int at : new int[] {0, 32}) {
         byte[] changed = byClient.clone();
         System.arraycopy(number, 0, changed, at, 32);
-        assertThat(provider.verifyP256(client.getPublic(), STATEMENT, changed)).isFalse();
+        assertThat(provider.p256Check(client.getPublic()).verify(STATEMENT, changed)).isFalse();
       }
       byte[] both = new byte[64];
       System.arraycopy(number, 0, both, 0, 32);
       System.arraycopy(number, 0, both, 32, 32);
-      assertThat(provider.verifyP256(client.getPublic(), STATEMENT, both)).isFalse();
+      assertThat(provider.p256Check(client.getPublic()).verify(STATEMENT, both)).isFalse();
     }
   }
 
@@ -164,8 +172,9 @@ class SignatureProviderTest {
     byte[] neutral = new byte[32];
     neutral[0] = 1;
     assertThat(
-            provider.verifyEd25519(
-                signing.getPublic(), STATEMENT, crafted(BigInteger.ZERO, neutral)))
+            provider
+                .ed25519Check(signing.getPublic())
+                .verify(STATEMENT, crafted(BigInteger.ZERO, neutral)))
         .isFalse();
     // The point of order 2, (0, -1): its sum with r B is the point with both coordinates negated.
     for (int r = 1; r < 20; r++) {
@@ -173,7 +182,7 @@ class SignatureProviderTest {
       assertThat(Ed25519.validatePublicKeyFull(first, 0)).isFalse();
       assertThat(Ed25519.validatePublicKeyPartial(first, 0)).isTrue();
       byte[] signature = crafted(BigInteger.valueOf(r), first);
-      assertThat(provider.verifyEd25519(signing.getPublic(), STATEMENT, signature)).isFalse();
+      assertThat(provider.ed25519Check(signing.getPublic()).verify(STATEMENT, signature)).isFalse();
     }
   }
 
@@ -200,7 +209,7 @@ class SignatureProviderTest {
   @MethodSource("providers")
   void craftingWorks(SignatureProvider provider) throws Exception {
     byte[] signature = crafted(BigInteger.valueOf(7), multiple(BigInteger.valueOf(7)));
-    assertThat(provider.verifyEd25519(signing.getPublic(), STATEMENT, signature)).isTrue();
+    assertThat(provider.ed25519Check(signing.getPublic()).verify(STATEMENT, signature)).isTrue();
   }
 
   private static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
@@ -281,5 +290,26 @@ class SignatureProviderTest {
                     .isInstanceOf(IllegalArgumentException.class));
     assertThat(SigningPublicKey.parse(signingKey.toString())).isEqualTo(signingKey);
     assertThat(signingKey.toPublicKey()).isEqualTo(signing.getPublic());
+  }
+
+  @Test
+  void aCheckThatIsKeptRemembersNothing() throws GeneralSecurityException {
+    for (SignatureProvider provider : SignatureProvider.all()) {
+      Map.of(
+              provider.ed25519Check(signing.getPublic()),
+              sign(provider.ed25519Signer(signing.getPrivate())),
+              provider.p256Check(client.getPublic()),
+              sign(provider.p256Signer(client.getPrivate())))
+          .forEach(
+              (check, good) -> {
+                for (int bit = 0; bit < 512; bit += 73) {
+                  assertThat(check.verify(STATEMENT, good)).isTrue();
+                  assertThat(check.verify(STATEMENT, good)).isTrue();
+                  assertThat(check.verify(new byte[0], good)).isFalse();
+                  assertThat(check.verify(STATEMENT, good)).isTrue();
+                  assertThat(check.verify(STATEMENT, flipped(good, bit))).isFalse();
+                }
+              });
+    }
   }
 }

@@ -65,6 +65,7 @@ public record SignatureSpeed(int threads, double signs, double verifies) {
     byte[] statement = new byte[64];
     signer.update(statement);
     byte[] signature = signer.sign();
+    SignatureProvider.Check check = provider.p256Check(keys.getPublic());
     long begin = 0;
     long now = 0;
     int count = -WARMUP;
@@ -75,7 +76,7 @@ public record SignatureSpeed(int threads, double signs, double verifies) {
       if (signing) {
         signer.update(statement);
         signer.sign();
-      } else if (!provider.verifyP256(keys.getPublic(), statement, signature)) {
+      } else if (!check.verify(statement, signature)) {
         throw new IllegalStateException("a signature does not verify");
       }
       now = System.nanoTime();

@@ -3,6 +3,7 @@ package dev.lockstep.fabric.crypto;
 import dev.lockstep.crypto.SignatureProvider;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -38,6 +39,15 @@ public final class Ecdsa {
   private static final int MAX_ORDER_BYTES = 66;
 
   private Ecdsa() {}
+
+  /** The same key, for one that is used often: to read a key takes as long as to sign with it. */
+  public static <K extends Key> K prepared(K key, Class<K> type) {
+    try {
+      return key instanceof ECKey ecKey && isP256(ecKey) ? type.cast(P256.p256Key(key)) : key;
+    } catch (GeneralSecurityException e) {
+      return key; // what is wrong with it shows where it is used
+    }
+  }
 
   /**
    * Signs bytes, with low s.
@@ -212,7 +222,7 @@ public final class Ecdsa {
   private static boolean verify(ECPublicKey key, byte[] data, BigInteger[] numbers) {
     int length = (key.getParams().getOrder().bitLength() + 7) / 8;
     byte[] raw = raw(numbers[0], numbers[1], length);
-    return isP256(key) ? P256.verifyP256(key, data, raw) : verifyOther(key, data, raw);
+    return isP256(key) ? P256.p256Check(key).verify(data, raw) : verifyOther(key, data, raw);
   }
 
   /** Providers throw for many signatures that are just wrong, and not only checked exceptions. */

@@ -73,7 +73,8 @@ public final class MspFolder {
     }
     ByteString serialized =
         SerializedIdentity.newBuilder().setMspid(mspId).setIdBytes(pem).build().toByteString();
-    return new SigningIdentity(mspId, certificate, key, serialized);
+    return new SigningIdentity(
+        mspId, certificate, Ecdsa.prepared(key, PrivateKey.class), serialized);
   }
 
   private static PrivateKey key(Path file) throws RefusedException {
