@@ -15,7 +15,6 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
@@ -61,11 +60,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Copied messages are handed to TLS or the socket in pieces of about this size. */
   private static final int BATCH_BYTES = 64 << 10;
 
-  /** A batch begins small and grows: many may wait for an end that does not read. */
+  /**
+   * A batch begins as small as the one before, and grows: many may wait for an end that does not
+   * read.
+   */
   private static final int FIRST_BATCH_BYTES = 1 << 10;
-
-  /** Of a long frame this much is allocated before its bytes are there. */
-  private static final int FIRST_ALLOCATION = 1 << 10;
 
   private static final int CHECKS_UNTIL_IDLE = 3;
 
@@ -85,24 +84,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private boolean closed;
   private boolean closeTold;
 
-  // The frame that is being read. Invariant: length < 0 exactly when its header is not complete.
-  private int header;
-  private int headerBytes;
-  private int length = -1;
-  private byte[] payload;
-  private int filled;
+  private final FrameReader frames = new FrameReader();
 
   // Reading in turns. Invariant: the socket is read only while backlog is empty.
   private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>();
   private boolean paused;
   private boolean cut;
   private boolean inTurn;
+  private boolean turnIsOver;
   private long turnStart;
   private int turnFrames;
   private long turnBytes;
 
   // Sending. pending counts the bytes held from send() until they are written to the socket.
   private ByteBuf batch;
+  private int nextBatchBytes = FIRST_BATCH_BYTES;
   private long pending;
   private boolean unflushed;
   private boolean seenUnwritable;
@@ -236,6 +232,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (!inTurn) {
       inTurn = true;
       turnStart = System.nanoTime();
+      turnIsOver = false;
       turnFrames = 0;
       turnBytes = 0;
     }
@@ -258,69 +255,41 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Reads frames until the bytes are used up or delivering has to stop. */
   private void consume(ByteBuf in) {
     while (in.isReadable() && mayDeliver()) {
-      if (length < 0) {
-        if (!readHeader(in)) {
-          continue;
-        }
-        if (!Frames.isLength(header, frameLimit)) {
-          counters.count(Event.OVERSIZED_FRAME, replica);
-          LOG.debug("{}: a frame of {} bytes from {}", owner, header, channel.remoteAddress());
-          close();
-          return;
-        }
-        if (header == Frames.KEEP_ALIVE) {
-          if (++keepAlives > MOST_KEEP_ALIVES) {
-            failed(new IOException("a flood of keep-alives"));
-          }
-          continue;
-        }
-        length = header;
-        payload = new byte[Math.min(length, Math.max(FIRST_ALLOCATION, in.readableBytes()))];
-        filled = 0;
+      if (turnIsOver) {
+        cutTurn(); // only when there is more: it takes system calls and a round of the loop
+        return;
       }
-      int more = Math.min(length - filled, in.readableBytes());
-      if (payload.length < filled + more) {
-        // Grows with what has arrived, so that a length alone costs nothing.
-        long wanted = Math.max(filled + more, 2L * payload.length);
-        payload = Arrays.copyOf(payload, (int) Math.min(length, wanted));
+      if (frames.isBetweenFrames() && !(frames.readHeader(in) && hasPayload(frames.length()))) {
+        continue;
       }
-      in.readBytes(payload, filled, more);
-      filled += more;
-      if (filled == length) {
-        byte[] complete = payload;
-        payload = null;
-        length = -1;
+      byte[] complete = frames.readPayloadOrNull(in);
+      if (complete != null) {
         if (inUse) { // greetings are no messages
           turnFrames++;
           turnBytes += Frames.HEADER_BYTES + complete.length;
         }
         receiver.onFrame(complete);
-        if (System.nanoTime() - turnStart > limits.turnMicros() * 1000L) {
-          cutTurn();
-        }
+        turnIsOver = System.nanoTime() - turnStart > limits.turnMicros() * 1000L;
       }
     }
   }
 
-  /** Whether the header is complete now. */
-  private boolean readHeader(ByteBuf in) {
-    if (headerBytes == 0 && in.readableBytes() >= Frames.HEADER_BYTES) {
-      header = in.readInt();
-      return true;
-    }
-    header = header << 8 | in.readUnsignedByte();
-    headerBytes++;
-    if (headerBytes < Frames.HEADER_BYTES) {
+  /** Judges the length in a header; a bad one ends the connection. */
+  private boolean hasPayload(int length) {
+    if (!Frames.isLength(length, frameLimit)) {
+      counters.count(Event.OVERSIZED_FRAME, replica);
+      LOG.debug("{}: a frame of {} bytes from {}", owner, length, channel.remoteAddress());
+      close();
       return false;
     }
-    headerBytes = 0;
-    return true;
+    if (length == Frames.KEEP_ALIVE && ++keepAlives > MOST_KEEP_ALIVES) {
+      failed(new IOException("a flood of keep-alives"));
+    }
+    return length != Frames.KEEP_ALIVE;
   }
 
   private void cutTurn() {
-    if (cut || closed || paused) {
-      return; // who resumes goes on, perhaps on another loop
-    }
+
     counters.count(Event.TURN_CUT_SHORT, replica);
     goOnAfterTheOthers();
   }
@@ -423,13 +392,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private ByteBuf openBatch() {
     if (batch == null) {
-      batch = channel.alloc().buffer(FIRST_BATCH_BYTES);
+      batch = channel.alloc().buffer(nextBatchBytes);
     }
     return batch;
   }
 
   private void writeBatch() {
     ByteBuf full = batch;
+    nextBatchBytes = Math.max(FIRST_BATCH_BYTES, full.readableBytes());
     batch = null;
     write(full);
   }
@@ -586,7 +556,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     backlog.forEach(ReferenceCountUtil::release);
     backlog.clear();
-    payload = null;
+    frames.discard();
     if (batch != null) {
       batch.release();
       batch = null;

@@ -59,6 +59,9 @@ public record NetworkLimits(
     atLeast("redialMostMillis", redialMostMillis, redialMillis);
   }
 
+  /** Shorter turns cut what came together into pieces, each with system calls of its own. */
+  private static final int TURN_MICROS = 1000;
+
   /** More than what a request or a reply has around its operation or result. */
   private static final int ENVELOPE_BYTES = 1024;
 
@@ -75,7 +78,7 @@ public record NetworkLimits(
         CodecLimits.MESSAGE_BYTES,
         96 << 20,
         Long.MAX_VALUE,
-        250,
+        TURN_MICROS,
         3000,
         3000,
         256,
@@ -96,7 +99,7 @@ public record NetworkLimits(
         96 << 20,
         128 << 20,
         256 << 20,
-        250,
+        TURN_MICROS,
         3000,
         10_000,
         AcceptRate.BURST + 24,
@@ -110,7 +113,19 @@ public record NetworkLimits(
   /** What a client grants replicas: the other end of {@link #forClients}. */
   public static NetworkLimits forReplicas() {
     return new NetworkLimits(
-        96 << 20, 1 << 20, 16 << 20, Long.MAX_VALUE, 250, 3000, 10_000, 1, 1, 1, 1, 20, 1000);
+        96 << 20,
+        1 << 20,
+        16 << 20,
+        Long.MAX_VALUE,
+        TURN_MICROS,
+        3000,
+        10_000,
+        1,
+        1,
+        1,
+        1,
+        20,
+        1000);
   }
 
   /** {@link #forClients} with room for the requests and replies that a view allows. */

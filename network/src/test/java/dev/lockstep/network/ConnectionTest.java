@@ -201,7 +201,7 @@ class ConnectionTest {
     assertThat(keeper.turns).isEqualTo(3);
     channel.runScheduledPendingTasks();
     assertThat(channel.config().isAutoRead()).isTrue();
-    assertThat(counters.of(Event.TURN_CUT_SHORT, 1)).isEqualTo(3);
+    assertThat(counters.of(Event.TURN_CUT_SHORT, 1)).as("nothing follows the last").isEqualTo(2);
   }
 
   @Test

@@ -140,13 +140,17 @@ final class ClientLane {
 
   private void write(List<Outgoing> bundle) {
     Set<ClientConnection> touched = new LinkedHashSet<>();
+    ClientConnection last = null;
     for (Outgoing outgoing : bundle) {
       ClientConnection connection = outgoing.connection;
-      if (!connections.contains(connection)) {
-        continue; // gone meanwhile; what is noted of it now would stay for ever
+      if (connection != last) {
+        if (!connections.contains(connection)) {
+          continue; // gone meanwhile; what is noted of it now would stay for ever
+        }
+        touched.add(connection);
+        last = connection;
       }
       connection.send(Codec.encode(outgoing.message));
-      touched.add(connection);
       if (outgoing.message instanceof Message.Reply reply && isForWantOfRoom(reply.outcome())) {
         penalize(connection);
       }

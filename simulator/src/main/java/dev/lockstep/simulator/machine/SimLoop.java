@@ -15,7 +15,7 @@ final class SimLoop {
   static final int TASK = Integer.MAX_VALUE;
 
   /** How long one channel is served before the others have their turn, in nanoseconds. */
-  private static final long TURN_NANOS = 250_000;
+  private static final long TURN_NANOS = 1_000_000;
 
   private static final long SECOND = 1_000_000;
 
