@@ -94,8 +94,9 @@ public record ReplicaConfig(
    * @param fetchPeriod how long to wait before what was asked for is asked from somebody else
    * @param batchPause so long after a batch a leader waits for the next one to fill: while an
    *     earlier one of its own is under way, and then for as many requests as were answered with
-   *     it; four times as long where many wait. Each instance costs signatures and messages
-   *     whatever its size, so many small ones are dear; 0 proposes whatever there is at once
+   *     it; up to sixteen times as long where the machines are busy. Each instance costs signatures
+   *     and messages whatever its size, so many small ones are dear; 0 proposes whatever there is
+   *     at once
    */
   public record Timing(
       long requestTimeout,

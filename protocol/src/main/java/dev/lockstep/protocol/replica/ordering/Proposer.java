@@ -36,11 +36,6 @@ import java.util.Map;
  * learners, whether anything is proposed at all.
  */
 public final class Proposer implements RegencyListener, DeliveryListener {
-  /** Many requests wait when there are enough for this part of a batch. */
-  static final int MANY = 16;
-
-  /** How many times as long a batch may fill where many wait. */
-  static final int BUSY_PAUSES = 4;
 
   private final Genesis genesis;
   private final Clock clock;
@@ -56,7 +51,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   private final Voter voter;
   private final Suspicion suspicion;
   private final Digest entropy;
-  private final long pauseMicros;
+  private final BatchPace pace;
   private final long fetchMicros;
 
   /** This replica led the regency and does not any more, see {@link #abdicate}; or -1. */
@@ -64,15 +59,6 @@ public final class Proposer implements RegencyListener, DeliveryListener {
 
   /** The highest instance that it proposed for in the installed regency, or 0. */
   private long lastProposed;
-
-  /** When that was, in microseconds, in whatever regency. */
-  private long lastProposedAt = Long.MIN_VALUE / 2;
-
-  /** Requests that fill a batch: fewer than the limit where the last batch had large ones. */
-  private int enough = Integer.MAX_VALUE;
-
-  /** Requests worth waiting for until then: as many as were answered last, and waited then. */
-  private int awaited;
 
   /** Before this time, in microseconds, no empty batch is proposed. */
   private long nextFiller;
@@ -117,7 +103,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     this.voter = voter;
     this.suspicion = suspicion;
     this.entropy = entropy;
-    this.pauseMicros = pauseMicros;
+    pace = new BatchPace(pauseMicros);
     this.fetchMicros = fetchMicros;
   }
 
@@ -136,7 +122,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     if (!window.isVotable(instance)
         || !voice.mayVote(instance, installed)
         || hasVoted(instance)
-        || isFilling()) {
+        || clock.now() < fillsUntil(freshRequests())) {
       return false;
     }
     markUndelivered();
@@ -177,29 +163,8 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     return true;
   }
 
-  /**
-   * Whether the next batch may still grow: while an earlier one is under way, and then until as
-   * many requests are there as were answered with it and had come meanwhile. Clients that wait for
-   * their replies would else fall into groups that take turns, each with an instance of its own.
-   */
-  private boolean isFilling() {
-    int fresh = freshRequests();
-    return fresh < Math.min(enough, limits().batchRequests())
-        && clock.now() < fillingEnds(fresh)
-        && (isUnderWay() || fresh < awaited);
-  }
-
-  /**
-   * Until when the next batch may fill, with so many requests in it. An instance costs all replicas
-   * the same for few requests as for many; so where many wait, they may wait for more.
-   */
-  private long fillingEnds(int fresh) {
-    boolean isBusy = fresh >= limits().batchRequests() / MANY;
-    return lastProposedAt + (isBusy ? BUSY_PAUSES : 1) * pauseMicros;
-  }
-
-  private boolean isUnderWay() {
-    return lastProposed > log.last();
+  private long fillsUntil(int fresh) {
+    return pace.fillsUntil(fresh, lastProposed > log.last(), limits(), timeouts.base());
   }
 
   /** Empty batches bring a learner forward in an idle group, at a bounded rate (RULES 19, 27). */
@@ -245,8 +210,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     }
     Batch batch = new Batch(header(instance), references);
     lastProposed = instance;
-    lastProposedAt = clock.now();
-    enough = bytes >= limits().batchBytes() / 2 ? chosen.size() : Integer.MAX_VALUE;
+    pace.onProposed(instance, chosen.size(), bytes, clock.now());
     nextFiller = clock.now() + fetchMicros;
     Propose propose = new Propose(instance, regency.installed(), batch, inlined);
     out.trace("propose", batch);
@@ -292,13 +256,15 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   @Override
   public void onInstalled(long installed) {
     lastProposed = 0;
+    pace.onRegency();
   }
 
   @Override
   public void onInstance(long instance) {
+    pace.onDelivered(instance, clock.now());
     if (instance == lastProposed) {
       Batch delivered = log.entryOrNull(instance).batch();
-      awaited = delivered.references().size() + freshRequests();
+      pace.await(delivered.references().size() + freshRequests());
     }
   }
 
@@ -307,7 +273,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   /** When a batch has had its time to fill, in microseconds: it is then proposed by itself. */
   public long batchDue() {
     int fresh = freshRequests();
-    long ends = fillingEnds(fresh);
+    long ends = fillsUntil(fresh);
     return fresh > 0 && ends > clock.now() ? ends : Timers.NEVER;
   }
 

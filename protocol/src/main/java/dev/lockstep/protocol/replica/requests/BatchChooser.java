@@ -76,7 +76,7 @@ final class BatchChooser {
    * @param over filled with what was found that can have no effect any more
    */
   List<PooledRequest> choose(Limits limits, long nowMicros, List<PooledRequest> over) {
-    BatchInTheMaking batch = new BatchInTheMaking(limits);
+    BatchInTheMaking batch = new BatchInTheMaking(limits, line.size() + late.size());
     List<ClientQueue> served = new ArrayList<>();
     lateWereFirst = !lateWereFirst && !late.isEmpty();
     chooseFrom(lateWereFirst ? late : line, nowMicros, batch, over, served);

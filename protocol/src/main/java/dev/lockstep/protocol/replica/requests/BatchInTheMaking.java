@@ -12,9 +12,12 @@ final class BatchInTheMaking {
   private long bytes;
   private int ofClient;
 
-  BatchInTheMaking(Limits limits) {
+  /**
+   * @param clients that have something for it; one alone has nobody to leave room for
+   */
+  BatchInTheMaking(Limits limits, int clients) {
     this.limits = limits;
-    perClient = Math.max(1, limits.batchRequests() / 2);
+    perClient = clients == 1 ? limits.batchRequests() : Math.max(1, limits.batchRequests() / 2);
   }
 
   List<PooledRequest> requests() {

@@ -70,21 +70,6 @@ class ProposerTest {
     assertThat(proposals().get(1).instance()).isEqualTo(2);
   }
 
-  /** Each instance costs the same whatever is in it, so a group with much to do has fewer. */
-  @Test
-  void whereManyWaitTheNextBatchMayFillForLonger() {
-    leader.offer(Parts.request(1));
-    proposer.maybePropose();
-    int many = leader.facts.regency.limits().batchRequests() / Proposer.MANY;
-    offer(many);
-    leader.facts.advance(Parts.PAUSE_MICROS);
-    assertThat(proposer.maybePropose()).isFalse();
-    assertThat(proposer.batchDue()).isEqualTo(Proposer.BUSY_PAUSES * Parts.PAUSE_MICROS);
-    leader.facts.advance((Proposer.BUSY_PAUSES - 1) * Parts.PAUSE_MICROS);
-    assertThat(proposer.maybePropose()).isTrue();
-    assertThat(proposals().get(1).batch().references()).hasSize(many);
-  }
-
   @Test
   void fullBatchWaitsForNothing() {
     leader.offer(Parts.request(1));
@@ -102,20 +87,7 @@ class ProposerTest {
     View view = Views.byzantine(4, 1, 2);
     Limits usual = view.limits();
     int three = 3 * Parts.request(1).operation().length();
-    Limits small =
-        new Limits(
-            usual.batchRequests(),
-            three,
-            usual.requestBytes(),
-            usual.sessionWindow(),
-            usual.clientInFlight(),
-            usual.sessionsPerClient(),
-            usual.sessions(),
-            usual.replyCacheBytes(),
-            usual.sessionTimeoutMicros(),
-            usual.openBoundMicros(),
-            usual.clockBoundMicros(),
-            usual.authentication());
+    Limits small = usual.with(three, usual.clockBoundMicros(), 0);
     Parts narrow = new Parts(0, Views.with(view, small));
     for (int client = 1; client <= 5; client++) {
       narrow.offer(Parts.request(client));

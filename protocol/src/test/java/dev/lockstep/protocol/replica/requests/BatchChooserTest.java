@@ -187,4 +187,15 @@ class BatchChooserTest {
     assertThat(pool.isPending(late.digest())).isFalse();
     assertThat(pool.pendingCount()).isEqualTo(1);
   }
+
+  @Test
+  void aClientAloneMayFillABatch() {
+    choosing(4, 1000);
+    for (int i = 0; i < 2; i++) {
+      long s = fixture.session(ALICE);
+      fixture.offer(request(ALICE, s, 1), 0);
+      fixture.offer(request(ALICE, s, 2), 0);
+    }
+    assertThat(fixture.propose()).hasSize(4);
+  }
 }
