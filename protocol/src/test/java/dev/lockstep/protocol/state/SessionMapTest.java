@@ -2,7 +2,10 @@ package dev.lockstep.protocol.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -37,5 +40,23 @@ class SessionMapTest {
       }
     }
     assertThat(places.size()).isGreaterThan(sessions / 2);
+  }
+
+  @Test
+  void staysAMapWhereManyWantTheSamePlace() {
+    Map<Long, String> oracle = new HashMap<>();
+    Random random = new Random(1);
+    for (int i = 0; i < 50_000; i++) {
+      long session = random.nextInt(4000);
+      assertThat(map.get(session)).isEqualTo(oracle.get(session));
+      if (random.nextBoolean()) {
+        map.put(session, "v" + i);
+        oracle.put(session, "v" + i);
+      } else {
+        assertThat(map.remove(session)).isEqualTo(oracle.remove(session));
+      }
+    }
+    assertThat(map.size()).isEqualTo(oracle.size());
+    assertThat(Set.copyOf(map.values())).isEqualTo(Set.copyOf(oracle.values()));
   }
 }

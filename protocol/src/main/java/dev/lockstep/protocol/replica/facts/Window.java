@@ -2,6 +2,7 @@ package dev.lockstep.protocol.replica.facts;
 
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.rules.VotingRule;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -114,6 +115,15 @@ public final class Window {
    * put aside, and what was put aside is open again as far as the horizon goes.
    */
   public void onMoved() {
+    if (!aside.isEmpty() || highest() > horizon()) {
+      exchange();
+    }
+    if (views.isChangeable()) {
+      slots.replaceAll((instance, slot) -> ofRightView(slot));
+    }
+  }
+
+  private void exchange() {
     aside.putAll(slots.tailMap(horizon(), false));
     slots.tailMap(horizon(), false).clear();
     Map<Long, Slot> again = aside.subMap(log.last(), false, horizon(), true);
@@ -123,14 +133,12 @@ public final class Window {
       slots.put(slot.instance, slot);
     }
     again.clear();
-    if (views.isChangeable()) {
-      slots.replaceAll((instance, slot) -> ofRightView(slot));
-    }
   }
 
   /** A state that was wrong may have named another view for the instance; nobody voted by that. */
   private Slot ofRightView(Slot slot) {
-    if (slot.view.equals(views.at(slot.instance))) {
+    View right = views.at(slot.instance);
+    if (slot.view == right || slot.view.equals(right)) {
       return slot;
     }
     Slot again = make(slot.instance);

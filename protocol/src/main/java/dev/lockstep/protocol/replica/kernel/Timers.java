@@ -17,6 +17,9 @@ public final class Timers {
   private final Clock clock;
   private final Map<Timer, Entry> entries = new EnumMap<>(Timer.class);
 
+  /** The same in their order: gone through twice in each turn. */
+  private Entry[] inOrder = {};
+
   public Timers(Clock clock) {
     this.clock = clock;
   }
@@ -32,12 +35,13 @@ public final class Timers {
     if (entries.put(timer, new Entry(due, action)) != null) {
       throw new IllegalStateException(timer + " is set twice");
     }
+    inOrder = entries.values().toArray(Entry[]::new);
   }
 
   /** When the first timer is due, in microseconds. */
   public long next() {
     long next = NEVER;
-    for (Entry entry : entries.values()) {
+    for (Entry entry : inOrder) {
       next = Math.min(next, entry.due.getAsLong());
     }
     return next;
@@ -46,7 +50,7 @@ public final class Timers {
   /** Fires what is due, in the order of {@link Timer}; returns whether anything was. */
   public boolean fire() {
     boolean any = false;
-    for (Entry entry : entries.values()) {
+    for (Entry entry : inOrder) {
       if (entry.due.getAsLong() <= clock.now()) {
         entry.action.run();
         any = true;

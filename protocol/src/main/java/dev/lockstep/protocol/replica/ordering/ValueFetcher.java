@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.replica.facts.Lacking;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Slot;
@@ -13,7 +14,9 @@ import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Work;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Asks for the values and bodies without which a slot can be neither voted for nor delivered. */
 public final class ValueFetcher implements Lacking {
@@ -69,7 +72,10 @@ public final class ValueFetcher implements Lacking {
       boolean bodies = slot.proposal != null || slot.decidedValueOrNull() != null;
       slot.questions.repeated = 0;
       slot.questions.next =
-          clock.now() + (bodies ? Math.max(fetchMicros, timeouts.base()) / 4 : fetchMicros / 2);
+          clock.now()
+              + (bodies
+                  ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4)
+                  : fetchMicros / 2);
     }
   }
 
@@ -155,8 +161,11 @@ public final class ValueFetcher implements Lacking {
     int leader = regency.leaderAt(slot.instance, propose.regency());
     if (!pool.isSigned() && overdue) {
       out.broadcast(missing);
-      for (Digest digest : lacking) {
-        pool.complain(slot.proposedOrNull(digest), self);
+      Set<Digest> lacked = new HashSet<>(lacking);
+      for (Reference proposed : propose.batch().references()) {
+        if (lacked.remove(proposed.digest())) {
+          pool.complain(proposed, self);
+        }
       }
     } else if (leader != self) {
       out.send(leader, missing);

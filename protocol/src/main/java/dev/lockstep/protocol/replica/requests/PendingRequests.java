@@ -177,13 +177,11 @@ final class PendingRequests {
 
   /** Something was added to a session, or is not in flight any more. */
   private void makeAvailable(SessionLane lane) {
-    SessionLane.forEachAt(
-        lane.first(),
-        first -> {
-          if (first.isReady()) {
-            chooser.makeAvailable(first);
-          }
-        });
+    for (PooledRequest first = lane.first(); first != null; first = first.variant) {
+      if (first.isReady()) {
+        chooser.makeAvailable(first);
+      }
+    }
   }
 
   /**
@@ -313,12 +311,7 @@ final class PendingRequests {
    * A session is over: what is still pending in it can have no effect any more, and goes (RULES 9).
    */
   void ended(long session, long nowMicros, RequestPool.Lost lost) {
-    SessionLane lane = lanes.anyOrNull(session);
-    while (lane != null) {
-      SessionLane next = lane.rival;
-      drop(lane, nowMicros, lost);
-      lane = next;
-    }
+    lanes.all(session).forEach(lane -> drop(lane, nowMicros, lost));
   }
 
   /** Drops what has waited since before this time for a session that was not opened. */

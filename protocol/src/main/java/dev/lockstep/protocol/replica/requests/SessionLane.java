@@ -25,11 +25,6 @@ final class SessionLane {
   /** In the queue of its client. */
   final Line.Place<SessionLane> place = new Line.Place<>(this);
 
-  /**
-   * What another client has pending in the same session, or null: all but one of them invented it.
-   */
-  SessionLane rival;
-
   /** Most places of the ring, a power of two. */
   private final int most;
 

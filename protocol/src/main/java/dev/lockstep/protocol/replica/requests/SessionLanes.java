@@ -2,45 +2,69 @@ package dev.lockstep.protocol.replica.requests;
 
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.state.SessionMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The sessions in which something is pending, of all clients. A session has one client, but others
- * may name it before it is opened; so behind the lane of one stand those of its rivals. Each of
- * them takes an identity.
+ * may name it before it is opened; however many do, each lane is found in two steps.
  */
 final class SessionLanes {
   private final SessionMap<SessionLane> first = new SessionMap<>();
 
+  /** Lanes that came while another had the place in {@link #first}; no map is empty. */
+  private final SessionMap<Map<ClientId, SessionLane>> rivals = new SessionMap<>();
+
   /** What the client has pending in the session, or null. */
   SessionLane getOrNull(ClientId client, long session) {
     SessionLane lane = first.get(session);
-    while (lane != null && !lane.queue().client().equals(client)) {
-      lane = lane.rival;
+    if (lane != null && lane.queue().client().equals(client)) {
+      return lane;
     }
-    return lane;
+    Map<ClientId, SessionLane> others = rivals.get(session);
+    return others == null ? null : others.get(client);
   }
 
-  /** What somebody has pending in the session, or null. */
-  SessionLane anyOrNull(long session) {
-    return first.get(session);
+  /** What anybody has pending in the session, as a copy. */
+  List<SessionLane> all(long session) {
+    Map<ClientId, SessionLane> others = rivals.get(session);
+    List<SessionLane> all = new ArrayList<>(others == null ? List.of() : others.values());
+    SessionLane lane = first.get(session);
+    if (lane != null) {
+      all.add(lane);
+    }
+    return all;
   }
 
   void add(SessionLane lane) {
     lane.queue().lanes.add(lane.place);
-    lane.rival = first.put(lane.session(), lane);
+    long session = lane.session();
+    if (first.get(session) == null) {
+      first.put(session, lane);
+      return;
+    }
+    if (rivals.get(session) == null) {
+      rivals.put(session, new LinkedHashMap<>());
+    }
+    rivals.get(session).put(lane.queue().client(), lane);
   }
 
+  /** Does nothing if it is not here. */
   void remove(SessionLane lane) {
-    lane.queue().lanes.remove(lane.place);
-    SessionLane head = first.remove(lane.session());
-    SessionLane rest = head == lane ? lane.rival : head;
-    for (SessionLane each = rest; each != null; each = each.rival) {
-      if (each.rival == lane) {
-        each.rival = lane.rival;
-      }
+    if (!lane.queue().lanes.remove(lane.place)) {
+      return;
     }
-    if (rest != null) {
-      first.put(lane.session(), rest);
+    long session = lane.session();
+    if (first.get(session) == lane) {
+      first.remove(session);
+      return;
+    }
+    Map<ClientId, SessionLane> others = rivals.get(session);
+    others.remove(lane.queue().client());
+    if (others.isEmpty()) {
+      rivals.remove(session);
     }
   }
 }

@@ -89,6 +89,9 @@ final class Vouches {
   /** Members whose question for the request is open, ascending; forgets them. */
   List<Integer> takeAskers(Digest digest) {
     List<Integer> taken = List.of();
+    if (askers.isEmpty()) {
+      return taken;
+    }
     for (Map.Entry<Integer, Map<Digest, Boolean>> each : askers.entrySet()) {
       if (each.getValue().remove(digest) != null) {
         if (taken.isEmpty()) {

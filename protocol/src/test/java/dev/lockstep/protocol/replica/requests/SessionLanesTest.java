@@ -43,12 +43,13 @@ class SessionLanesTest {
         for (SessionLane rival : rivals) {
           assertThat(lanes.getOrNull(rival.queue().client(), 5)).isSameAs(rival);
         }
+        assertThat(lanes.all(5)).containsExactlyInAnyOrderElementsOf(rivals);
         SessionLane gone = rivals.remove(0);
         lanes.remove(gone);
         assertThat(lanes.getOrNull(gone.queue().client(), 5)).isNull();
         assertThat(gone.queue().lanes).isEmpty();
       }
-      assertThat(lanes.anyOrNull(5)).isNull();
+      assertThat(lanes.all(5)).isEmpty();
     }
   }
 }
