@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /**
  * The layout of a checkpoint's file, complete or not. Big-endian:
@@ -42,11 +43,20 @@ final class CheckpointFile {
 
   /** Afterwards the file only needs to be forced. */
   static void writeManifest(DiskFile file, CheckpointManifest manifest) throws IOException {
-    byte[] bytes = manifest.encode();
-    ByteBuffer out = ByteBuffer.allocate(bytes.length + TRAILER);
-    out.put(bytes).putInt(bytes.length).putInt(Frame.crc(bytes, 0, bytes.length));
-    out.putLong(END_MAGIC);
-    file.write(out.flip(), CONTENT + manifest.totalBytes());
+    long start = CONTENT + manifest.totalBytes();
+    int length = 0;
+    CRC32C crc = new CRC32C();
+    for (byte[] part : manifest.encodeInParts()) {
+      crc.update(part);
+      // In pieces: Java copies what is written into a native buffer as long, and keeps that.
+      for (int from = 0; from < part.length; from += CheckpointManifest.PIECE_BYTES) {
+        int count = Math.min(CheckpointManifest.PIECE_BYTES, part.length - from);
+        file.write(ByteBuffer.wrap(part, from, count).slice(), start + length);
+        length += count;
+      }
+    }
+    ByteBuffer trailer = ByteBuffer.allocate(TRAILER).putInt(length).putInt((int) crc.getValue());
+    file.write(trailer.putLong(END_MAGIC).flip(), start + length);
   }
 
   /** Null if the file is not a complete checkpoint of that cluster and instance. */

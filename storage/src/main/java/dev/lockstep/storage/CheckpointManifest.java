@@ -70,10 +70,18 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
   }
 
   public byte[] encode() {
-    Encoder out = new Encoder(64 + head.length() + pieces.size() * Digest.BYTES);
-    out.u8(VERSION).i64(instance).bytes(head).i64(totalBytes).i32(pieces.size());
-    pieces.forEach(out::digest);
+    List<byte[]> parts = encodeInParts();
+    Encoder out = new Encoder(parts.stream().mapToInt(part -> part.length).sum());
+    parts.forEach(out::raw);
     return out.toByteArray();
+  }
+
+  /** The same bytes without a copy of the head, which may be long. */
+  List<byte[]> encodeInParts() {
+    Encoder before = new Encoder().u8(VERSION).i64(instance).i32(head.length());
+    Encoder after = new Encoder().i64(totalBytes).i32(pieces.size());
+    pieces.forEach(after::digest);
+    return List.of(before.toByteArray(), head.array(), after.toByteArray());
   }
 
   /** Refuses all bytes but those of a manifest; they may come from anybody. */

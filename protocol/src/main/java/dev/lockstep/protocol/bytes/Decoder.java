@@ -62,6 +62,17 @@ public final class Decoder {
     }
   }
 
+  /** Passes over what {@link #bytes} would copy, and returns its length. */
+  public int skipBytes(int most, String what) throws DecodeException {
+    int length = i32();
+    if (length < 0 || length > most) {
+      throw refuse(what + " of " + length + " bytes, not 0 to " + most);
+    }
+    need(length);
+    position += length;
+    return length;
+  }
+
   /** An unsigned byte. */
   public int u8() throws DecodeException {
     need(1);
@@ -108,17 +119,10 @@ public final class Decoder {
 
   /** A length-prefixed byte string of at most {@code most} bytes. */
   public Bytes bytes(int most, String what) throws DecodeException {
-    int length = i32();
-    if (length < 0 || length > most) {
-      throw refuse(what + " of " + length + " bytes, not 0 to " + most);
-    }
-    need(length);
-    if (length == 0) {
-      return Bytes.EMPTY;
-    }
-    byte[] copy = Arrays.copyOfRange(input, position, position + length);
-    position += length;
-    return new Bytes(copy);
+    int length = skipBytes(most, what);
+    return length == 0
+        ? Bytes.EMPTY
+        : new Bytes(Arrays.copyOfRange(input, position - length, position));
   }
 
   /**

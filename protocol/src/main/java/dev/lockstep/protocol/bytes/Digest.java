@@ -24,7 +24,13 @@ public record Digest(long a, long b, long c, long d) implements Comparable<Diges
   // Java finds it as a service, and nothing here depends on it.
   private static final Optional<Provider> NATIVE = nativeProvider();
 
-  private static final ThreadLocal<MessageDigest> SHA256 = ThreadLocal.withInitial(Digest::sha256);
+  /** For no more bytes than these, the call of native code takes longer than the JDK's hashing. */
+  private static final int FEW_BYTES = 256;
+
+  private static final ThreadLocal<MessageDigest> FOR_MANY =
+      ThreadLocal.withInitial(() -> sha256(NATIVE));
+  private static final ThreadLocal<MessageDigest> FOR_FEW =
+      ThreadLocal.withInitial(() -> sha256(Optional.empty()));
 
   private static Optional<Provider> nativeProvider() {
     try {
@@ -38,10 +44,10 @@ public record Digest(long a, long b, long c, long d) implements Comparable<Diges
     }
   }
 
-  private static MessageDigest sha256() {
+  private static MessageDigest sha256(Optional<Provider> provider) {
     try {
-      return NATIVE.isPresent()
-          ? MessageDigest.getInstance("SHA-256", NATIVE.get())
+      return provider.isPresent()
+          ? MessageDigest.getInstance("SHA-256", provider.get())
           : MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform must offer SHA-256", e);
@@ -53,9 +59,14 @@ public record Digest(long a, long b, long c, long d) implements Comparable<Diges
     return hash(bytes, length, EMPTY, 0, 0);
   }
 
+  /** The same of so many bytes from a position on. */
+  public static Digest hash(byte[] bytes, int from, int length) {
+    return hash(EMPTY, 0, bytes, from, length);
+  }
+
   /** The same of these bytes followed by some of {@code more}, without copying them together. */
   static Digest hash(byte[] bytes, int length, byte[] more, int from, int moreLength) {
-    MessageDigest sha = SHA256.get();
+    MessageDigest sha = (moreLength > FEW_BYTES - length ? FOR_MANY : FOR_FEW).get();
     sha.update(bytes, 0, length);
     sha.update(more, from, moreLength);
     return BigEndian.digest(sha.digest(), 0);

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.bytes;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -31,6 +32,14 @@ public final class Encoder {
 
   private void grow(int more) {
     buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + more));
+  }
+
+  /**
+   * Just so many bytes are to follow: a long value then stands in one array, which is not copied.
+   */
+  public Encoder expect(int more) {
+    buffer = Arrays.copyOf(buffer, Math.addExact(length, more));
+    return this;
   }
 
   public Encoder u8(int value) {
@@ -78,18 +87,16 @@ public final class Encoder {
   /** A domain separation label in front of what is hashed or signed. */
   public Encoder label(String ascii) {
     u8(ascii.length());
-    for (int i = 0; i < ascii.length(); i++) {
-      u8(ascii.charAt(i));
-    }
-    return this;
+    return raw(ascii.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   public int length() {
     return length;
   }
 
+  /** What was written. A buffer that is full is given away: whatever follows goes to a new one. */
   public byte[] toByteArray() {
-    return Arrays.copyOf(buffer, length);
+    return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
   }
 
   /** SHA-256 of what was written so far. */

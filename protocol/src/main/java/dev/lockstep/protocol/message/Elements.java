@@ -26,6 +26,9 @@ public final class Elements {
   private static final int STOP_DATA_LEAST = 8 + 4 + 8 + 8 + 4 + 4 + 4;
   private static final int SIGNED_STOP_DATA_LEAST = STOP_DATA_LEAST + 4;
 
+  /** Of a reply without its result. */
+  private static final int REPLY_BYTES = 2 + 4 + 8 + 8 + Digest.BYTES + 1 + Digest.BYTES + 1 + 8;
+
   /** Most views in one message. */
   private static final int VIEWS = 64;
 
@@ -93,11 +96,38 @@ public final class Elements {
 
   // ---- batches ------------------------------------------------------------------------------
 
-  /** Enough for a batch, the certificate of a small group and these bodies: no buffer grows. */
-  public static int capacity(Batch batch, List<Request> bodies) {
-    int bytes = 1024 + batch.references().size() * Reference.BYTES;
+  /** Exact for what is sent most and for what is long, so that their bytes are not copied again. */
+  static int capacity(Message message) {
+    if (message instanceof Message.Reply reply) {
+      return REPLY_BYTES + (reply.result() == null ? 0 : 4 + reply.result().length());
+    } else if (message instanceof Message.ClientRequest request) {
+      return 2 + size(request.request()) + 4 + 8;
+    } else if (message instanceof Message.Propose propose) {
+      return 2 + 8 + 8 + size(propose.batch(), propose.inlined());
+    } else if (message instanceof Message.Decision decision) {
+      return 2 + size(decision.batch(), decision.bodies()) + size(decision.certificate());
+    }
+    return 256;
+  }
+
+  /** How many bytes are written of a batch and a list of bodies. */
+  public static int size(Batch batch, List<Request> bodies) {
+    int bytes = BATCH_LEAST + batch.references().size() * Reference.BYTES + 4;
     for (Request body : bodies) {
-      bytes += body.weight();
+      bytes += size(body);
+    }
+    return bytes;
+  }
+
+  private static int size(Request request) {
+    return REQUEST_LEAST + request.operation().length() + request.signature().length();
+  }
+
+  /** How many bytes are written of a certificate. */
+  public static int size(Certificate certificate) {
+    int bytes = CERTIFICATE_LEAST;
+    for (Certificate.Vote vote : certificate.votes()) {
+      bytes += VOTE_LEAST + vote.signature().length();
     }
     return bytes;
   }

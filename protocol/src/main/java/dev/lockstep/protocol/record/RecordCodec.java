@@ -64,9 +64,11 @@ public final class RecordCodec {
 
   private static int capacity(Record record) {
     if (record instanceof Wrote wrote) {
-      return Elements.capacity(wrote.batch(), wrote.bodies());
+      return 2 + 8 + 8 + Elements.size(wrote.batch(), wrote.bodies());
     } else if (record instanceof Decided decided) {
-      return Elements.capacity(decided.batch(), decided.bodies());
+      return 2
+          + Elements.size(decided.certificate())
+          + Elements.size(decided.batch(), decided.bodies());
     }
     return 256;
   }

@@ -307,7 +307,7 @@ public final class ReplyCache implements ReplicatedPart {
    */
   @Override
   public Bytes snapshot() {
-    Encoder out = new Encoder((int) Math.min(64 << 20, 4096 + heldBytes)).u8(VERSION);
+    Encoder out = new Encoder(4096).u8(VERSION);
     Map<HeldReply, Integer> numbers = new IdentityHashMap<>();
     out.i64(lastInstance).i64(timeMicros).i32(sessions.size());
     for (Session session : ascending()) {
@@ -330,7 +330,7 @@ public final class ReplyCache implements ReplicatedPart {
         put(opened.full, out, numbers);
       }
     }
-    out.i32(byPosition.size());
+    out.i32(byPosition.size()).expect((int) heldBytes - byPosition.size() * (OVERHEAD_BYTES - 8));
     for (HeldReply held : byPosition) {
       out.i32(numbers.get(held)).bytes(held.result);
     }

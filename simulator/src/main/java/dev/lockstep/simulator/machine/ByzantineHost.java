@@ -205,14 +205,9 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
     }
     SimDisk.Stored stored = cores[0].machine().disk().checkpointOrNull(instance);
     int states = manifest.statePieces().size();
-    try {
-      return piece < states
-          ? CheckpointHead.piece(
-              CheckpointHead.state(stored.checkpoint().head()), piece * pieceBytes(), pieceBytes())
-          : SimDisk.piece(stored.content(), piece - states, pieceBytes());
-    } catch (DecodeException e) {
-      throw new IllegalStateException("a checkpoint that the core itself made", e);
-    }
+    return piece < states
+        ? CheckpointHead.piece(stored.checkpoint().head(), manifest, piece, pieceBytes())
+        : SimDisk.piece(stored.content(), piece - states, pieceBytes());
   }
 
   @Override

@@ -40,17 +40,44 @@ public record CheckpointHead(
   /** Most parts that are read: bytes of others must not become a list without end. */
   private static final int PARTS = 16;
 
+  /** Where an encoded head has its state: behind the length of it. */
+  private static final int STATE_AT = Integer.BYTES;
+
   public Bytes state() {
-    int bytes = parts.stream().mapToInt(Bytes::length).sum();
-    Encoder out = new Encoder(64 + bytes + 32 * headers.size());
+    return new Bytes(putState(new Encoder(stateBytes())).toByteArray());
+  }
+
+  private int stateBytes() {
+    return 1
+        + 8
+        + 4
+        + Digest.BYTES * headers.size()
+        + parts.stream().mapToInt(part -> 4 + part.length()).sum();
+  }
+
+  private Encoder putState(Encoder out) {
     out.u8(VERSION).i64(instance).i32(headers.size());
     headers.forEach(out::digest);
     parts.forEach(out::bytes);
+    return out;
+  }
+
+  /**
+   * Its state and certificates as they are stored. Held replies are many megabytes: copied once.
+   */
+  public Bytes encode() {
+    Encoder out = putState(encoder(stateBytes(), certificates).i32(stateBytes()));
+    Elements.putCertificates(out, certificates);
     return new Bytes(out.toByteArray());
   }
 
+  private static Encoder encoder(int stateBytes, List<Certificate> certificates) {
+    return new Encoder(
+        STATE_AT + stateBytes + 4 + certificates.stream().mapToInt(Elements::size).sum());
+  }
+
   public static Bytes encode(Bytes state, List<Certificate> certificates) {
-    Encoder out = new Encoder(256 + state.length()).bytes(state);
+    Encoder out = encoder(state.length(), certificates).bytes(state);
     Elements.putCertificates(out, certificates);
     return new Bytes(out.toByteArray());
   }
@@ -130,32 +157,31 @@ public record CheckpointHead(
     return true;
   }
 
-  /**
-   * What others are told of a checkpoint; its hash is that of the state.
-   *
-   * @throws DecodeException if its head is not one
-   */
-  public static Manifest manifest(Checkpoint checkpoint, int pieceBytes) throws DecodeException {
-    return manifest(state(checkpoint.head()), checkpoint, pieceBytes);
+  /** The certificates of an encoded head; its state is neither read nor copied. */
+  static List<Certificate> certificates(Bytes head, CodecLimits limits) throws DecodeException {
+    Decoder in = new Decoder(head.array(), limits);
+    in.skipBytes(STATE_BYTES, "state");
+    return Elements.certificates(in, limits.window());
   }
 
-  static Manifest manifest(Bytes state, Checkpoint checkpoint, int pieceBytes) {
+  /** What a checkpoint consists of, with its state cut into pieces of so many bytes. */
+  public static Manifest manifest(Checkpoint checkpoint, int pieceBytes) throws DecodeException {
+    byte[] head = checkpoint.head().array();
+    int bytes = new Decoder(head, CodecLimits.DEFAULTS).skipBytes(STATE_BYTES, "state");
     List<Digest> pieces = new ArrayList<>();
-    for (int from = 0; from < state.length(); from += pieceBytes) {
-      pieces.add(Digest.hash(piece(state, from, pieceBytes).array()));
+    for (int from = 0; from < bytes; from += pieceBytes) {
+      pieces.add(Digest.hash(head, STATE_AT + from, Math.min(pieceBytes, bytes - from)));
     }
     return new Manifest(
-        checkpoint.instance(),
-        state.length(),
-        pieces,
-        checkpoint.contentBytes(),
-        checkpoint.pieces());
+        checkpoint.instance(), bytes, pieces, checkpoint.contentBytes(), checkpoint.pieces());
   }
 
-  /** The piece of a state that begins at this byte. */
-  public static Bytes piece(Bytes state, int from, int pieceBytes) {
-    return new Bytes(
-        Arrays.copyOfRange(
-            state.array(), from, (int) Math.min(state.length(), (long) from + pieceBytes)));
+  /**
+   * A piece of the state in an encoded head that has a {@link #manifest}; the last may be shorter.
+   */
+  public static Bytes piece(Bytes head, Manifest manifest, int index, int pieceBytes) {
+    int from = index * pieceBytes;
+    int length = Math.min(pieceBytes, manifest.stateBytes() - from);
+    return new Bytes(Arrays.copyOfRange(head.array(), STATE_AT + from, STATE_AT + from + length));
   }
 }

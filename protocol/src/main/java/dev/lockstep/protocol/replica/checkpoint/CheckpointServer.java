@@ -119,7 +119,7 @@ public final class CheckpointServer {
     charge(to, one, EMPTY_BYTES + one.manifest.pieceLength(index, pieceBytes));
     int statePieces = one.manifest.statePieces().size();
     if (index < statePieces) {
-      Bytes piece = CheckpointHead.piece(one.state, index * pieceBytes, pieceBytes);
+      Bytes piece = CheckpointHead.piece(one.head, one.manifest, index, pieceBytes);
       out.send(to, new Message.Piece(fetch.instance(), index, piece));
     } else {
       storage.readPiece(to, fetch.instance(), index - statePieces);

@@ -1,10 +1,8 @@
 package dev.lockstep.protocol.replica.checkpoint;
 
-import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.CheckpointStorage;
 import dev.lockstep.protocol.port.Event;
@@ -130,8 +128,7 @@ public final class Checkpoints implements DeliveryListener {
     }
     CheckpointHead head = protocolState.executed(noted);
     noted = null;
-    storage.checkpoint(
-        instance, CheckpointHead.encode(head.state(), head.certificates()), provisional);
+    storage.checkpoint(instance, head.encode(), provisional);
   }
 
   /** Storage has it. Returns the hash of the state, or null if nobody waits for it any more. */
@@ -170,10 +167,10 @@ public final class Checkpoints implements DeliveryListener {
 
   private KeptCheckpoint made(Checkpoint checkpoint) {
     try {
-      CheckpointHead head = CheckpointHead.decode(checkpoint.head(), codecLimits);
-      Bytes state = CheckpointHead.state(checkpoint.head());
-      Manifest manifest = CheckpointHead.manifest(state, checkpoint, pieceBytes);
-      return new KeptCheckpoint(state, manifest, head.certificates());
+      return new KeptCheckpoint(
+          checkpoint.head(),
+          CheckpointHead.manifest(checkpoint, pieceBytes),
+          CheckpointHead.certificates(checkpoint.head(), codecLimits));
     } catch (DecodeException e) {
       throw new IllegalStateException(
           "the checkpoint at instance " + checkpoint.instance() + " is not what was stored", e);

@@ -14,8 +14,8 @@ final class KeptCheckpoint {
 
   final long instance;
 
-  /** The protocol's part of the state, whole. */
-  final Bytes state;
+  /** The protocol's part of the state, whole, as {@link CheckpointHead#encode} wrote it. */
+  final Bytes head;
 
   final Manifest manifest;
   final Digest hash;
@@ -30,9 +30,9 @@ final class KeptCheckpoint {
   /** When somebody asked for it first after nobody had for long, in microseconds. */
   private long pinnedSince;
 
-  KeptCheckpoint(Bytes state, Manifest manifest, List<Certificate> certificates) {
+  KeptCheckpoint(Bytes head, Manifest manifest, List<Certificate> certificates) {
     this.instance = manifest.instance();
-    this.state = state;
+    this.head = head;
     this.manifest = manifest;
     this.hash = manifest.hash();
     this.certificates = certificates;

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -15,6 +16,7 @@ import dev.lockstep.protocol.replica.DecisionChain;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Views;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,6 +56,7 @@ class CheckpointHeadTest {
     for (long instance : new long[] {1, 2, 3, 9}) {
       CheckpointHead head = head(instance);
       assertThat(CheckpointHead.decode(encoded(head), LIMITS)).isEqualTo(head);
+      assertThat(head.encode()).isEqualTo(encoded(head));
       assertThat(CheckpointHead.state(encoded(head))).isEqualTo(head.state());
     }
   }
@@ -129,5 +132,21 @@ class CheckpointHeadTest {
 
   private static Manifest manifest(Bytes head, List<Digest> content) throws DecodeException {
     return CheckpointHead.manifest(new Checkpoint(9, head, 13, content), 10);
+  }
+
+  /** Copies of the held replies keep the protocol waiting, and a leader was deposed for them. */
+  @Test
+  void aLongStateIsCopiedOnceOnItsWayToItsManifest() throws DecodeException {
+    int bytes = 32 << 20;
+    CheckpointHead some = head(9);
+    CheckpointHead head =
+        new CheckpointHead(
+            9, some.headers(), some.certificates(), List.of(SESSIONS, new Bytes(new byte[bytes])));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    Bytes encoded = head.encode();
+    CheckpointHead.manifest(new Checkpoint(9, encoded, 0, List.of()), CodecLimits.PIECE_BYTES);
+    assertThat(CheckpointHead.certificates(encoded, LIMITS)).isEqualTo(some.certificates());
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(2L * bytes);
   }
 }
