@@ -313,6 +313,7 @@ final class Assembly extends AllFacts {
         views,
         clock,
         out,
+        log,
         window,
         voice,
         peers,

@@ -327,13 +327,9 @@ class ReplicaBoundsTest {
     assertThat(floodWithClaims(budget + 1, 100)).isZero();
   }
 
-  /**
-   * A client that has more under way than it may can only lie about it, and the leader knows. What
-   * it refuses leaves gaps, and nothing behind a gap is proposed.
-   */
+  /** They may be true: the others may have another leader by now. */
   @Test
-  void nobodyHasAnAnswerToWhatTheLeaderDidNotPropose() {
-    assertThat(floodWithClaims(1, 100)).isEqualTo(50);
-    assertThat(harness.replica.status().pendingRequests()).isEqualTo(50);
+  void aLeaderThatDecidesNothingRefusesNoClaimsOfAnswers() {
+    assertThat(floodWithClaims(1, 100)).isZero();
   }
 }

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.Execution;
 import dev.lockstep.protocol.replica.facts.Cost;
+import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Regency;
@@ -47,6 +48,7 @@ public final class Admission implements BodyIntake {
   private final Window window;
   private final Voice voice;
   private final Peers peers;
+  private final InventedAnswers answers;
   private final Regency regency;
   private final PeerCosts costs;
   private final RequestCarrier carrier;
@@ -63,6 +65,7 @@ public final class Admission implements BodyIntake {
       ViewHistory views,
       Clock clock,
       Outbox out,
+      DecisionLog log,
       Window window,
       Voice voice,
       Peers peers,
@@ -84,6 +87,7 @@ public final class Admission implements BodyIntake {
     this.voice = voice;
     this.peers = peers;
     this.regency = regency;
+    answers = new InventedAnswers(log, window, regency, pool);
     this.costs = costs;
     this.carrier = carrier;
     this.timeouts = timeouts;
@@ -117,7 +121,7 @@ public final class Admission implements BodyIntake {
     if (pool.isHalfFull(client) && peers.isLagging()) {
       pool.onAnswered(client, request.session(), message.answered(), clock.now());
     }
-    if (isInvented(client, message)) {
+    if (answers.isInvented(client, message)) {
       out.count(Event.OVER_BUDGET);
       replies.refuse(request, message.replier(), Message.Outcome.BUSY);
       return;
@@ -140,18 +144,6 @@ public final class Admission implements BodyIntake {
       case VOID -> replies.again(request, message.replier());
       case EQUIVOCATION -> out.count(Event.EQUIVOCATING_CLIENT);
     }
-  }
-
-  /**
-   * Whether the client claims an answer that nobody can have given, since this replica leads and
-   * did not propose the request: so it has more under way in its session than it may. A leader that
-   * does not know yet that it was deposed may wrong a correct client, who has all it needs from the
-   * others.
-   */
-  private boolean isInvented(ClientId client, Message.ClientRequest message) {
-    return regency.isSynced()
-        && regency.isLeader()
-        && pool.isUnproposed(client, message.request().session(), message.answered());
   }
 
   private void onRead(Request request, int replier) {

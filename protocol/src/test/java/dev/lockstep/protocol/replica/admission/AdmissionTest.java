@@ -35,6 +35,7 @@ class AdmissionTest {
             facts.views,
             facts.clock,
             facts.out,
+            facts.log,
             facts.window,
             facts.voice,
             facts.peers,
