@@ -51,6 +51,19 @@ final class Ballot {
     return replies[member] != null;
   }
 
+  /** Whether somebody gave the same whole result with the same digest, which was checked then. */
+  boolean hasWhole(Message.Reply reply) {
+    for (Message.Reply known : replies) {
+      if (known != null
+          && known.result() != null
+          && agree(known, reply, null)
+          && known.result().equals(reply.result())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   Outcome outcome(int member) {
     return replies[member].outcome();
   }
@@ -119,8 +132,12 @@ final class Ballot {
 
   /** A result that one of these members sent whole, or null. */
   Bytes whole(long members) {
-    List<Bytes> results = results(members);
-    return results.isEmpty() ? null : results.get(0);
+    for (int i = 0; i < replies.length; i++) {
+      if ((members & 1L << i) != 0 && replies[i] != null && replies[i].result() != null) {
+        return replies[i].result();
+      }
+    }
+    return null;
   }
 
   /** The results that these members sent whole, in the order of members. */

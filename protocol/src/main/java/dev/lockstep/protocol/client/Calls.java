@@ -150,7 +150,7 @@ final class Calls {
 
   /** Sends what waits for room under the limits of the client: reads and sessions in turn. */
   void sendWaiting() {
-    boolean any = true;
+    boolean any = !waiting.isEmpty() || !waitingReads.isEmpty();
     while (any) {
       any = sendWaitingRead() | sendOfFirstSession();
     }
@@ -285,11 +285,13 @@ final class Calls {
     Session session = pending.session;
     finish(pending, result);
     // Nobody waits for the replies of those whose callers timed out.
-    List<Pending> earlier =
-        new ArrayList<>(session.outstanding.headMap(pending.request.sequence()).values());
-    for (Pending before : earlier) {
-      if (before.call == null) {
-        release(before);
+    if (session.outstanding.lowerKey(pending.request.sequence()) != null) {
+      List<Pending> earlier =
+          new ArrayList<>(session.outstanding.headMap(pending.request.sequence()).values());
+      for (Pending before : earlier) {
+        if (before.call == null) {
+          release(before);
+        }
       }
     }
     sendQueued(session);
@@ -358,7 +360,9 @@ final class Calls {
 
   private void release(Pending pending) {
     sender.forget(pending);
-    waitingReads.remove(pending);
+    if (pending.kind == Request.Kind.UNORDERED) {
+      waitingReads.remove(pending);
+    }
     pending.session.remove(pending);
   }
 }

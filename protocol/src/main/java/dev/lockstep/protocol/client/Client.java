@@ -125,6 +125,8 @@ public final class Client {
       calls.onTimeout(pending);
     } else if (pending.giveUpAt <= now) {
       sessions.giveUpClose(pending);
+    } else if (pending.askAt <= now) {
+      sender.askNow(pending);
     } else if (pending.orderAt <= now) {
       calls.order(pending);
     } else if (pending.request == null) {

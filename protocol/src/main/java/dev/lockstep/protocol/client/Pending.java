@@ -2,6 +2,7 @@ package dev.lockstep.protocol.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.state.Line;
 
 /** A call, or an OPEN, that is queued or under way. Compared by identity. */
 final class Pending {
@@ -52,6 +53,12 @@ final class Pending {
   /** When to send again; for an OPEN without a request, when to make it. */
   long sendAt = Long.MAX_VALUE;
 
+  /** When one of {@link #agreeing} is asked for the result, since the replier has not sent it. */
+  long askAt = Long.MAX_VALUE;
+
+  /** Members that sent the digest of the result, as a mask. */
+  long agreeing;
+
   /** When an unordered read is ordered instead. */
   long orderAt = Long.MAX_VALUE;
 
@@ -66,6 +73,8 @@ final class Pending {
 
   /** The earliest of its times: its key among the timers. */
   long wakeAt = Long.MAX_VALUE;
+
+  final Line.Place<Pending> wakePlace = new Line.Place<>(this);
 
   Pending(long number, Session session, Request.Kind kind, Call call) {
     this.number = number;
@@ -91,7 +100,7 @@ final class Pending {
   }
 
   long earliest() {
-    return Math.min(Math.min(callDeadline(), giveUpAt), Math.min(sendAt, orderAt));
+    return Math.min(Math.min(callDeadline(), giveUpAt), Math.min(Math.min(sendAt, askAt), orderAt));
   }
 
   long callDeadline() {

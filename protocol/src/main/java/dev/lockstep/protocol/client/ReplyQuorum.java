@@ -60,7 +60,8 @@ final class ReplyQuorum {
     }
     Bytes result = hasResult ? reply.result() : Bytes.EMPTY;
     return isPossible(pending.kind, outcome)
-        && ResultDigest.of(outcome, result).equals(reply.resultDigest());
+        && (pending.ballot.hasWhole(reply)
+            || ResultDigest.of(outcome, result).equals(reply.resultDigest()));
   }
 
   private static boolean isPossible(Request.Kind kind, Outcome outcome) {
@@ -99,7 +100,7 @@ final class ReplyQuorum {
 
   /**
    * The result that these members agree on. If none of them sent more than its digest, the next of
-   * them is asked at once (RULES 30), and it is null.
+   * them is asked soon (RULES 30), and it is null.
    */
   Bytes wholeOrAsk(Pending pending, long members) {
     Bytes whole = pending.ballot.whole(members);

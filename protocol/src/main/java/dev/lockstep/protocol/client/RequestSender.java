@@ -10,10 +10,9 @@ import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeSet;
 
 /**
  * Signs requests, sends them to the members of the view, and sends them again, with back-off and
@@ -22,6 +21,9 @@ import java.util.TreeSet;
  * way.
  */
 final class RequestSender {
+  /** For so long a member that let a result be waited for is not named as the replier. */
+  static final long PASSED_OVER_MICROS = 1_000_000;
+
   private final ClientConfig config;
   private final QuorumRule rule;
   private final Signer signer;
@@ -30,6 +32,10 @@ final class RequestSender {
   private View view;
   private QuorumSystem quorums;
   private HeldResults held;
+
+  /** By position in the view. */
+  private long[] passedOverUntil;
+
   private long now;
   private long wall;
   private long nextNumber;
@@ -44,10 +50,7 @@ final class RequestSender {
 
   private final AnswerTimes answerTimes = new AnswerTimes();
 
-  private final TreeSet<Pending> timers =
-      new TreeSet<>(
-          Comparator.<Pending>comparingLong(pending -> pending.wakeAt)
-              .thenComparingLong(pending -> pending.number));
+  private final Wakeups timers = new Wakeups();
 
   /**
    * @param signer may be null unless the view has signed requests
@@ -68,6 +71,8 @@ final class RequestSender {
     view = next;
     quorums = new QuorumSystem(next, rule);
     held = new HeldResults(next.size());
+    passedOverUntil = new long[next.size()];
+    Arrays.fill(passedOverUntil, Long.MIN_VALUE);
   }
 
   private static boolean isSigned(View view) {
@@ -119,28 +124,19 @@ final class RequestSender {
 
   /** Its times changed. */
   void schedule(Pending pending) {
-    unschedule(pending);
-    pending.wakeAt = pending.earliest();
-    if (pending.wakeAt != Long.MAX_VALUE) {
-      timers.add(pending);
-    }
-  }
-
-  private void unschedule(Pending pending) {
-    if (pending.wakeAt != Long.MAX_VALUE) {
-      timers.remove(pending);
-      pending.wakeAt = Long.MAX_VALUE;
-    }
+    timers.set(pending, pending.earliest());
   }
 
   /** Something whose time has come, or null. */
   Pending dueOrNull() {
-    return timers.isEmpty() || timers.first().wakeAt > now ? null : timers.first();
+    Pending first = timers.firstOrNull();
+    return first == null || first.wakeAt > now ? null : first;
   }
 
   /** When the next time comes, or {@link Long#MAX_VALUE}. */
   long nextDeadline() {
-    return timers.isEmpty() ? Long.MAX_VALUE : timers.first().wakeAt;
+    Pending first = timers.firstOrNull();
+    return first == null ? Long.MAX_VALUE : first.wakeAt;
   }
 
   /** The request with the digest if it is under way, else null. */
@@ -177,11 +173,20 @@ final class RequestSender {
 
   /** Sends to all members of the view with an empty ballot and from the shortest interval on. */
   private void start(Pending pending) {
-    pending.replier = (int) (pending.number % view.size());
+    pending.replier = replierFor(pending);
     pending.ballot = new Ballot(quorums, held);
     pending.launchedAt = now;
     pending.intervalMicros = config.timing().retransmitMicros();
     sendToAll(pending);
+  }
+
+  /** The members in turn, but for those that are passed over, unless all are. */
+  private int replierFor(Pending pending) {
+    int member = (int) (pending.number % view.size());
+    for (int i = 0; i < view.size() && now < passedOverUntil[member]; i++) {
+      member = (member + 1) % view.size();
+    }
+    return member;
   }
 
   private Request signed(Request request) {
@@ -215,6 +220,7 @@ final class RequestSender {
 
   private void sendToAll(Pending pending) {
     pending.askedForWhole = false;
+    pending.askAt = Long.MAX_VALUE;
     pending.delayed = false;
     pending.sendAt = after(pending.intervalMicros);
     schedule(pending);
@@ -237,19 +243,39 @@ final class RequestSender {
   }
 
   /**
-   * Asks the next of these members for the whole result: once for each retry, so that a replica
-   * that changes its reply to and fro cannot make the client send as often.
+   * A quorum sent the digest of a result and nobody the result. Somebody is always last, so the
+   * replier has half as long again as the others took: to ask sends request and result once more.
    *
    * @param members positions in the view as a mask, not empty
    */
   void askForWhole(Pending pending, long members) {
-    if (pending.askedForWhole || pending.isPaused()) {
+    if (pending.askedForWhole) {
+      return;
+    }
+    pending.agreeing = members;
+    pending.askAt = Math.min(pending.askAt, after((now - pending.launchedAt) / 2));
+    if (pending.askAt <= now || pending.ballot.has(pending.replier)) {
+      askNow(pending);
+    } else {
+      schedule(pending);
+    }
+  }
+
+  /**
+   * Asks the next of those who agree for the whole result: once for each retry, so that a replica
+   * that changes its reply to and fro cannot make the client send as often.
+   */
+  void askNow(Pending pending) {
+    pending.askAt = Long.MAX_VALUE;
+    schedule(pending);
+    if (pending.isPaused()) {
       return;
     }
     pending.askedForWhole = true;
+    passedOverUntil[pending.replier] = after(PASSED_OVER_MICROS);
     do {
       pending.replier = (pending.replier + 1) % view.size();
-    } while ((members & 1L << pending.replier) == 0);
+    } while ((pending.agreeing & 1L << pending.replier) == 0);
     actions.send(view.members().get(pending.replier).replica(), message(pending));
   }
 
@@ -284,7 +310,7 @@ final class RequestSender {
 
   /** Neither sent nor woken up again, and replies to it are unknown. */
   void forget(Pending pending) {
-    unschedule(pending);
+    timers.set(pending, Long.MAX_VALUE);
     if (pending.request == null || underWay.remove(pending.request.digest()) == null) {
       return;
     }

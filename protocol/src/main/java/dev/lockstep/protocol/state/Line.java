@@ -49,6 +49,11 @@ public final class Line<T> implements Iterable<T> {
     return end.after.holder;
   }
 
+  /** The last, or null. */
+  public T lastOrNull() {
+    return end.before.holder;
+  }
+
   /** Adds it behind the last, unless it is here; returns whether it was not. */
   public boolean add(Place<T> place) {
     if (place.line == this) {

@@ -7,6 +7,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.message.Message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Which replies count and what enough of them say (RULES 29 to 31). */
@@ -114,5 +115,42 @@ class ReplyQuorumTest {
     Pending custom = launched(Request.Kind.ORDERED, throwing);
     custom.ballot.put(0, ClientParts.reply(custom, Outcome.EXECUTED, RESULT));
     assertThat(quorum.valueOrAsk(custom, 0b1)).isNull();
+  }
+
+  @Test
+  void aDigestThatWasRightBeforeCoversNoOtherResult() {
+    var good = ClientParts.reply(pending, Outcome.EXECUTED, RESULT);
+    pending.ballot.put(0, good);
+    var otherResult =
+        ClientHarness.reply(pending.request, 0, Outcome.EXECUTED, good.resultDigest(), Bytes.EMPTY);
+    var otherDigest =
+        ClientHarness.reply(pending.request, 0, Outcome.EXECUTED, Digest.ZERO, RESULT);
+    assertThat(quorum.reasonToIgnore(1, pending, good)).isNull();
+    assertThat(quorum.reasonToIgnore(1, pending, otherResult)).isEqualTo(Ignored.MALFORMED);
+    assertThat(quorum.reasonToIgnore(1, pending, otherDigest)).isEqualTo(Ignored.MALFORMED);
+  }
+
+  @Test
+  void aLateReplierIsWaitedForAndThenPassedOver() {
+    RequestSender sender = parts.sender;
+    parts.receivers();
+    sender.advance(sender.now() + 100, 0);
+    for (int position = 1; position < 4; position++) {
+      pending.ballot.put(position, ClientParts.digestOnly(pending, RESULT));
+    }
+    assertThat(quorum.valueOrAsk(pending, 0b1110)).isNull();
+    assertThat(parts.receivers()).isEmpty();
+    assertThat(sender.nextDeadline()).isEqualTo(sender.now() + 50);
+    sender.askNow(pending);
+    assertThat(parts.receivers()).containsExactly(1);
+    assertThat(repliersFrom(2)).doesNotContain(0);
+    sender.advance(sender.now() + RequestSender.PASSED_OVER_MICROS, 0);
+    assertThat(repliersFrom(6)).containsExactlyInAnyOrder(0, 1, 2, 3);
+  }
+
+  private int[] repliersFrom(int sequence) {
+    return IntStream.range(sequence, sequence + 4)
+        .map(each -> parts.launched(session, Request.Kind.ORDERED, null, each).replier)
+        .toArray();
   }
 }

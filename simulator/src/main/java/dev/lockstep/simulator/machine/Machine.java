@@ -45,6 +45,8 @@ public final class Machine {
   private boolean dying;
   private long fullUntil;
 
+  private int speedPercent = 100;
+
   /**
    * @param twin number of this machine among those of a Byzantine replica
    * @param onDeath kills the process, and starts another one at that time
@@ -144,6 +146,16 @@ public final class Machine {
       return true;
     }
     return false;
+  }
+
+  /** Its processor has this part of the usual speed from now on. */
+  public void setSpeed(int percent) {
+    speedPercent = percent;
+  }
+
+  /** How long something takes here that usually takes so long. */
+  long takes(long nanos) {
+    return nanos * 100 / speedPercent;
   }
 
   /** The wall clock is wrong by this from now on. */

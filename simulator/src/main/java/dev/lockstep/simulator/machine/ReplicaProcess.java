@@ -237,7 +237,7 @@ final class ReplicaProcess implements SimReplica {
 
   private long spent() {
     long checks = world.crypto().verifications() - checkedBefore;
-    return spent + checks * world.config().network().crypto() * 1_000;
+    return machine.takes(spent + checks * world.config().network().crypto() * 1_000);
   }
 
   private boolean isRunning() {

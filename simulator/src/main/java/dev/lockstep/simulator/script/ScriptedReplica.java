@@ -76,6 +76,11 @@ public final class ScriptedReplica {
     node.machine().resume();
   }
 
+  /** The thread of its protocol works at this part of the usual speed from now on. */
+  public void setSpeed(int percent) {
+    node.machine().setSpeed(percent);
+  }
+
   /** The clock is wrong by this from now on. */
   public void setClock(long offMicros) {
     node.machine().setClockOffset(offMicros);

@@ -27,12 +27,20 @@ public final class DecisionServer {
   /** Decisions pushed to one peer per STATUS period. */
   private static final int PUSHED = 32;
 
+  /**
+   * Their bytes. All who are ahead push the same, mostly to one who is only busy; for what is
+   * larger it asks one of them.
+   */
+  static final int PUSHED_BYTES = 128 << 10;
+
   /** Reads of the storage for one peer at the same time. */
   private static final int READS = 8;
 
   private static final class Peer {
     /** Decisions that may still be pushed to it in this period. */
     int pushesLeft = PUSHED;
+
+    long pushedBytes;
 
     /** Reads of the storage for it that are under way. */
     int reads;
@@ -71,6 +79,7 @@ public final class DecisionServer {
         peer -> {
           peer.pushesLeft = PUSHED;
           peer.pushedUpTo = 0;
+          peer.pushedBytes = 0;
           peer.asks = false;
         });
   }
@@ -85,9 +94,10 @@ public final class DecisionServer {
         t <= log.last() && peer.pushesLeft > 0 && mayHave(other);
         t++, peer.pushesLeft--) {
       DecisionLog.Entry entry = log.entryOrNull(t);
-      if (entry == null) {
+      if (entry == null || peer.pushedBytes + entry.bytes() > PUSHED_BYTES) {
         return;
       }
+      peer.pushedBytes += entry.bytes();
       send(other, entry);
       peer.pushedUpTo = t;
     }

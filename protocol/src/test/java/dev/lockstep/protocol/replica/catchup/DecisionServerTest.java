@@ -2,7 +2,11 @@ package dev.lockstep.protocol.replica.catchup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.PartFixture;
@@ -148,5 +152,28 @@ class DecisionServerTest {
     server.onRead(3, 1, List.of(facts.chain.decided(1)));
     server.onRead(77, 1, List.of());
     assertThat(facts.sent).isEmpty();
+  }
+
+  @Test
+  void whatIsLargeIsGivenToWhoAsksAndNotPushed() {
+    Request half =
+        new Request(
+            Request.Kind.ORDERED,
+            new ClientId(1, 1),
+            1,
+            1,
+            new Bytes(new byte[DecisionServer.PUSHED_BYTES / 2]),
+            Bytes.EMPTY);
+    for (int t = 1; t <= 3; t++) {
+      Batch batch = facts.emptyBatch(t, 0);
+      facts.log.append(batch, PartFixture.certificate(batch), List.of(half));
+    }
+    server.push(3, 0);
+    assertThat(decisions()).isEqualTo(1);
+    server.onPeriod();
+    server.push(3, 1);
+    assertThat(decisions()).isEqualTo(2);
+    server.onFetch(2, new Message.FetchDecisions(1, 3, BYTES));
+    assertThat(decisions()).isEqualTo(5);
   }
 }
