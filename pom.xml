@@ -56,8 +56,8 @@
     <!-- Two where tests only compute; tests of threads and processes have the machine to themselves. -->
     <lockstep.testForks>1</lockstep.testForks>
     <lockstep.testHeap>1g</lockstep.testHeap>
-    <!-- Options for the compilers of the JVM that tests run in. -->
-    <lockstep.testCompilers></lockstep.testCompilers>
+    <!-- Options for the compilers of the JVM that tests run in: it ends before much inlining has paid. -->
+    <lockstep.testCompilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5</lockstep.testCompilers>
 
     <accp.version>2.5.0</accp.version>
     <archunit.version>1.5.0</archunit.version>

@@ -47,15 +47,15 @@ import java.util.stream.Stream;
  */
 public final class ProcessCluster implements AutoCloseable {
   /**
-   * How processes of Lockstep compile: the second compiler makes small pieces of code. Left alone
+   * How processes of Lockstep compile: the second compiler makes smaller pieces of code. Left alone
    * it copies the whole path of a request into each method on it, and takes half of two processors
    * for the first minute of a group. The launch script has the same.
    */
   public static final List<String> COMPILERS =
       List.of(
-          "-XX:FreqInlineSize=50",
-          "-XX:InlineSmallCode=500",
-          "-XX:MaxInlineLevel=4",
+          "-XX:FreqInlineSize=150",
+          "-XX:InlineSmallCode=1000",
+          "-XX:MaxInlineLevel=9",
           "-XX:LoopOptsCount=5");
 
   /**
