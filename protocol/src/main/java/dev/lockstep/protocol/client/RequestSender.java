@@ -311,6 +311,8 @@ final class RequestSender {
   /** Neither sent nor woken up again, and replies to it are unknown. */
   void forget(Pending pending) {
     timers.set(pending, Long.MAX_VALUE);
+    pending.askAt = Long.MAX_VALUE; // an OPEN comes back with another request
+
     if (pending.request == null || underWay.remove(pending.request.digest()) == null) {
       return;
     }

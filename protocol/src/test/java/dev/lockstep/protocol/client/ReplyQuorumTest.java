@@ -153,4 +153,12 @@ class ReplyQuorumTest {
         .map(each -> parts.launched(session, Request.Kind.ORDERED, null, each).replier)
         .toArray();
   }
+
+  @Test
+  void nobodyIsAskedForTheResultOfWhatWasForgotten() {
+    parts.sender.advance(parts.sender.now() + 100, 0);
+    parts.sender.askForWhole(pending, 0b1110);
+    parts.sender.forget(pending);
+    assertThat(pending.earliest()).isGreaterThan(parts.sender.now() + 50);
+  }
 }
