@@ -157,6 +157,12 @@ final class SqlEvaluateCommand implements Callable<Integer> {
                 round,
                 side.processes);
         Result result = Run.run(side.database, options, side.name, line -> {});
+        if (result.failure() != null) {
+          throw new CommandFailure(
+              side.name
+                  + ": a transaction failed, so its figures would be wrong: "
+                  + result.failure());
+        }
         side.results.add(result);
         say(
             String.format(

@@ -2,6 +2,7 @@ package dev.lockstep.sql.tpcc;
 
 import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.bench.SqlStates;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,10 @@ final class Terminal {
   private final long measureNanos;
   private final long endNanos;
   private final Measurement measurement = new Measurement();
+
+  /** Not drawn from the seed: runs with the same one may follow each other on the same tables. */
+  private final String name = Long.toUnsignedString(new SecureRandom().nextLong(), 36);
+
   private Connection connectionOrNull;
   private Statements statements;
   private int payments;
@@ -86,12 +91,7 @@ final class Terminal {
     Scale scale = options.scale();
     return switch (kind) {
       case NEW_ORDER -> NewOrder.draw(draw, scale, warehouse);
-      case PAYMENT ->
-          Payment.draw(
-              draw,
-              scale,
-              warehouse,
-              Long.toString(options.seed(), 36) + "-" + number + "-" + payments++);
+      case PAYMENT -> Payment.draw(draw, scale, warehouse, name + "-" + payments++);
       case ORDER_STATUS -> OrderStatus.draw(draw, warehouse);
       case DELIVERY -> Delivery.draw(draw, warehouse);
       case STOCK_LEVEL ->

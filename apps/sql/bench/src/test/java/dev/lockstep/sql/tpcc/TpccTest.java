@@ -129,4 +129,15 @@ class TpccTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("is no result of");
   }
+
+  /** As the two variants of an evaluation do. */
+  @Test
+  void runsWithOneSeedMayFollowEachOther() throws Exception {
+    Options options = new Options(SMALL, 1, false, 0, 1, 99, List.of());
+    for (int run = 0; run < 2; run++) {
+      Result result = Run.run(database, options, "h2", any -> {});
+      assertThat(result.failure()).isNull();
+      assertThat(result.kinds().get(Kind.PAYMENT).committed()).isPositive();
+    }
+  }
 }
