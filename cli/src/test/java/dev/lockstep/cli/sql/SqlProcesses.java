@@ -189,6 +189,11 @@ final class SqlProcesses implements AutoCloseable {
   void assertDatabasesAreEqual() {
     awaitHealth(() -> false);
     Commands.Output verified = Commands.run("sql", "verify", directory.toString());
+    // A replica is healthy when it has the order; its database may still be doing the commands
+    // again.
+    for (int i = 0; i < 6 && verified.out().contains("did not answer"); i++) {
+      verified = Commands.run("sql", "verify", directory.toString());
+    }
     assertThat(verified.code()).as(verified.out() + verified.err()).isZero();
   }
 

@@ -115,7 +115,7 @@ final class SessionLinks implements AutoCloseable {
 
     @Override
     public void onReadComplete() {
-      links.flush();
+      // Nothing is sent from here.
     }
 
     @Override
@@ -159,10 +159,19 @@ final class SessionLinks implements AutoCloseable {
 
   /** Sends a message to those of some replicas to which there is a connection now. */
   void send(List<Integer> replicas, SessionMessage message) {
-    byte[] bytes = message.encode();
+    send(replicas, List.of(message));
+  }
+
+  /** The same with several, which travel together. */
+  void send(List<Integer> replicas, List<SessionMessage> messages) {
+    List<byte[]> encoded = messages.stream().map(SessionMessage::encode).toList();
     loop.execute(
         () -> {
-          replicas.forEach(replica -> links.send(replica, bytes));
+          for (int replica : replicas) {
+            for (byte[] bytes : encoded) {
+              links.send(replica, bytes);
+            }
+          }
           links.flush();
         });
   }

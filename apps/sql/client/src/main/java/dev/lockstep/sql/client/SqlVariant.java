@@ -5,8 +5,8 @@ public enum SqlVariant {
   /** The master only; the others do them when the commit is ordered. */
   STANDARD,
   /**
-   * All replicas: the others do a step once the master is known to have done it, so that little is
-   * left to do when the commit is ordered.
+   * All replicas: the others do steps, some at a time, once the master has done them, so that
+   * little is left to do when the commit is ordered.
    */
   OPTIMISED
 }

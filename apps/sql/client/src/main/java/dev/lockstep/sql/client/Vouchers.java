@@ -44,24 +44,14 @@ final class Vouchers {
   }
 
   /**
-   * Has replicas do the steps of a transaction until enough of them vouch for what the client saw;
-   * one more than the last time, which was not enough.
+   * Asks replicas, which were sent the steps of a transaction, until enough of them vouch for what
+   * the client saw; one more than the last time, which was not enough.
    *
    * @return false if too few can do them in time, or they come to something else
    */
-  boolean gather(
-      long transaction, int attempt, List<SqlCommand.Claim> claims, int master, long deadline) {
+  boolean gather(long transaction, int attempt, List<SqlCommand.Claim> claims, long deadline) {
     byte[] digest = SqlVoucher.digest(transaction, claims);
     int wanted = Math.max(client.faults(), given.size()) + 1;
-    if (client.settings().variant() == SqlVariant.STANDARD) {
-      for (int i = 0; i < claims.size(); i++) {
-        client
-            .links()
-            .send(
-                client.others(master),
-                new SessionMessage.Operation(transaction, attempt, i, false, claims.get(i).step()));
-      }
-    }
     for (long pause = PAUSE_NANOS; ; pause = Math.min(PAUSE_NANOS_MAX, 2 * pause)) {
       Map<Integer, byte[]> equal = new TreeMap<>();
       int others = 0;

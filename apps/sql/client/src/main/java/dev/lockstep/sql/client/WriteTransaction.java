@@ -43,6 +43,15 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** Values that one step may draw. */
   private static final int IDS_MAX = 10_000;
 
+  /**
+   * The others are sent steps when the master has done so many, or after so long, or at the commit.
+   * A short step costs them less than its message, and of a transaction that meets a conflict they
+   * need not hear at all.
+   */
+  private static final int HELD_STEPS = 16;
+
+  private static final long HELD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final ReplicatedSqlClient client;
   private final String schema;
   private final Crowds.Place place;
@@ -57,6 +66,11 @@ final class WriteTransaction implements SessionLinks.Listener {
   private long epoch;
   private int attempt;
   private int timesBegunAgain;
+
+  /** Steps of this attempt that the other replicas were sent, and when that was last. */
+  private int passedOn;
+
+  private long passedOnNanos;
 
   /** Why nothing more can be done but to roll back; null while all is well. */
   private SqlFailure failure;
@@ -98,6 +112,8 @@ final class WriteTransaction implements SessionLinks.Listener {
       master = known.master();
       epoch = known.epoch();
       place.begun();
+      passedOn = 0;
+      passedOnNanos = System.nanoTime();
       begun = true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -220,6 +236,9 @@ final class WriteTransaction implements SessionLinks.Listener {
         send(index, step);
       } else {
         claims.add(new SqlCommand.Claim(step, ResultHash.of(answer.result())));
+        if (answer.result().failureOrNull() == null) {
+          passOnWhenDue();
+        }
         return answer.result();
       }
     }
@@ -247,12 +266,27 @@ final class WriteTransaction implements SessionLinks.Listener {
     client
         .links()
         .send(List.of(master), new SessionMessage.Operation(id, attempt, index, true, step));
-    if (client.settings().variant() == SqlVariant.OPTIMISED) {
-      client
-          .links()
-          .send(
-              client.others(master), new SessionMessage.Operation(id, attempt, index, false, step));
+  }
+
+  /** In the optimised variant the others follow the master, by several steps at a time. */
+  private void passOnWhenDue() {
+    if (client.settings().variant() == SqlVariant.OPTIMISED
+        && (claims.size() - passedOn >= HELD_STEPS
+            || System.nanoTime() - passedOnNanos >= HELD_NANOS)) {
+      passOn();
     }
+  }
+
+  /** Has the other replicas do what the master has done. */
+  private void passOn() {
+    List<SessionMessage> messages = new ArrayList<>();
+    for (; passedOn < claims.size(); passedOn++) {
+      messages.add(
+          new SessionMessage.Operation(id, attempt, passedOn, false, claims.get(passedOn).step()));
+    }
+    messages.add(new SessionMessage.Confirm(id, attempt, passedOn));
+    client.links().send(client.others(master), messages);
+    passedOnNanos = System.nanoTime();
   }
 
   /**
@@ -314,6 +348,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       master = now.master();
       epoch = now.epoch();
       attempt++;
+      passedOn = 0;
       events.clear();
       if (repeat(deadline)) {
         return;
@@ -376,9 +411,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** False if it must be tried again, since the transaction is under way again or vouched for. */
   private boolean committed(long deadline) throws SQLException {
     if (client.settings().variant() == SqlVariant.OPTIMISED) {
-      client
-          .links()
-          .send(client.others(master), new SessionMessage.Confirm(id, attempt, claims.size()));
+      passOn();
     }
     try {
       SqlReply reply =
@@ -389,7 +422,8 @@ final class WriteTransaction implements SessionLinks.Listener {
       return true;
     } catch (SQLTransactionRollbackException e) {
       if (e.getErrorCode() == SqlFailure.UNTRIED) {
-        if (vouchers.gather(id, attempt, claims, master, deadline)) {
+        passOn();
+        if (vouchers.gather(id, attempt, claims, deadline)) {
           return false;
         }
         // Perhaps the master has lied. The group believes a client as often as others.

@@ -11,10 +11,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -47,8 +45,12 @@ final class Speculation implements AutoCloseable {
   /** What a step takes beside its bytes. */
   private static final int STEP_OVERHEAD_BYTES = 256;
 
-  /** How long the service's thread waits for a step before it removes what may be in its way. */
-  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /**
+   * How long the service's thread waits for a step before it removes what may be in its way. On a
+   * busy machine a step that waits for no lock takes tens of milliseconds, and all that is removed
+   * has to be done again.
+   */
+  private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** The same for one that was cancelled. */
   private static final long CANCEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -85,11 +87,7 @@ final class Speculation implements AutoCloseable {
     AtomicInteger number = new AtomicInteger();
     ThreadFactory factory =
         task -> daemon(task, "lockstep-" + self + "-sql-" + number.incrementAndGet());
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            THREADS_MAX, THREADS_MAX, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
-    pool.allowCoreThreadTimeOut(true);
-    threads = pool;
+    threads = FewThreads.upTo(THREADS_MAX, factory);
   }
 
   private static Thread daemon(Runnable task, String name) {
@@ -376,7 +374,7 @@ final class Speculation implements AutoCloseable {
       if (cancel) {
         transaction.cancelRunning();
       }
-      await(cancel ? 5 : 1);
+      await(5);
     }
     return !transaction.isRunning();
   }

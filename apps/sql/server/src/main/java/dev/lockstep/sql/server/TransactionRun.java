@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
@@ -15,6 +16,7 @@ import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -200,7 +202,7 @@ final class TransactionRun {
       database.checkSchema(use.schema());
       transaction.useSchema(use.schema());
       schema = use.schema();
-      return new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE);
+      return counted(0);
     }
     if (!readOnly) {
       return new StepResult.Failed("0A000", "questions are asked outside of transactions");
@@ -251,6 +253,47 @@ final class TransactionRun {
     if (all == null) {
       return new StepResult.NeedsIds(sources);
     }
+    StepResult together = togetherOrNull(batch.statements(), plans, all);
+    return together != null ? together : oneByOne(batch, plans, all);
+  }
+
+  /** Null if they are not one change with many values, or the engine wants them one by one. */
+  private StepResult togetherOrNull(List<SqlStatement> statements, List<Plan> plans, List<Long> ids)
+      throws SQLException, RefusedSql {
+    if (plans.isEmpty() || plans.get(0).kind() != Kind.CHANGE) {
+      return null;
+    }
+    Plan plan = plans.get(0);
+    int idsEach = plan.ids().size();
+    List<List<SqlParameter>> values = new ArrayList<>();
+    for (int i = 0; i < statements.size(); i++) {
+      SqlStatement each = statements.get(i);
+      if (!each.sql().equals(statements.get(0).sql())
+          || each.keys().wanted()
+          || each.parameters().size() != plan.given()) {
+        return null;
+      }
+      List<Long> its = ids.subList(i * idsEach, (i + 1) * idsEach);
+      values.add(plan.bind(each.parameters(), its, circumstances, drawInBatch(i)));
+    }
+    changed = true;
+    long[] counts = transaction.executeTogetherOrNull(plan.sql(), values);
+    return counts == null
+        ? null
+        : new StepResult.Batch(Arrays.stream(counts).mapToObj(TransactionRun::counted).toList());
+  }
+
+  private static StepResult counted(long rows) {
+    return new StepResult.Done(SqlResult.ofCount(rows), Ordering.NONE);
+  }
+
+  /** What is drawn by chance differs from one statement to the next. */
+  private int drawInBatch(int statement) {
+    return steps + (statement << 16);
+  }
+
+  private StepResult oneByOne(SqlStep.Batch batch, List<Plan> plans, List<Long> all)
+      throws SQLException, RefusedSql {
     List<StepResult> results = new ArrayList<>();
     int idsUsed = 0;
     int keys = 0;
@@ -259,8 +302,7 @@ final class TransactionRun {
       List<Long> values = all.subList(idsUsed, idsUsed + plan.ids().size());
       idsUsed += plan.ids().size();
       try {
-        // What is drawn by chance differs from one statement to the next.
-        StepResult.Done done = execute(plan, batch.statements().get(i), values, steps + (i << 16));
+        StepResult.Done done = execute(plan, batch.statements().get(i), values, drawInBatch(i));
         keys += done.result().keysOrNull() == null ? 0 : done.result().keysOrNull().rows().size();
         if (done.result().isQuery() || keys > BATCH_KEYS_MAX) {
           throw Refusals.of("54000", "a batch returns no rows, and not so many generated keys");
@@ -305,6 +347,6 @@ final class TransactionRun {
         failed = false;
       }
     }
-    return new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE);
+    return counted(0);
   }
 }

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -379,5 +380,34 @@ abstract class SessionContract {
     assertThat(one.describe("SELECT v FROM t WHERE id = ?").parameters()).hasSize(1);
     assertThat(one.describe("SELECT v FROM t WHERE id = ?").columnsOrNull()).hasSize(1);
     assertThat(one.isValid(1000)).isTrue();
+  }
+
+  /** An engine may do these at once; what is told of them is the same as one by one. */
+  @Test
+  void aBatchOfOneTextTellsEachCountAndWhereItFailed() throws SQLException {
+    one.setAutoCommit(false);
+    assertThat(one.executeBatch(each("UPDATE t SET v = v + 1 WHERE id <= ?", 0, 1, 2, 1, 0)))
+        .extracting(SqlResult::updateCount)
+        .containsExactly(0L, 1L, 2L, 1L, 0L);
+    one.setSavepoint("s");
+    assertThatThrownBy(() -> one.executeBatch(each("INSERT INTO t VALUES (?, 0)", 7, 8, 9, 8, 6)))
+        .isInstanceOfSatisfying(
+            java.sql.BatchUpdateException.class,
+            e -> {
+              assertThat(e.getLargeUpdateCounts()).containsExactly(1, 1, 1);
+              assertThat(e.getSQLState()).isEqualTo("23505");
+            });
+    one.rollbackTo("s");
+    one.commit();
+    assertThat(value(two, "SELECT v FROM t WHERE id = 1")).isEqualTo(13);
+    assertThat(value(two, "SELECT COUNT(*) FROM t WHERE id > 5")).isEqualTo(0L);
+  }
+
+  private static List<SqlStatement> each(String sql, Integer... values) {
+    return Stream.of(values)
+        .map(
+            value ->
+                new SqlStatement(sql, List.of(SqlParameter.of(value)), 0, SqlStatement.Keys.NONE))
+        .toList();
   }
 }

@@ -75,7 +75,11 @@ public record Plan(
 
   /** How many parameters the application must give. */
   public int given() {
-    return (int) sources.stream().filter(Source.Given.class::isInstance).count();
+    int given = 0;
+    for (Source source : sources) {
+      given += source instanceof Source.Given ? 1 : 0;
+    }
+    return given;
   }
 
   /** Of what belongs to the parameters, what belongs to those that the application gives. */

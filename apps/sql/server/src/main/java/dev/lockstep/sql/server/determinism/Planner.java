@@ -81,7 +81,7 @@ public final class Planner {
    */
   public void checkValues(String sql, List<SqlParameter> parameters) throws RefusedSql {
     if (dialect == Dialect.POSTGRESQL) {
-      Texts.check(parameters, Texts.mayBecomeTimes(sql));
+      Texts.check(parameters, sql);
     }
   }
 

@@ -18,7 +18,7 @@ final class Texts {
   private Texts() {}
 
   private static boolean isTime(String text) {
-    return TIME.matcher(text.toLowerCase(Locale.ROOT)).matches() && text.strip().length() < 40;
+    return text.strip().length() < 40 && TIME.matcher(text.toLowerCase(Locale.ROOT)).matches();
   }
 
   static void check(Token token, Dialect dialect) throws RefusedSql {
@@ -35,11 +35,16 @@ final class Texts {
   }
 
   /** Whether texts may become times within a statement. */
-  static boolean mayBecomeTimes(String sql) {
+  private static boolean mayBecomeTimes(String sql) {
     return TYPE.matcher(sql).find();
   }
 
-  static void check(List<SqlParameter> parameters, boolean mayBecomeTimes) throws RefusedSql {
+  static void check(List<SqlParameter> parameters, String sql) throws RefusedSql {
+    // Sought only where it matters, and once: statements and their values may be many thousand.
+    boolean mayBecomeTimes =
+        parameters.stream()
+                .anyMatch(each -> each.valueOrNull() instanceof String text && isTime(text))
+            && mayBecomeTimes(sql);
     for (SqlParameter parameter : parameters) {
       boolean untyped = parameter.jdbcType() == Types.OTHER;
       if ((untyped || mayBecomeTimes)

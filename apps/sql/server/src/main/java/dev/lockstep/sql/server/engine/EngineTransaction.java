@@ -20,6 +20,19 @@ public interface EngineTransaction {
   SqlResult execute(String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
       throws SQLException;
 
+  /**
+   * Executes a change once with each list of values, where that is quicker than one by one and
+   * comes to the same.
+   *
+   * @return how many rows each changed; null if nothing was done and they are to be executed one by
+   *     one, which also tells which of them fails
+   * @throws SQLException only for what is no fault of the statements: locks, memory, the database
+   */
+  default long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
+      throws SQLException {
+    return null;
+  }
+
   /** Hands all rows of a query to somebody, without holding all of them. */
   void forEachRow(String sql, RowConsumer consumer) throws SQLException;
 

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JdbcConnection {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcConnection.class);
-  private static final int STATEMENTS_MAX = 128;
+  private static final int STATEMENTS_MAX = 256;
 
   private record Key(String sql, SqlStatement.Keys keys) {}
 
@@ -103,9 +103,7 @@ final class JdbcConnection {
     try {
       running = statement;
       statement.setMaxRows(maxRows);
-      for (int i = 0; i < parameters.size(); i++) {
-        bind(statement, i + 1, parameters.get(i));
-      }
+      bind(statement, parameters);
       boolean isQuery = statement.execute();
       if (isQuery) {
         try (ResultSet results = statement.getResultSet()) {
@@ -128,6 +126,30 @@ final class JdbcConnection {
       return new SqlResult(null, count, generated);
     } finally {
       running = null;
+    }
+  }
+
+  /** Executes a change once with each list of values; returns how many rows each changed. */
+  long[] executeBatch(String sql, List<List<SqlParameter>> values) throws SQLException {
+    PreparedStatement statement = prepare(sql, SqlStatement.Keys.NONE).statement;
+    try {
+      running = statement;
+      statement.setMaxRows(0);
+      statement.clearBatch();
+      for (List<SqlParameter> parameters : values) {
+        bind(statement, parameters);
+        statement.addBatch();
+      }
+      return statement.executeLargeBatch();
+    } finally {
+      running = null;
+    }
+  }
+
+  private void bind(PreparedStatement statement, List<SqlParameter> parameters)
+      throws SQLException {
+    for (int i = 0; i < parameters.size(); i++) {
+      bind(statement, i + 1, parameters.get(i));
     }
   }
 

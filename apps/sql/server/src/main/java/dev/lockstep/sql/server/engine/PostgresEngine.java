@@ -1,14 +1,17 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SqlParameter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
@@ -98,7 +101,7 @@ public final class PostgresEngine extends JdbcEngine {
   @Override
   public EngineTransaction begin(String schema, Patience patience) throws SQLException {
     JdbcConnection connection = take();
-    PostgresTransaction transaction = new PostgresTransaction(this, connection);
+    PostgresTransaction transaction = new PostgresTransaction(connection);
     try {
       transaction.startIn(schema);
       // Settings are undone with the transaction in which they were made.
@@ -116,11 +119,44 @@ public final class PostgresEngine extends JdbcEngine {
         + (patience == Patience.LONG ? LONG_PATIENCE_MILLIS : SHORT_PATIENCE_MILLIS);
   }
 
-  private static final class PostgresTransaction extends JdbcTransaction {
+  private final class PostgresTransaction extends JdbcTransaction {
     private static final String START = "lockstep_start";
 
-    PostgresTransaction(JdbcEngine engine, JdbcConnection connection) {
-      super(engine, connection);
+    private static final String BATCH = "lockstep_batch";
+
+    /** Together they take three round trips. */
+    private static final int TOGETHER_LEAST = 4;
+
+    /** What certainly returns no rows, of which a batch would say nothing. */
+    private static final Pattern PLAIN_CHANGE =
+        Pattern.compile("(?is)\\s*+(insert|update|delete)\\b(?!.*returning)");
+
+    PostgresTransaction(JdbcConnection connection) {
+      super(PostgresEngine.this, connection);
+    }
+
+    @Override
+    public long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
+        throws SQLException {
+      if (values.size() < TOGETHER_LEAST || !PLAIN_CHANGE.matcher(sql).lookingAt()) {
+        return null;
+      }
+      connection().run("SAVEPOINT " + BATCH);
+      long[] counts = null;
+      try {
+        counts = connection().executeBatch(sql, values);
+      } catch (SQLException e) {
+        if (kindOf(e) != FailureKind.STATEMENT && kindOf(e) != FailureKind.CONFLICT) {
+          throw e;
+        }
+      }
+      // An address may have the driver rewrite batches, which then have no counts.
+      if (counts == null || Arrays.stream(counts).anyMatch(count -> count < 0)) {
+        counts = null;
+        connection().run("ROLLBACK TO SAVEPOINT " + BATCH);
+      }
+      connection().run("RELEASE SAVEPOINT " + BATCH);
+      return counts;
     }
 
     @Override
