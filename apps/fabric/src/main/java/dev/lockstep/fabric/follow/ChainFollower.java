@@ -38,6 +38,9 @@ public final class ChainFollower implements AutoCloseable {
   private static final long TICK_MILLIS = 100;
   private static final long DISAGREEMENTS_SAID = 1_000;
 
+  /** Events after which others that wait for the executor have their turn. */
+  private static final int TURN = 512;
+
   /** Before a stream is opened again, in ticks; twice as many each time. */
   private static final int RETRY_MOST_TICKS = 10;
 
@@ -149,6 +152,10 @@ public final class ChainFollower implements AutoCloseable {
       }
       running = true;
     }
+    workSoon();
+  }
+
+  private void workSoon() {
     try {
       executor.execute(this::work);
     } catch (RejectedExecutionException e) {
@@ -157,7 +164,7 @@ public final class ChainFollower implements AutoCloseable {
   }
 
   private void work() {
-    while (true) {
+    for (int i = 0; i < TURN; i++) {
       Runnable event;
       synchronized (mailbox) {
         event = mailbox.poll();
@@ -173,6 +180,7 @@ public final class ChainFollower implements AutoCloseable {
         end("channel " + channel + " cannot be followed: " + e);
       }
     }
+    workSoon();
   }
 
   // ---- streams ------------------------------------------------------------------------------

@@ -10,7 +10,7 @@ public interface NodeSource {
    *
    * @param from number of the first block
    * @param headersOnly whether blocks come without their data, but for configuration blocks
-   * @param listener hears of it, on any thread, one call at a time
+   * @param listener hears of it, on any thread, one call at a time; it must not wait
    */
   Stream open(String channel, long from, boolean headersOnly, Listener listener);
 

@@ -116,12 +116,7 @@ public final class Frontend implements AutoCloseable {
           (node, address) ->
               sources.add(
                   new GrpcNodeSource(
-                      cluster,
-                      settings.client,
-                      node,
-                      address.getHostString(),
-                      address.getPort(),
-                      executor)));
+                      cluster, settings.client, node, address.getHostString(), address.getPort())));
       for (Map.Entry<String, byte[]> each : settings.genesis.entrySet()) {
         openChannel(each.getKey(), each.getValue());
       }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the group order envelopes, in the order in which they come. While two commands are under way,
+ * Has the group order envelopes, in the order in which they come. While a command is under way,
  * envelopes are gathered, and leave together: an idle frontend sends each at once, a busy one many
  * in one command. Thread-safe.
  */
@@ -23,6 +23,9 @@ final class Submitter {
 
   /** With more, a busy frontend would send many small commands, and each costs an agreement. */
   private static final int UNDER_WAY = 2;
+
+  /** Fewer wait for the command before them: nodes check many signatures for less than few. */
+  private static final int MANY = 256;
 
   /** More than what an envelope has around it in a command. */
   private static final int OVERHEAD_BYTES = 48;
@@ -67,7 +70,7 @@ final class Submitter {
     while (true) {
       List<Waiting> command;
       synchronized (queue) {
-        if (queue.isEmpty() || underWay >= UNDER_WAY) {
+        if (queue.isEmpty() || underWay >= UNDER_WAY || (underWay > 0 && queue.size() < MANY)) {
           return;
         }
         underWay++;

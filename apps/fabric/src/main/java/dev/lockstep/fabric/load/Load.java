@@ -152,6 +152,7 @@ public final class Load {
     InetSocketAddress at = settings.frontends.get(index % settings.frontends.size());
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(at.getHostString(), at.getPort())
+            .directExecutor()
             .maxInboundMessageSize(MOST_BLOCK_BYTES);
     ManagedChannel connection =
         (settings.authorityOrNull == null

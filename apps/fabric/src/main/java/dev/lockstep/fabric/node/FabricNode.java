@@ -178,7 +178,7 @@ public final class FabricNode implements AutoCloseable {
         (node, address) ->
             sources.add(
                 new GrpcNodeSource(
-                    cluster, client, node, address.getHostString(), address.getPort(), executor)));
+                    cluster, client, node, address.getHostString(), address.getPort())));
     synchronized (followers) {
       followOrNull =
           ledger ->

@@ -12,7 +12,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NegotiationType;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.hyperledger.fabric.protos.common.ChannelHeader;
 import org.hyperledger.fabric.protos.common.Envelope;
@@ -39,16 +38,11 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
    * @param credentials of a client of the group
    */
   public GrpcNodeSource(
-      ClusterConfig cluster,
-      ClientCredentials credentials,
-      int node,
-      String host,
-      int port,
-      Executor executor) {
+      ClusterConfig cluster, ClientCredentials credentials, int node, String host, int port) {
     this.node = node;
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(host, port)
-            .executor(executor)
+            .directExecutor()
             .maxInboundMessageSize(MOST_MESSAGE_BYTES)
             .keepAliveTime(10, TimeUnit.SECONDS)
             .keepAliveTimeout(5, TimeUnit.SECONDS);
@@ -67,31 +61,34 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
   @Override
   public Stream open(String channel, long from, boolean headersOnly, Listener listener) {
     ClientCall<byte[], Wire.Message> call = connection.newCall(Wire.DELIVER, CallOptions.DEFAULT);
+    Stream direct =
+        new Stream() {
+          @Override
+          public void request(int messages) {
+            call.request(messages);
+          }
+
+          @Override
+          public void cancel() {
+            call.cancel("not needed any more", null);
+          }
+        };
+    ReadAhead ahead = new ReadAhead(direct, listener);
     call.start(
         new ClientCall.Listener<>() {
           @Override
           public void onMessage(Wire.Message message) {
-            listener.onMessage(message.body());
+            ahead.onMessage(message.body());
           }
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            listener.onEnd(status.getCode() + " " + status.getDescription());
+            ahead.onEnd(status.getCode() + " " + status.getDescription());
           }
         },
         new Metadata());
     call.sendMessage(seek(channel, from, headersOnly));
-    return new Stream() {
-      @Override
-      public void request(int messages) {
-        call.request(messages);
-      }
-
-      @Override
-      public void cancel() {
-        call.cancel("not needed any more", null);
-      }
-    };
+    return ahead;
   }
 
   /** Unsigned: the connection says who asks. */
