@@ -5,6 +5,8 @@ import dev.lockstep.benchmarks.ClosedLoop;
 import dev.lockstep.benchmarks.Meter;
 import dev.lockstep.benchmarks.Usage;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -106,18 +108,24 @@ final class LoadMain {
         0);
   }
 
-  /** Loads the group with what has most calls outstanding. */
+  /**
+   * Loads the group with what has most calls outstanding, then with what has fewest: with full
+   * batches, code that runs once for each of them is too rare to be compiled.
+   */
   private static void warm(Group group, Order order, ScheduledExecutorService timer)
       throws Exception {
-    Load load =
-        order.loads.stream()
-            .filter(each -> !each.own())
-            .reduce((one, other) -> other.calls() > one.calls() ? other : one)
-            .orElse(order.loads.get(0));
+    Comparator<Load> byCalls = Comparator.comparingInt(Load::calls);
+    long millis = TimeUnit.SECONDS.toMillis(order.warmupSeconds) / 2;
+    warm(group, Collections.max(order.loads, byCalls), millis, timer);
+    warm(group, Collections.min(order.loads, byCalls), millis, timer);
+  }
+
+  private static void warm(Group group, Load load, long millis, ScheduledExecutorService timer)
+      throws Exception {
     try (Group.Clients clients = group.connect(load)) {
       ClosedLoop loop = loop(group, clients, load, timer, new Meter());
       loop.start();
-      TimeUnit.SECONDS.sleep(order.warmupSeconds);
+      TimeUnit.MILLISECONDS.sleep(millis);
       loop.stop();
     }
   }

@@ -265,12 +265,9 @@ public final class Report {
 
   /** The load that all numbers of faults have. */
   private String faults() {
-    Load load =
-        results.cells().stream()
-            .filter(cell -> cell.side().faults() > 1)
-            .findFirst()
-            .orElseThrow()
-            .load();
+    Results.Cell larger =
+        results.cells().stream().filter(cell -> cell.side().faults() > 1).findFirst().orElseThrow();
+    Load load = larger.load();
     LinePlot plot =
         new LinePlot(
             "Faults that are tolerated, " + load.describe(),
@@ -279,7 +276,9 @@ public final class Report {
     for (String system : systems()) {
       List<LinePlot.Point> points = new ArrayList<>();
       for (Results.Cell cell : results.cells()) {
-        if (cell.side().system().equals(system) && cell.load().equals(load)) {
+        if (cell.side().system().equals(system)
+            && cell.load().equals(load)
+            && cell.side().synced() == larger.side().synced()) {
           points.add(
               new LinePlot.Point(
                   cell.side().faults(),
@@ -287,8 +286,7 @@ public final class Report {
                   cell.side().replicas() + " replicas"));
         }
       }
-      if (points.stream().map(LinePlot.Point::x).distinct().count() == points.size()
-          && points.size() > 1) {
+      if (points.size() > 1) {
         plot.add(system, systems().indexOf(system), false, points);
       }
     }
