@@ -24,7 +24,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -260,6 +262,7 @@ class InvocationTest {
   @Test
   void aListenerHearsEveryReplyAndThenTheResult() throws Exception {
     try (LocalCluster<Journal> cluster = LocalCluster.of(4, 1, Journal::new)) {
+      Set<Integer> replicas = new HashSet<>();
       BlockingQueue<String> heard = new LinkedBlockingQueue<>();
       cluster
           .client()
@@ -268,7 +271,10 @@ class InvocationTest {
               new ReplyListener() {
                 @Override
                 public void onReply(int replica, byte[] reply) {
-                  heard.add("reply " + text(reply));
+                  // One that decided before the request itself came answers that too.
+                  if (replicas.add(replica)) {
+                    heard.add("reply " + text(reply));
+                  }
                 }
 
                 @Override
