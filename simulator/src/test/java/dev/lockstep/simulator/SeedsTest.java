@@ -70,6 +70,12 @@ class SeedsTest {
     assertThat(run(771067, 771067, Restrictions.free()).failures()).isEmpty();
   }
 
+  /** Once failed: vouches were asked for the first greylisted clients only. */
+  @Test
+  void noGreylistedClientIsLeftOut() {
+    assertThat(run(32000382, 32000382, Restrictions.free()).failures()).isEmpty();
+  }
+
   /**
    * Once failed: of a leader that died within the step of its SYNC the checkers saw the votes that
    * followed, and not the SYNC.

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.rules.RequestRule;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,9 @@ final class PendingRequests {
 
   /** See {@link #proposable}. */
   private int proposable;
+
+  /** Which of the greylisted clients came first when vouches were asked for last. */
+  private int firstVouched;
 
   /**
    * @param sessionWindow requests that a client may have under way in a session
@@ -418,7 +422,12 @@ final class PendingRequests {
 
   /** See {@link RequestPool#lackingVouches}. */
   List<Digest> lackingVouches(int atMost, long nowMicros) {
-    List<ClientId> clients = greylist.clients(nowMicros);
+    List<ClientId> clients = new ArrayList<>(greylist.clients(nowMicros));
+    if (clients.size() > atMost) {
+      // There is no room for all, and the first may always lack something.
+      firstVouched = (firstVouched + atMost) % clients.size();
+      Collections.rotate(clients, -firstVouched);
+    }
     List<Digest> lacking = new ArrayList<>();
     for (ClientId client : clients) {
       int most = greylist.isFlooding(client, nowMicros) ? FLOODER_VOUCHES : atMost;

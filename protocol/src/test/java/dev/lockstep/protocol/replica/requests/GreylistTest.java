@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.requests.RequestPool.Admitted;
 import dev.lockstep.protocol.view.Views;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Who floods or is complained of waits for vouches (RULES 13). */
@@ -160,5 +161,18 @@ class GreylistTest {
     assertThat(greylist.complain(one.reference(), 2)).isFalse();
     assertThat(greylist.complain(one.reference(), 1)).isTrue();
     assertThat(greylist.contains(ALICE, 0)).isTrue();
+  }
+
+  @Test
+  void whereThereIsNoRoomForAllEachIsVouchedForInTurn() {
+    Request alice = request(ALICE, fixture.session(ALICE), 1);
+    Request bob = request(BOB, fixture.session(BOB), 1);
+    for (Request each : List.of(alice, bob)) {
+      fixture.offer(each, 0);
+      pool.complain(each.reference(), 1);
+      pool.complain(each.reference(), 2);
+    }
+    assertThat(List.of(pool.lackingVouches(1, 0), pool.lackingVouches(1, 0)))
+        .containsExactlyInAnyOrder(List.of(alice.digest()), List.of(bob.digest()));
   }
 }
