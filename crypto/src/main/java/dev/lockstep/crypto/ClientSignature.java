@@ -14,7 +14,8 @@ import java.util.Optional;
  * 64 bytes    the client's signature
  * </pre>
  *
- * <p>Signatures are ECDSA with P-256 and SHA-256, r and s.
+ * <p>Signatures are ECDSA with P-256 and SHA-256, r and s. Where one stands for several requests it
+ * is of the root of a {@link StatementTree}, and the path follows these bytes.
  *
  * @param endorsement empty in form 1
  */
@@ -31,8 +32,7 @@ record ClientSignature(ClientKey key, Bytes endorsement, Bytes signature) {
    */
   static Optional<ClientSignature> decode(Bytes bytes, boolean endorsed) {
     byte[] array = bytes.array();
-    if (array.length != 1 + (endorsed ? 3 : 2) * PART
-        || array[0] != (endorsed ? BY_ENDORSED : BY_ANYBODY)) {
+    if (array.length != length(endorsed) || array[0] != (endorsed ? BY_ENDORSED : BY_ANYBODY)) {
       return Optional.empty();
     }
     return ClientKey.decode(array, 1)
@@ -40,6 +40,11 @@ record ClientSignature(ClientKey key, Bytes endorsement, Bytes signature) {
             key ->
                 new ClientSignature(
                     key, endorsed ? part(array, 1) : Bytes.EMPTY, part(array, endorsed ? 2 : 1)));
+  }
+
+  /** Bytes of one, without a path. */
+  static int length(boolean endorsed) {
+    return 1 + (endorsed ? 3 : 2) * PART;
   }
 
   /** Of any bytes those that would say who signs: the same in all signatures of a client. */

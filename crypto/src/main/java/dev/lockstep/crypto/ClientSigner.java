@@ -4,6 +4,8 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.crypto.Signer;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Signs a client's requests. Thread-safe.
@@ -36,6 +38,24 @@ public final class ClientSigner implements Signer {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the client's key does not sign", e);
     }
+  }
+
+  @Override
+  public List<Bytes> signAll(List<byte[]> statements) {
+    List<Bytes> signatures = new ArrayList<>(statements.size());
+    for (int from = 0; from < statements.size(); from += StatementTree.MOST) {
+      int count = Math.min(StatementTree.MOST, statements.size() - from);
+      if (count == 1) {
+        signatures.add(sign(statements.get(from)));
+      } else {
+        StatementTree tree = new StatementTree(statements.subList(from, from + count));
+        Bytes ofRoot = sign(tree.root());
+        for (int i = 0; i < count; i++) {
+          signatures.add(tree.withPath(ofRoot, i));
+        }
+      }
+    }
+    return signatures;
   }
 
   /** The implementation in use. */

@@ -28,7 +28,7 @@ public final class ClusterVerifier implements Verifier {
   private final SignatureProvider provider;
   private final Map<ClientId, KnownClient> known;
 
-  /** A request comes from its client and with the leader's proposal, and is checked once. */
+  /** A signature comes with each request that it stands for, and is checked once. */
   private final AtomicReferenceArray<Right> recent = new AtomicReferenceArray<>(RECENT);
 
   /**
@@ -76,6 +76,13 @@ public final class ClusterVerifier implements Verifier {
 
   @Override
   public boolean client(ClientId client, byte[] statement, Bytes signature) {
+    int length = ClientSignature.length(!authorities.isEmpty());
+    byte[] signed = StatementTree.rootOrNull(statement, signature.array(), length);
+    return signed != null
+        && hasSigned(client, signed, new Bytes(Arrays.copyOf(signature.array(), length)));
+  }
+
+  private boolean hasSigned(ClientId client, byte[] statement, Bytes signature) {
     int place = Math.floorMod(Arrays.hashCode(statement), RECENT);
     Right right = recent.get(place);
     if (right != null
