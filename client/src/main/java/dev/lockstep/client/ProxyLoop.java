@@ -199,6 +199,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       }
     }
     lost.clear();
+    client.endTurn();
     inBundle = false;
     links.flush();
     tell();

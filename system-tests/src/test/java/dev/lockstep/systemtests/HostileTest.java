@@ -391,7 +391,10 @@ class HostileTest {
             () -> {
               long next = ++sequence[0];
               return new Message.ClientRequest(
-                  RawPeer.ordered(client, session, next, command), 0, answered.applyAsLong(next));
+                  RawPeer.ordered(client, session, next, command),
+                  0,
+                  answered.applyAsLong(next),
+                  true);
             });
   }
 

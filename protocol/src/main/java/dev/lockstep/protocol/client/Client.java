@@ -114,6 +114,14 @@ public final class Client {
     calls.sendWaiting();
   }
 
+  /**
+   * To be called after an event, or after several that came together: where requests are signed,
+   * they leave only now, since one signature does for many.
+   */
+  public void endTurn() {
+    sender.signAndSend();
+  }
+
   /** When {@link #onTime} wants to be called again, or {@link Long#MAX_VALUE}. */
   public long nextDeadline() {
     return sender.nextDeadline();

@@ -65,6 +65,9 @@ final class Pending {
   /** When a CLOSE that nobody answers is given up. */
   long giveUpAt = Long.MAX_VALUE;
 
+  /** It was sent to all more than once. */
+  boolean repeated;
+
   /** A BUSY has delayed the next retry already. */
   boolean delayed;
 

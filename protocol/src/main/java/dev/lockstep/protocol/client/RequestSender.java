@@ -10,9 +10,14 @@ import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Signs requests, sends them to the members of the view, and sends them again, with back-off and
@@ -48,9 +53,17 @@ final class RequestSender {
 
   private long callBytes;
 
+  /** Those under way that wait for the end of the turn, to be signed together and then sent. */
+  private final Set<Pending> unsigned = new LinkedHashSet<>();
+
   private final AnswerTimes answerTimes = new AnswerTimes();
 
   private final Wakeups timers = new Wakeups();
+
+  /** When a call was answered last, and how long it had taken. */
+  private long answeredAt = Long.MIN_VALUE / 2;
+
+  private long answeredAfter;
 
   /**
    * @param signer may be null unless the view has signed requests
@@ -162,7 +175,7 @@ final class RequestSender {
 
   /** Gives it its request and sends that, now and again. */
   void launch(Pending pending, Request request) {
-    pending.request = signed(request);
+    pending.request = request;
     underWay.put(request.digest(), pending);
     if (pending.kind.isCall()) {
       calls++;
@@ -177,6 +190,9 @@ final class RequestSender {
     pending.ballot = new Ballot(quorums, held);
     pending.launchedAt = now;
     pending.intervalMicros = config.timing().retransmitMicros();
+    if (isSigned(view) && pending.kind != Request.Kind.UNORDERED) {
+      unsigned.add(pending);
+    }
     sendToAll(pending);
   }
 
@@ -189,17 +205,33 @@ final class RequestSender {
     return member;
   }
 
-  private Request signed(Request request) {
-    if (!isSigned(view) || request.kind() == Request.Kind.UNORDERED) {
-      return request;
+  /** Signs what was launched since the last time, and sends it. */
+  void signAndSend() {
+    if (unsigned.isEmpty()) {
+      return;
     }
-    return request.withSignature(
-        signer.sign(Statements.request(config.cluster(), request.digest())));
+    List<Pending> all = List.copyOf(unsigned);
+    unsigned.clear();
+    List<byte[]> statements = new ArrayList<>(all.size());
+    for (Pending pending : all) {
+      statements.add(Statements.request(config.cluster(), pending.request.digest()));
+    }
+    Iterator<Bytes> signatures = signer.signAll(statements).iterator();
+    for (Pending pending : all) {
+      pending.request = pending.request.withSignature(signatures.next());
+      broadcast(pending);
+    }
+  }
+
+  private boolean isHeldBack(Pending pending) {
+    return pending.isPaused() || (!unsigned.isEmpty() && unsigned.contains(pending));
   }
 
   /** A quorum answered the call. */
   void onAnswered(Pending pending) {
     answerTimes.add(now - pending.launchedAt);
+    answeredAt = now;
+    answeredAfter = now - pending.launchedAt;
   }
 
   /**
@@ -207,15 +239,28 @@ final class RequestSender {
    * other calls take as well, since then nothing is lost.
    */
   void retransmit(Pending pending) {
-    long usual = Math.min(answerTimes.usualMicros(), config.timing().retransmitCapMicros());
-    if (now < pending.launchedAt + usual) {
-      pending.sendAt = pending.launchedAt + usual;
+    long lostAt = lostAt(pending);
+    if (now < lostAt) {
+      pending.sendAt = lostAt;
       schedule(pending);
       return;
     }
+    pending.repeated = true;
     pending.intervalMicros = longer(pending.intervalMicros);
     pending.replier = (pending.replier + 1) % view.size();
     sendToAll(pending);
+  }
+
+  /**
+   * From when on it counts as lost. While calls of about its age are answered it waits in a queue,
+   * however long that is, and a copy would make the queue longer.
+   */
+  private long lostAt(Pending pending) {
+    long usual =
+        pending.launchedAt
+            + Math.min(answerTimes.usualMicros(), config.timing().retransmitCapMicros());
+    boolean queued = answeredAt - pending.launchedAt <= 2 * answeredAfter;
+    return queued ? Math.max(usual, sum(answeredAt, config.timing().retransmitMicros())) : usual;
   }
 
   private void sendToAll(Pending pending) {
@@ -224,7 +269,11 @@ final class RequestSender {
     pending.delayed = false;
     pending.sendAt = after(pending.intervalMicros);
     schedule(pending);
-    if (pending.isPaused()) {
+    broadcast(pending);
+  }
+
+  private void broadcast(Pending pending) {
+    if (isHeldBack(pending)) {
       return;
     }
     Message.ClientRequest message = message(pending);
@@ -268,7 +317,7 @@ final class RequestSender {
   void askNow(Pending pending) {
     pending.askAt = Long.MAX_VALUE;
     schedule(pending);
-    if (pending.isPaused()) {
+    if (isHeldBack(pending)) {
       return;
     }
     pending.askedForWhole = true;
@@ -282,7 +331,8 @@ final class RequestSender {
   private Message.ClientRequest message(Pending pending) {
     int replier =
         pending.isCustom() ? -1 : view.members().get(pending.replier % view.size()).replica();
-    return new Message.ClientRequest(pending.request, replier, pending.session.answered(pending));
+    return new Message.ClientRequest(
+        pending.request, replier, pending.session.answered(pending), pending.repeated);
   }
 
   /** The channel to the replica was made anew; what was sent on the old one may be lost. */
@@ -292,7 +342,7 @@ final class RequestSender {
       return;
     }
     for (Pending pending : underWay.values()) {
-      if (!pending.ballot.has(member) && !pending.isPaused()) {
+      if (!pending.ballot.has(member) && !isHeldBack(pending)) {
         actions.send(replica, message(pending));
       }
     }
@@ -301,9 +351,10 @@ final class RequestSender {
   /** Another view: everything under way is sent to its members, and replies count anew. */
   void install(View next) {
     enter(next);
+    unsigned.clear();
     for (Pending pending : underWay.values()) {
       // The signature is not part of the request's digest.
-      pending.request = signed(pending.request.withSignature(Bytes.EMPTY));
+      pending.request = pending.request.unsigned();
       start(pending);
     }
   }
@@ -315,6 +366,9 @@ final class RequestSender {
 
     if (pending.request == null || underWay.remove(pending.request.digest()) == null) {
       return;
+    }
+    if (!unsigned.isEmpty()) {
+      unsigned.remove(pending);
     }
     pending.ballot.discard();
     if (pending.kind.isCall()) {

@@ -441,11 +441,11 @@ public final class Codec {
   // ---- clients ------------------------------------------------------------------------------
   private static void encode(Encoder out, ClientRequest message) {
     Elements.putRequest(out, message.request());
-    out.i32(message.replier()).i64(message.answered());
+    out.i32(message.replier()).i64(message.answered()).flag(message.again());
   }
 
   private static ClientRequest clientRequest(Decoder in) throws DecodeException {
-    return new ClientRequest(Elements.request(in), in.i32(), in.i64());
+    return new ClientRequest(Elements.request(in), in.i32(), in.i64(), in.flag());
   }
 
   private static void encode(Encoder out, Reply message) {

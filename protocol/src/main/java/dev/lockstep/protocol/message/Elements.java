@@ -101,7 +101,7 @@ public final class Elements {
     if (message instanceof Message.Reply reply) {
       return REPLY_BYTES + (reply.result() == null ? 0 : 4 + reply.result().length());
     } else if (message instanceof Message.ClientRequest request) {
-      return 2 + size(request.request()) + 4 + 8;
+      return 2 + size(request.request()) + 4 + 8 + 1;
     } else if (message instanceof Message.Propose propose) {
       return 2 + 8 + 8 + size(propose.batch(), propose.inlined());
     } else if (message instanceof Message.Decision decision) {

@@ -432,11 +432,14 @@ public sealed interface Message {
    * @param replier the replica that shall answer in full; the others answer with a digest
    * @param answered the client has the answers to everything in the request's session up to this
    *     sequence; 0 if it does not say so
+   * @param again the client has sent it before, and has waited in vain for a quorum of replies
    */
-  record ClientRequest(Request request, int replier, long answered) implements FromClient {
-    /** Says nothing of earlier requests. */
+  record ClientRequest(Request request, int replier, long answered, boolean again)
+      implements FromClient {
+
+    /** Sent for the first time; says nothing of earlier requests. */
     public ClientRequest(Request request, int replier) {
-      this(request, replier, 0);
+      this(request, replier, 0, false);
     }
   }
 

@@ -74,7 +74,7 @@
  * 17 RECOVER_REPLY    i64 nonce, i32 view, i64 incarnation, bytes claimSignature,
  *                     i64 senderIncarnation, i64 promised, i64 lastDelivered, i64 voted,
  *                     certificate?, claim* acknowledged
- * 18 CLIENT_REQUEST   request, i32 replier, i64 answered
+ * 18 CLIENT_REQUEST   request, i32 replier, i64 answered, u8 again
  * 19 REPLY            i32 view, i64 session, i64 sequence, digest request, enum outcome,
  *                     digest result, bytes? result, i64 instance
  * 20 PUSH             i64 instance, i32 position, i32 index, bytes payload

@@ -191,6 +191,7 @@ final class ClientHarness implements ClientActions {
 
   /** The requests sent since the last look, each once. */
   List<Request> requests() {
+    client.endTurn();
     Map<Digest, Request> requests = new LinkedHashMap<>();
     sent.forEach(message -> requests.put(message.request().digest(), message.request()));
     sent.clear();
@@ -206,6 +207,7 @@ final class ClientHarness implements ClientActions {
   }
 
   Request lastOpen() {
+    client.endTurn();
     for (int i = sent.size() - 1; i >= 0; i--) {
       if (sent.get(i).request().kind() == Request.Kind.OPEN) {
         return sent.get(i).request();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.RequestAuthentication;
 import java.util.List;
@@ -151,6 +152,7 @@ class RequestSenderTest {
     Bytes signature = ClientHarness.bytes("signature");
     ClientParts signing = new ClientParts(signed, statement -> signature);
     signing.launched(session, Request.Kind.ORDERED, null, 1);
+    signing.sender.signAndSend();
     signing.launched(session, Request.Kind.UNORDERED, null, 2);
     assertThat(signing.sent.stream().map(sent -> sent.request().signature()).distinct())
         .containsExactly(signature, Bytes.EMPTY);
@@ -168,5 +170,56 @@ class RequestSenderTest {
     parts.at(10);
     assertThat(sender.after(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
     assertThat(new Message.ClientRequest(launched().request, -1)).isNotNull();
+  }
+
+  @Test
+  void whatIsLaunchedInOneTurnIsSignedTogetherAndNeverLeavesUnsigned() {
+    View signed =
+        ClientHarness.next(
+            view, List.of(0, 1, 2, 3), ClientHarness.limits(4, RequestAuthentication.SIGNED));
+    ClientParts signing = new ClientParts(signed, Bytes::new);
+    signing.launched(session, Request.Kind.ORDERED, null, 1);
+    signing.sender.forget(signing.launched(session, Request.Kind.ORDERED, null, 2));
+    signing.launched(session, Request.Kind.ORDERED, null, 3);
+    signing.sender.resendTo(1);
+    assertThat(signing.sent).isEmpty();
+
+    signing.sender.signAndSend();
+    assertThat(signing.sent.stream().map(sent -> sent.request().sequence()).distinct())
+        .containsExactly(1L, 3L);
+    assertThat(signing.sent)
+        .allSatisfy(
+            sent ->
+                assertThat(sent.request().signature().array())
+                    .isEqualTo(Statements.request(ClientHarness.CLUSTER, sent.request().digest())));
+  }
+
+  /** The queue is five times as long as the longest interval. */
+  @Test
+  void nothingIsSentAgainWhileCallsOfItsAgeAreAnswered() {
+    Pending before = launched();
+    Pending behind = parts.launched(session, Request.Kind.ORDERED, null, 2);
+    assertThat(parts.sent).noneMatch(sent -> sent.message().again());
+    parts.receivers();
+    parts.at(2000);
+    sender.onAnswered(before);
+    sender.retransmit(behind);
+    assertThat(parts.sent).isEmpty();
+
+    parts.at(2100);
+    sender.retransmit(behind);
+    assertThat(parts.sent).hasSize(4).allMatch(sent -> sent.message().again());
+  }
+
+  @Test
+  void whatMuchYoungerCallsOvertakeIsSentAgain() {
+    Pending lost = parts.launched(session, Request.Kind.ORDERED, null, 2);
+    parts.at(90);
+    Pending younger = launched();
+    parts.receivers();
+    parts.at(100);
+    sender.onAnswered(younger);
+    sender.retransmit(lost);
+    assertThat(parts.sent).hasSize(4);
   }
 }

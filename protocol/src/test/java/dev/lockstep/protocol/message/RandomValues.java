@@ -71,7 +71,7 @@ public final class RandomValues {
             i64(),
             flag() ? certificate() : null,
             list(3, this::claim)),
-        new Message.ClientRequest(request(), i32()),
+        new Message.ClientRequest(request(), i32(), i32(), i32() > 0),
         new Message.Reply(
             i32(),
             i64(),

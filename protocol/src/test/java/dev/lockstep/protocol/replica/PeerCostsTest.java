@@ -346,11 +346,20 @@ class PeerCostsTest {
     Request open = open(1);
     ReplicaHarness replica = delivered(open);
     for (int i = 0; i < 20_000; i++) {
-      replica.request(open.client(), new Message.ClientRequest(open, -1));
+      replica.request(open.client(), new Message.ClientRequest(open, -1, 0, true));
     }
     assertThat(replica.replies).hasSize(20_000);
     long passedOn = replica.sent.size() / 3 * (long) open.weight();
     assertThat(passedOn).isBetween(1L << 17, (1L << 18) + open.weight());
+  }
+
+  @Test
+  void aFirstCopyThatComesLateIsAnsweredAndNotPassedOn() {
+    Request open = open(1);
+    ReplicaHarness replica = delivered(open);
+    replica.request(open.client(), new Message.ClientRequest(open, -1));
+    assertThat(replica.replies).hasSize(1);
+    assertThat(replica.sent).isEmpty();
   }
 
   /** Who passes on what was executed makes this replica answer the client. */

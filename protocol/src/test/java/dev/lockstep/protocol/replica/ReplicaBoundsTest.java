@@ -300,7 +300,7 @@ class ReplicaBoundsTest {
     for (long sequence = from; sequence < from + count; sequence++) {
       Request request =
           new Request(Request.Kind.ORDERED, client, 1L << 40, sequence, Bytes.EMPTY, Bytes.EMPTY);
-      harness.request(client, new Message.ClientRequest(request, -1, sequence - 1));
+      harness.request(client, new Message.ClientRequest(request, -1, sequence - 1, false));
     }
     return harness.replies.stream()
         .filter(

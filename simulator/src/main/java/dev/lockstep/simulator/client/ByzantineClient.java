@@ -221,7 +221,7 @@ public final class ByzantineClient implements SimClient, ClientContext {
             world.clientEndpoint(place),
             replica,
             new Message.ClientRequest(
-                request, random.nextInt(replicas), request.sequence() - random.nextInt(8)));
+                request, random.nextInt(replicas), request.sequence() - random.nextInt(8), true));
   }
 
   @Override

@@ -104,6 +104,7 @@ final class ClientHost implements ClientActions {
         client.reopenSession(handle);
       }
     }
+    client.endTurn();
     node.arm(client.nextDeadline());
   }
 

@@ -165,6 +165,7 @@ public final class SimManager implements SimClient, ClientActions {
       lost = false;
       client.reopenSession(HANDLE);
     }
+    client.endTurn();
     long deadline = client.nextDeadline();
     long at = deadline == NEVER ? NEVER : Math.max(world.now() + GRAIN, deadline);
     if (at < wakeAt) {

@@ -92,7 +92,7 @@ public final class RawClient implements SimClient {
 
   /** Says that it has the answers to everything in the request's session up to a sequence. */
   public void send(int replica, Request request, long answered) {
-    network.send(endpoint(), replica, new Message.ClientRequest(request, replica, answered));
+    network.send(endpoint(), replica, new Message.ClientRequest(request, replica, answered, true));
   }
 
   public void send(List<Integer> to, Request request) {

@@ -134,8 +134,9 @@ public final class Admission implements BodyIntake {
       }
       case DELIVERED, SUPERSEDED, VOID_AGAIN -> {
         replies.again(request, message.replier());
-        if (costs.mayRelay(request.weight())) {
+        if (message.again() && costs.mayRelay(request.weight())) {
           // A client that asks again lacks replies of others, whom it may be unable to reach.
+          // A first copy that is late only shows that this replica has much to read.
           out.broadcast(new Message.Forwarded(List.of(request)));
         }
       }
@@ -173,7 +174,10 @@ public final class Admission implements BodyIntake {
       if (request.kind() == Request.Kind.UNORDERED || !isWellFormed(request)) {
         out.count(Event.BAD_REQUEST, from);
       } else if (pool.isSigned()) {
-        onBody(from, request);
+        // Nothing more can come of a delivered one, whoever signed it.
+        if (sessions.standing(request) != Standing.DELIVERED || pool.isPinned(request.digest())) {
+          onBody(from, request);
+        }
         answerIfOver(from, request);
       } else if (pool.vouch(from, request, clock.now())) {
         becameAuthentic(request);

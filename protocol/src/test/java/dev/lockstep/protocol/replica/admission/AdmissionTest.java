@@ -89,14 +89,14 @@ class AdmissionTest {
     for (long answered : new long[] {0, 7}) {
       facts.counted.clear();
       Request last = ordered(answered + window);
-      admission.onClientRequest(ALICE, new Message.ClientRequest(last, -1, answered));
+      admission.onClientRequest(ALICE, new Message.ClientRequest(last, -1, answered, false));
       assertThat(facts.counted).isEmpty();
       Request beyond = ordered(answered + window + 1);
-      admission.onClientRequest(ALICE, new Message.ClientRequest(beyond, -1, answered));
+      admission.onClientRequest(ALICE, new Message.ClientRequest(beyond, -1, answered, false));
       assertThat(facts.counted).containsExactly(Event.BAD_REQUEST);
     }
     admission.onClientRequest(
-        ALICE, new Message.ClientRequest(ordered(Long.MAX_VALUE), -1, Long.MIN_VALUE));
+        ALICE, new Message.ClientRequest(ordered(Long.MAX_VALUE), -1, Long.MIN_VALUE, false));
     assertThat(facts.counted).hasSize(2);
   }
 
@@ -148,7 +148,7 @@ class AdmissionTest {
     Request over = new Request(Request.Kind.ORDERED, ALICE, 1, 1, Bytes.EMPTY, Bytes.EMPTY);
     sends(ALICE, over);
     assertThat(facts.sent).isEmpty();
-    sends(ALICE, over);
+    admission.onClientRequest(ALICE, new Message.ClientRequest(over, -1, 0, true));
     assertThat(facts.sent)
         .containsExactly(
             new PartFixture.Sent(PartFixture.ALL, new Message.Forwarded(List.of(over))));

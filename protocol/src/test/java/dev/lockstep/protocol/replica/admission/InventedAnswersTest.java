@@ -27,7 +27,7 @@ class InventedAnswersTest {
 
   private boolean isRefused(long answered) {
     facts.pool.offerDirect(request(1), 0, 0);
-    return answers.isInvented(CLIENT, new Message.ClientRequest(request(2), 0, answered));
+    return answers.isInvented(CLIENT, new Message.ClientRequest(request(2), 0, answered, false));
   }
 
   @Test
