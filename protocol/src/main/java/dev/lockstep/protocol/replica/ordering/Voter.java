@@ -21,6 +21,7 @@ import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.kernel.Suspicion;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.rules.SelectionRule.Choice;
 import dev.lockstep.protocol.rules.SelectionRule.Kind;
@@ -215,11 +216,29 @@ public final class Voter implements RegencyListener {
     evaluate(slot);
   }
 
-  /** The bodies that came along: most clients' own messages were faster. */
+  /**
+   * The bodies that came along, in the order of the references. Most clients' own messages were
+   * faster, and what they brought is not hashed again.
+   */
   private void takeInlined(Propose propose, boolean again) {
-    if (!pool.lacking(propose.batch(), true).isEmpty()) {
-      propose.inlined().forEach(body -> onInlined(body, again));
+    PooledRequest[] named = pool.named(propose.batch());
+    List<Reference> references = propose.batch().references();
+    int next = 0;
+    for (Request body : propose.inlined()) {
+      while (next < named.length && !isAtPlace(body, references.get(next))) {
+        next++;
+      }
+      if (next >= named.length || !named[next].isAuthentic()) {
+        onInlined(body, again);
+      }
+      next++;
     }
+  }
+
+  private static boolean isAtPlace(Request body, Reference reference) {
+    return body.session() == reference.session()
+        && body.sequence() == reference.sequence()
+        && body.client().equals(reference.client());
   }
 
   private void onInlined(Request body, boolean again) {
