@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.port.Checkpoint;
 import java.util.BitSet;
 
@@ -10,7 +11,7 @@ import java.util.BitSet;
  */
 interface CheckpointEvents {
   /** The replica's own checkpoint is whole, and on the disk itself. */
-  void onCheckpointed(Checkpoint checkpoint);
+  void onCheckpointed(Checkpoint checkpoint, Manifest manifest);
 
   /** A start would find the checkpoint at this instance. */
   void onPublished(long instance);

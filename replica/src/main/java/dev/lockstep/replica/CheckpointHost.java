@@ -1,8 +1,10 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.CheckpointStorage;
+import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointStore;
 import java.util.HashMap;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Carries out what the protocol core wants of checkpoints; see {@link CheckpointStorage}, and
@@ -84,7 +87,7 @@ final class CheckpointHost {
     return taking;
   }
 
-  void complete(long instance, Bytes head, boolean provisional) {
+  void complete(long instance, Supplier<Bytes> head, boolean provisional) {
     OwnCheckpoint taking = own.get(instance);
     if (taking != null) {
       taking.complete(
@@ -94,10 +97,11 @@ final class CheckpointHost {
 
   private void onWritten(OwnCheckpoint taking, Checkpoint checkpoint, boolean provisional) {
     long instance = taking.instance();
+    Manifest manifest = CheckpointHead.manifestOfOwn(checkpoint, CheckpointManifest.PIECE_BYTES);
     protocol.execute(
         () -> {
           if (provisional ? own.get(instance) == taking : own.remove(instance, taking)) {
-            events.onCheckpointed(checkpoint);
+            events.onCheckpointed(checkpoint, manifest);
           }
         });
   }

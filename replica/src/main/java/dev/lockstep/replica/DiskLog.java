@@ -52,8 +52,13 @@ final class DiskLog implements VoteLog {
           self,
           log.loss());
     }
-    StartState found = log.start(checkpoint == null ? 0 : checkpoint.instance());
+    StartState found = log.start(readableUpTo(checkpoint == null ? 0 : checkpoint.instance()));
     return new StartState(found.kind(), found.records(), checkpoint);
+  }
+
+  @Override
+  public long readableUpTo(long instance) {
+    return log.firstDecision() <= instance + 1 ? Math.max(instance, log.lastDecision()) : instance;
   }
 
   @Override

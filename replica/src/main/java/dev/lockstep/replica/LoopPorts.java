@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -174,7 +175,7 @@ final class LoopPorts implements Actions {
   }
 
   @Override
-  public void checkpoint(long instance, Bytes head, boolean provisional) {
+  public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
     checkpoints.complete(instance, head, provisional);
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,12 +107,12 @@ final class OwnCheckpoint {
    * @param provisional whether a start must not find the checkpoint before it is published
    * @param then gets what was written, on the checkpoint thread; nothing if it was given up
    */
-  void complete(Bytes head, boolean provisional, Consumer<CheckpointManifest> then) {
+  void complete(Supplier<Bytes> head, boolean provisional, Consumer<CheckpointManifest> then) {
     thread.later(
         "writing the checkpoint at instance " + instance,
         () -> {
           if (!isUnwanted() && written) {
-            then.accept(completed(head, provisional));
+            then.accept(completed(head.get(), provisional));
           }
         });
   }

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.Event;
@@ -57,6 +58,9 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
   private LoopPorts ports;
   private FloodingPeers flooding;
 
+  /** Null but while stored decisions are executed before the start. */
+  private Runnable replayed;
+
   /** A turn is under way: its end is in the loop's queue. */
   private boolean inTurn;
 
@@ -88,10 +92,28 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     status = CoreStatus.before(view);
   }
 
+  /**
+   * Has the core deliver stored decisions before its start. On the loop.
+   *
+   * @param executed run, on the loop, for each instance that the service has executed
+   */
+  void replay(
+      Replica core,
+      LoopPorts its,
+      StartState state,
+      List<Record.Decided> decisions,
+      Runnable executed) {
+    replica = core;
+    replayed = executed;
+    guarded(() -> core.replay(state, decisions, nowMicros(), wallMicros()));
+    guarded(its::flush);
+  }
+
   /** Starts the core, which acts through these ports. On the loop, once. */
   void start(Replica core, LoopPorts its, StartState state) {
     replica = core;
     ports = its;
+    replayed = null;
     flooding = new FloodingPeers(loop, its::setRead, System::nanoTime);
     guarded(() -> replica.start(state, nowMicros(), wallMicros()));
     inTurn = true;
@@ -137,7 +159,7 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
 
   /** Begins a turn, unless one is under way; its end comes after everything that is queued now. */
   private boolean enter() {
-    if (failStop.hasStopped() || replica == null) {
+    if (failStop.hasStopped() || ports == null) {
       return false;
     }
     if (!inTurn) {
@@ -299,6 +321,14 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
 
   /** Results of one bundle of work of the executor. */
   void onResults(List<ServiceExecutor.Result> results) {
+    if (replayed != null) {
+      for (ServiceExecutor.Result result : results) {
+        ServiceExecutor.Executed executed = (ServiceExecutor.Executed) result;
+        guarded(() -> replica.onExecuted(executed.instance(), executed.results()));
+        replayed.run();
+      }
+      return;
+    }
     feed(
         core -> {
           for (ServiceExecutor.Result result : results) {
@@ -333,8 +363,8 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
   }
 
   @Override
-  public void onCheckpointed(Checkpoint checkpoint) {
-    feed(core -> core.onCheckpointed(checkpoint));
+  public void onCheckpointed(Checkpoint checkpoint, Manifest manifest) {
+    feed(core -> core.onCheckpointed(checkpoint, manifest));
   }
 
   @Override

@@ -246,6 +246,11 @@ final class ReplicaAssembly {
       Replica core =
           new Replica(
               coreConfig(), Rules.standard(), signer, verifier, given.interceptor.apply(ports));
+      new LogReplay(self, log, failStop)
+          .run(
+              state.checkpoint() == null ? 0 : state.checkpoint().instance(),
+              (part, done) ->
+                  protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
       protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
       new Upkeep(self, cluster, settings, space, network.trust(), clients, status, threads.reader())
           .begin(protocol.loop());

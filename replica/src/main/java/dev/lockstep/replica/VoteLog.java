@@ -13,11 +13,17 @@ import java.util.List;
  */
 interface VoteLog extends Closeable {
   /**
-   * What an earlier process left; once, before anything else.
+   * What an earlier process left; once, before anything else. Without the records of instances up
+   * to {@link #readableUpTo}.
    *
    * @param checkpoint with which the replica starts, or null
    */
   StartState start(Checkpoint checkpoint) throws IOException;
+
+  /** The last of the decisions that follow this instance without a gap; itself if there is none. */
+  default long readableUpTo(long instance) {
+    return instance;
+  }
 
   /** Takes a record; tickets ascend by one. */
   void append(long ticket, Record record);

@@ -11,6 +11,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
@@ -71,7 +72,7 @@ class CheckpointHostTest {
         this::onProtocolLoop,
         new CheckpointEvents() {
           @Override
-          public void onCheckpointed(Checkpoint checkpoint) {
+          public void onCheckpointed(Checkpoint checkpoint, Manifest manifest) {
             taken.add(checkpoint);
             told.add("checkpointed " + checkpoint.instance());
           }
@@ -139,7 +140,7 @@ class CheckpointHostTest {
             out -> {
               out.write(1);
               // The core hears that the instance was executed while the service still writes.
-              host.complete(20, HEAD, false);
+              host.complete(20, () -> HEAD, false);
               completed.countDown();
               CheckpointHostTest.<RuntimeException>sneak(failure);
             });
@@ -193,7 +194,7 @@ class CheckpointHostTest {
     CheckpointStore strictStore = CheckpointStore.inMemory(Digest.ZERO);
     CheckpointHost strict = host(strictStore, () -> new Reader(reads, adds));
     strict.take(4).onFixed(out -> out.write("state".getBytes()));
-    strict.complete(4, HEAD, false);
+    strict.complete(4, () -> HEAD, false);
     if (complaint == null) {
       assertThat(next()).isEqualTo("checkpointed 4");
     } else {
@@ -255,7 +256,7 @@ class CheckpointHostTest {
   private Checkpoint take(long instance, String state) throws InterruptedException {
     OwnCheckpoint taking = host.take(instance);
     taking.onFixed(out -> out.write(state.getBytes()));
-    host.complete(instance, HEAD, false);
+    host.complete(instance, () -> HEAD, false);
     assertThat(next()).isEqualTo("checkpointed " + instance);
     return taken.take();
   }
@@ -282,7 +283,7 @@ class CheckpointHostTest {
   @Test
   void aProvisionalOneIsNotFoundBeforeItIsPublished() throws Exception {
     host.take(4).onFixed(out -> out.write(1));
-    host.complete(4, HEAD, true);
+    host.complete(4, () -> HEAD, true);
     assertThat(next()).isEqualTo("checkpointed 4");
     assertThat(store.openNewest()).isNull();
     host.publish(4);
@@ -318,7 +319,7 @@ class CheckpointHostTest {
               }
             });
     assertThat(writing.await(20, TimeUnit.SECONDS)).isTrue();
-    host.complete(4, HEAD, false);
+    host.complete(4, () -> HEAD, false);
     host.release(4);
     givenUp.countDown();
     assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();

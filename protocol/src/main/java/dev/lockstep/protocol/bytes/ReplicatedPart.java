@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.bytes;
 
+import java.util.function.Supplier;
+
 /**
  * A part of the protocol's own state that is the same at all replicas after the same instance, and
  * that checkpoints therefore hold.
@@ -7,6 +9,15 @@ package dev.lockstep.protocol.bytes;
 public interface ReplicatedPart {
   /** Everything that can influence what it does later, as canonical bytes. */
   Bytes snapshot();
+
+  /**
+   * The {@link #snapshot} of this moment, to be asked for once, later and on any thread. A large
+   * part leaves its copying until then.
+   */
+  default Supplier<Bytes> fix() {
+    Bytes now = snapshot();
+    return () -> now;
+  }
 
   /**
    * Takes the place of everything that is here.

@@ -2,6 +2,7 @@ package dev.lockstep.protocol.port;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.replica.Replica;
+import java.util.function.Supplier;
 
 /** Checkpoints: own ones, and those of others that are being received. */
 public interface CheckpointStorage {
@@ -9,10 +10,11 @@ public interface CheckpointStorage {
    * Complete the checkpoint for which {@link #snapshot} was called: this head belongs to the
    * content. When all of it is on the disk itself, call {@link Replica#onCheckpointed}.
    *
+   * @param head to be asked once, and not on the thread of the core: it copies all held results
    * @param provisional the state is not known to be right yet. It must not be found by a start
    *     before {@link #publish} is called
    */
-  void checkpoint(long instance, Bytes head, boolean provisional);
+  void checkpoint(long instance, Supplier<Bytes> head, boolean provisional);
 
   /**
    * Give a checkpoint that is provisional or was received its name, so that a start finds it, and

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -54,6 +55,12 @@ public final class Replica {
   private final ViewHistory views;
   private final Inbox inbox;
 
+  /** Its checkpoint is taken up. */
+  private boolean begun;
+
+  /** So are its votes: before that it concludes nothing. */
+  private boolean started;
+
   /**
    * @param signer this replica's key; not used in crash mode
    * @param rules {@link Rules#standard()}, but for tests of the tests
@@ -72,16 +79,40 @@ public final class Replica {
   // -------- start and time
 
   /**
-   * First event. What storage found is taken up again: decisions are delivered from instance 1 or a
-   * checkpoint on, votes and promises count as before.
+   * Before {@link #start}, any number of times: delivers stored decisions, which the state then
+   * need not hold, so that a long log is never in memory whole. The only other event meanwhile is
+   * {@link #onExecuted}.
+   *
+   * @param state the same as for the start
+   * @param decisions that follow the checkpoint, or those of the last time
    */
-  public void start(StartState state, long nowMicros, long wallMicros) {
+  public void replay(
+      StartState state, List<Record.Decided> decisions, long nowMicros, long wallMicros) {
+    begin(state, nowMicros, wallMicros);
+    parts.startup.replay(decisions);
+  }
+
+  private void begin(StartState state, long nowMicros, long wallMicros) {
     clock.set(nowMicros, wallMicros);
+    if (begun) {
+      return;
+    }
+    begun = true;
     for (Record record : state.records()) {
       if (record instanceof Record.Certified certified) {
         parts.certifier.restore(certified, state.kind() != StartState.Kind.INTACT);
       }
     }
+    parts.startup.begin(state);
+  }
+
+  /**
+   * First event, but for {@link #replay}. What storage found is taken up again: decisions are
+   * delivered from instance 1 or a checkpoint on, votes and promises count as before.
+   */
+  public void start(StartState state, long nowMicros, long wallMicros) {
+    begin(state, nowMicros, wallMicros);
+    started = true;
     long promise = parts.startup.restore(state);
     parts.membership.review();
     parts.certifier.start();
@@ -207,7 +238,7 @@ public final class Replica {
     Runnable answer = parts.executing.onExecuted(instance, results);
     parts.checkpoints.onExecuted(instance);
     parts.comparison.onExecuted(instance, results);
-    if (wasFull) {
+    if (wasFull && started) {
       touchNext();
       advance();
     }
@@ -226,12 +257,12 @@ public final class Replica {
     handle(() -> parts.server.onRead(requester, from, decisions));
   }
 
-  /** A checkpoint is on the disk itself; see {@link Actions#checkpoint}. */
-  public void onCheckpointed(Checkpoint checkpoint) {
+  /** A checkpoint is on the disk itself, and was hashed; see {@link Actions#checkpoint}. */
+  public void onCheckpointed(Checkpoint checkpoint, Manifest manifest) {
     if (voice.isHalted()) {
       return;
     }
-    Digest hash = parts.checkpoints.onTaken(checkpoint);
+    Digest hash = parts.checkpoints.onTaken(checkpoint, manifest);
     if (hash != null && voice.isTentative()) {
       parts.transfer.onHash(checkpoint, hash);
     }

@@ -47,6 +47,11 @@ final class Startup implements DeliveryListener {
   /** The highest regency that this replica promised to be in. */
   private long promise;
 
+  /** The last unbroken run of stored decisions so far. */
+  private long runFrom = 1;
+
+  private long runTo;
+
   /** The highest instance that it voted on. */
   private long highestVoted;
 
@@ -84,12 +89,16 @@ final class Startup implements DeliveryListener {
     this.codecLimits = codecLimits;
   }
 
-  /** Takes up all that counts; returns the highest regency that was promised. */
-  long restore(StartState state) {
-    List<Record> records = state.records();
+  /** Takes up the checkpoint, if there is one; before all else. */
+  void begin(StartState state) {
     if (state.checkpoint() != null) {
       restore(state.checkpoint());
     }
+  }
+
+  /** Takes up all records that count; returns the highest regency that was promised. */
+  long restore(StartState state) {
+    List<Record> records = state.records();
     replay(records);
     boolean lost = state.kind() == StartState.Kind.LOST;
     for (Record record : records) {
@@ -125,9 +134,7 @@ final class Startup implements DeliveryListener {
   }
 
   /** Delivers the decisions that continue the state; others may be there, of an older or newer. */
-  private void replay(List<Record> records) {
-    long runFrom = 1;
-    long runTo = 0;
+  void replay(List<? extends Record> records) {
     for (Record record : records) {
       if (record instanceof Record.Decided decided) {
         long instance = decided.batch().instance();

@@ -23,6 +23,7 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The replies that are held for duplicates (RULES 11), as of the last executed instance. Execution
@@ -307,6 +308,11 @@ public final class ReplyCache implements ReplicatedPart {
    */
   @Override
   public Bytes snapshot() {
+    return fix().get();
+  }
+
+  @Override
+  public Supplier<Bytes> fix() {
     Encoder out = new Encoder(4096).u8(VERSION);
     Map<HeldReply, Integer> numbers = new IdentityHashMap<>();
     out.i64(lastInstance).i64(timeMicros).i32(sessions.size());
@@ -330,11 +336,20 @@ public final class ReplyCache implements ReplicatedPart {
         put(opened.full, out, numbers);
       }
     }
-    out.i32(byPosition.size()).expect((int) heldBytes - byPosition.size() * (OVERHEAD_BYTES - 8));
+    int[] order = new int[byPosition.size()];
+    List<Bytes> results = new ArrayList<>(order.length);
     for (HeldReply held : byPosition) {
-      out.i32(numbers.get(held)).bytes(held.result);
+      order[results.size()] = numbers.get(held);
+      results.add(held.result);
     }
-    return new Bytes(out.toByteArray());
+    int bytes = (int) heldBytes - order.length * (OVERHEAD_BYTES - 8);
+    return () -> {
+      out.i32(order.length).expect(bytes);
+      for (int i = 0; i < order.length; i++) {
+        out.i32(order[i]).bytes(results.get(i));
+      }
+      return new Bytes(out.toByteArray());
+    };
   }
 
   private List<Session> ascending() {
@@ -458,43 +473,5 @@ public final class ReplyCache implements ReplicatedPart {
   /** What is held, in bytes; never above {@code limits.replyCacheBytes}. */
   public long heldBytes() {
     return heldBytes;
-  }
-
-  /**
-   * Hash of everything that can influence a later answer, without the results themselves, which
-   * their digests stand for. Costs time in proportion to what is held: for checks and checkpoints.
-   */
-  public Digest hash() {
-    Encoder out = new Encoder(4096).label("LOCKSTEP-REPLIES");
-    out.i64(lastInstance).i64(timeMicros).i32(sessions.size());
-    for (Session session : ascending()) {
-      Recent<HeldReply> replies = session.replies;
-      out.i64(session.id).i64(session.client.high()).i64(session.client.low());
-      out.i64(replies.first()).i64(replies.last());
-      for (long sequence = replies.first(); sequence <= replies.last(); sequence++) {
-        encode(replies.get(sequence), out);
-      }
-    }
-    out.i32(opens.count());
-    for (Opens.Entry<Opened> entry : opens.entries()) {
-      ClientId client = entry.key().client();
-      Opened opened = entry.value();
-      out.i64(client.high()).i64(client.low()).i64(entry.key().nonce());
-      out.i64(entry.deadlineMicros()).i64(opened.session).i64(opened.closedLastExecuted);
-      out.i64(opened.instance).flag(opened.full != null);
-      if (opened.full != null) {
-        encode(opened.full, out);
-      }
-    }
-    out.i32(byPosition.size());
-    for (HeldReply held : byPosition) {
-      out.digest(held.request);
-    }
-    return out.hash();
-  }
-
-  private static void encode(HeldReply held, Encoder out) {
-    out.digest(held.request).i64(held.instance).digest(held.resultDigest);
-    out.flag(held.result != null);
   }
 }

@@ -43,6 +43,7 @@ import dev.lockstep.protocol.view.ViewHistory;
 import dev.lockstep.protocol.view.Views;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * What one replica knows, for tests of single parts; and what the parts want of their host, which
@@ -377,8 +378,8 @@ public final class PartFixture implements Actions {
   }
 
   @Override
-  public void checkpoint(long instance, Bytes head, boolean provisional) {
-    stored.add(new Checkpoint(instance, head, 0, List.of()));
+  public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
+    stored.add(new Checkpoint(instance, head.get(), 0, List.of()));
   }
 
   @Override

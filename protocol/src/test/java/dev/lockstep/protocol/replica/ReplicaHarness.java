@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** One replica whose storage, signatures and service answer at once, after the event. */
 final class ReplicaHarness implements Actions {
@@ -190,8 +191,8 @@ final class ReplicaHarness implements Actions {
   long truncatedBelow;
 
   @Override
-  public void checkpoint(long instance, Bytes head, boolean provisional) {
-    taken.add(new Checkpoint(instance, head, 0, List.of()));
+  public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
+    taken.add(new Checkpoint(instance, head.get(), 0, List.of()));
   }
 
   @Override

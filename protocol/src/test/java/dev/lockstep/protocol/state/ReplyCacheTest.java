@@ -342,18 +342,32 @@ class ReplyCacheTest {
   // ---- state --------------------------------------------------------------------------------
 
   @Test
-  void theHashCoversResultsAndWhatIsHeld() {
+  void whatWasFixedStaysWhileResultsAreEvicted() {
+    long s = script.session(ALICE, 1);
+    script.deliver(script.now, ordered(ALICE, s, 1));
+    cache.executed(VIEW, script.effects, List.of(ServiceResult.of(bytes("a"))));
+    Bytes then = cache.snapshot();
+    var fixed = cache.fix();
+    for (int sequence = 2; sequence < 100; sequence++) {
+      script.deliver(script.now, ordered(ALICE, s, sequence));
+      cache.executed(VIEW, script.effects, List.of(ServiceResult.of(bytes("b"))));
+    }
+    assertThat(fixed.get()).isEqualTo(then);
+  }
+
+  @Test
+  void aSnapshotCoversResultsAndWhatIsHeld() {
     Script other = new Script();
     long s = script.session(ALICE, 1);
     other.session(ALICE, 1);
     script.deliver(script.now, ordered(ALICE, s, 1));
     other.deliver(script.now, ordered(ALICE, s, 1));
-    assertThat(cache.hash()).isEqualTo(other.cache.hash());
+    assertThat(cache.snapshot()).isEqualTo(other.cache.snapshot());
 
     cache.executed(VIEW, script.effects, List.of(ServiceResult.of(bytes("a"))));
     other.cache.executed(VIEW, other.effects, List.of(ServiceResult.of(bytes("b"))));
 
-    assertThat(cache.hash()).isNotEqualTo(other.cache.hash());
+    assertThat(cache.snapshot()).isNotEqualTo(other.cache.snapshot());
   }
 
   @Test

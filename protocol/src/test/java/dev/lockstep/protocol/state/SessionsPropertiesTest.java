@@ -129,7 +129,6 @@ class SessionsPropertiesTest {
       assertThat(restoredCache.snapshot()).isEqualTo(cache.snapshot());
       assertThat(sessions.spineOrNull()).isEqualTo(cache.spineOrNull());
       assertThat(restored.hash()).isEqualTo(sessions.hash());
-      assertThat(restoredCache.hash()).isEqualTo(cache.hash());
       if (local.nextInt(4) == 0) {
         restored = new Sessions(LIMITS, DeliveryRule.STANDARD);
         restored.restore(sessions.snapshot());
@@ -217,7 +216,7 @@ class SessionsPropertiesTest {
         }
         trailing.clear();
         assertThat(last).isEqualTo(answers);
-        assertThat(trailingCache.hash()).isEqualTo(eagerCache.hash());
+        assertThat(trailingCache.snapshot()).isEqualTo(eagerCache.snapshot());
       }
     }
   }

@@ -46,7 +46,7 @@ class SnapshotGoldenTest {
     assertThat(Sessions.timeMicros(bytes(lines.get(0)))).isEqualTo(sessions.timeMicros());
     ReplyCache cache = new ReplyCache(LIMITS);
     cache.restore(bytes(lines.get(1)));
-    assertThat(cache.hash()).isEqualTo(script.cache.hash());
+    assertThat(cache.snapshot()).isEqualTo(script.cache.snapshot());
   }
 
   private static Bytes bytes(String line) {

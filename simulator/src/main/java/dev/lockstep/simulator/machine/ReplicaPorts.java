@@ -12,6 +12,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
+import java.util.function.Supplier;
 
 /** Carries out what the core of a process wants done, or has the part do it whose task it is. */
 final class ReplicaPorts implements Actions {
@@ -150,7 +151,7 @@ final class ReplicaPorts implements Actions {
   }
 
   @Override
-  public void checkpoint(long instance, Bytes head, boolean provisional) {
+  public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
     storage.checkpoint(instance, head, provisional);
   }
 

@@ -7,6 +7,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
+import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.ReplicaConfig;
@@ -16,6 +17,7 @@ import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 
 /**
  * One process of a replica: hosts the real {@link Replica}, and feeds it with events, one after the
@@ -113,7 +115,17 @@ final class ReplicaProcess implements SimReplica {
     }
     StartState seen =
         new StartState(state.kind(), world.flaw().remembered(state.records()), state.checkpoint());
-    work(Costs.TASK_NANOS, () -> replica.start(seen, monotonic(), machine.wall()));
+    work(
+        Costs.TASK_NANOS,
+        () -> {
+          // As a real host does with a long log: decisions ahead of the start, in parts.
+          for (Record record : seen.records().subList(0, seen.records().size() / 2)) {
+            if (record instanceof Record.Decided decided) {
+              replica.replay(seen, List.of(decided), monotonic(), machine.wall());
+            }
+          }
+          replica.start(seen, monotonic(), machine.wall());
+        });
     after();
   }
 

@@ -3,10 +3,12 @@ package dev.lockstep.simulator.machine;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.simulator.Sighting;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /**
  * The storage of one process: what it wants written, read and confirmed takes its time on the
@@ -178,14 +180,17 @@ final class SimStorage {
     machine.persistenceMoment(true);
   }
 
-  void checkpoint(long instance, Bytes head, boolean provisional) {
+  void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
     byte[] content = execution.takeSnapshot();
-    Checkpoint checkpoint =
-        new Checkpoint(instance, head, content.length, SimDisk.digests(content, pieceBytes));
     whenStored(
         () -> {
+          Checkpoint checkpoint =
+              new Checkpoint(
+                  instance, head.get(), content.length, SimDisk.digests(content, pieceBytes));
           disk.store(new SimDisk.Stored(checkpoint, content), provisional);
-          process.replica().onCheckpointed(checkpoint);
+          process
+              .replica()
+              .onCheckpointed(checkpoint, CheckpointHead.manifestOfOwn(checkpoint, pieceBytes));
         });
   }
 

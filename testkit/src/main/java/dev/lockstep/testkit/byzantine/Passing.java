@@ -10,6 +10,7 @@ import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
+import java.util.function.Supplier;
 
 /** Passes everything on, one receiver at a time; liars override what they corrupt. */
 abstract class Passing implements Actions {
@@ -57,7 +58,7 @@ abstract class Passing implements Actions {
   }
 
   @Override
-  public final void checkpoint(long instance, Bytes head, boolean provisional) {
+  public final void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
     world.checkpoint(instance, head, provisional);
   }
 

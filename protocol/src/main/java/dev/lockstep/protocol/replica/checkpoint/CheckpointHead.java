@@ -177,6 +177,20 @@ public record CheckpointHead(
   }
 
   /**
+   * The same of one whose head was encoded, or found good, by this replica. Any thread.
+   *
+   * @throws IllegalStateException if it is no head after all
+   */
+  public static Manifest manifestOfOwn(Checkpoint checkpoint, int pieceBytes) {
+    try {
+      return manifest(checkpoint, pieceBytes);
+    } catch (DecodeException e) {
+      throw new IllegalStateException(
+          "the checkpoint at instance " + checkpoint.instance() + " has no head", e);
+    }
+  }
+
+  /**
    * A piece of the state in an encoded head that has a {@link #manifest}; the last may be shorter.
    */
   public static Bytes piece(Bytes head, Manifest manifest, int index, int pieceBytes) {

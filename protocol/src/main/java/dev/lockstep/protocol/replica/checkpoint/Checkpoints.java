@@ -1,8 +1,10 @@
 package dev.lockstep.protocol.replica.checkpoint;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.CheckpointStorage;
 import dev.lockstep.protocol.port.Event;
@@ -18,6 +20,7 @@ import dev.lockstep.protocol.view.ViewHistory;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * This replica's own checkpoints: when one is due, how it is taken, which are kept, and how much of
@@ -126,13 +129,13 @@ public final class Checkpoints implements DeliveryListener {
     if (instance != taking || noted == null) {
       return;
     }
-    CheckpointHead head = protocolState.executed(noted);
+    Supplier<Bytes> head = protocolState.executed(noted);
     noted = null;
-    storage.checkpoint(instance, head.encode(), provisional);
+    storage.checkpoint(instance, head, provisional);
   }
 
   /** Storage has it. Returns the hash of the state, or null if nobody waits for it any more. */
-  public Digest onTaken(Checkpoint checkpoint) {
+  public Digest onTaken(Checkpoint checkpoint, Manifest manifest) {
     if (checkpoint.instance() != taking) {
       return null;
     }
@@ -142,7 +145,7 @@ public final class Checkpoints implements DeliveryListener {
       storage.releaseCheckpoint(checkpoint.instance());
       return null;
     }
-    KeptCheckpoint made = made(checkpoint);
+    KeptCheckpoint made = made(checkpoint, manifest);
     if (!provisional) {
       out.count(Event.CHECKPOINTED);
       kept.put(checkpoint.instance(), made);
@@ -166,11 +169,13 @@ public final class Checkpoints implements DeliveryListener {
   }
 
   private KeptCheckpoint made(Checkpoint checkpoint) {
+    return made(checkpoint, CheckpointHead.manifestOfOwn(checkpoint, pieceBytes));
+  }
+
+  private KeptCheckpoint made(Checkpoint checkpoint, Manifest manifest) {
     try {
       return new KeptCheckpoint(
-          checkpoint.head(),
-          CheckpointHead.manifest(checkpoint, pieceBytes),
-          CheckpointHead.certificates(checkpoint.head(), codecLimits));
+          checkpoint.head(), manifest, CheckpointHead.certificates(checkpoint.head(), codecLimits));
     } catch (DecodeException e) {
       throw new IllegalStateException(
           "the checkpoint at instance " + checkpoint.instance() + " is not what was stored", e);

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -53,11 +54,18 @@ public final class ReplicatedState {
     return new CheckpointHead(instance, headers, certificates, parts);
   }
 
-  /** The whole of it, once that instance and nothing after it is executed. */
-  public CheckpointHead executed(CheckpointHead noted) {
-    List<Bytes> parts = new ArrayList<>(noted.parts());
-    executed.forEach(part -> parts.add(part.snapshot()));
-    return new CheckpointHead(noted.instance(), noted.headers(), noted.certificates(), parts);
+  /**
+   * The whole of it, once that instance and nothing after it is executed; encoded by whoever asks
+   * for it, see {@link ReplicatedPart#fix}.
+   */
+  public Supplier<Bytes> executed(CheckpointHead noted) {
+    List<Supplier<Bytes>> fixed = executed.stream().map(ReplicatedPart::fix).toList();
+    return () -> {
+      List<Bytes> parts = new ArrayList<>(noted.parts());
+      fixed.forEach(part -> parts.add(part.get()));
+      return new CheckpointHead(noted.instance(), noted.headers(), noted.certificates(), parts)
+          .encode();
+    };
   }
 
   /** Goes on from this state. */

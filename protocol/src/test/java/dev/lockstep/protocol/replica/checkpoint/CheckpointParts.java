@@ -47,7 +47,7 @@ final class CheckpointParts {
   /** Storage has the oldest checkpoint that it was given. */
   Checkpoint finish() {
     Checkpoint done = facts.stored.remove(0);
-    checkpoints.onTaken(done);
+    checkpoints.onTaken(done, CheckpointHead.manifestOfOwn(done, PIECE));
     return done;
   }
 

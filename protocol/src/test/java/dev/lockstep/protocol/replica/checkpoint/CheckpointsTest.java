@@ -114,7 +114,11 @@ class CheckpointsTest {
     parts.schedule.onDelivered(11, 0, 0);
     checkpoints.onDelivered(11, true);
     checkpoints.onExecuted(11);
-    assertThat(checkpoints.onTaken(parts.facts.stored.get(0))).isNotNull();
+    var stored = parts.facts.stored.get(0);
+    assertThat(
+            checkpoints.onTaken(
+                stored, CheckpointHead.manifestOfOwn(stored, CheckpointParts.PIECE)))
+        .isNotNull();
     assertThat(checkpoints.kept()).isEmpty();
   }
 }

@@ -178,7 +178,7 @@ class TransferTest {
     Checkpoint next = own.takeAt(12);
     offer(3, CheckpointHead.manifest(next, PIECE));
     assertThat(transfer.status().phase()).isEqualTo(Phase.PROVING);
-    transfer.onHash(next, own.checkpoints.onTaken(next));
+    transfer.onHash(next, own.checkpoints.onTaken(next, CheckpointHead.manifestOfOwn(next, PIECE)));
     assertThat(transfer.status().phase()).isEqualTo(Phase.PUBLISHING);
     assertThat(facts.asked).last().isEqualTo("publish 12");
   }

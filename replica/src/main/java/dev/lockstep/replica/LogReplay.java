@@ -1,0 +1,74 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.protocol.record.Record;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes again what was decided after the checkpoint, before the replica talks to anybody. A log
+ * may be larger than the memory, so one part is read while the one before is executed. On the
+ * thread that starts the replica.
+ */
+final class LogReplay {
+  private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
+  private static final int PART_INSTANCES = 32;
+  private static final int PART_BYTES = 4 << 20;
+  private static final long LOOK_MILLIS = 100;
+  private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final int self;
+  private final VoteLog log;
+  private final FailStop failStop;
+
+  /** A permit for each instance that was executed. */
+  private final Semaphore executed = new Semaphore(0);
+
+  LogReplay(int self, VoteLog log, FailStop failStop) {
+    this.self = self;
+    this.log = log;
+    this.failStop = failStop;
+  }
+
+  /**
+   * Returns when all are executed.
+   *
+   * @param covered the instance of the checkpoint, or 0
+   * @param core takes decisions, and what is to be run for each when it is executed
+   * @throws IOException if the log cannot be read, or the replica stops meanwhile
+   */
+  void run(long covered, BiConsumer<List<Record.Decided>, Runnable> core)
+      throws IOException, InterruptedException {
+    long last = log.readableUpTo(covered);
+    long toldAt = System.nanoTime();
+    int underWay = 0;
+    for (long next = covered + 1; next <= last; next += underWay) {
+      List<Record.Decided> part =
+          log.read(next, Math.min(last, next + PART_INSTANCES - 1), PART_BYTES);
+      if (part.isEmpty()) {
+        throw new IOException(
+            "decision " + next + " cannot be read from the log; run 'lockstep log verify'");
+      }
+      await(underWay);
+      core.accept(part, executed::release);
+      underWay = part.size();
+      if (System.nanoTime() - toldAt > NEWS_NANOS) {
+        toldAt = System.nanoTime();
+        LOG.info("replica {} instance {}: executes its log again, up to {}", self, next, last);
+      }
+    }
+    await(underWay);
+  }
+
+  private void await(int instances) throws IOException, InterruptedException {
+    while (!executed.tryAcquire(instances, LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (failStop.hasStopped()) {
+        throw new IOException("its log cannot be executed again: " + failStop.reasonOrNull());
+      }
+    }
+  }
+}
