@@ -36,6 +36,10 @@ final class CheckedEnvelopes {
     }
   }
 
+  synchronized boolean contains(Digest digest) {
+    return envelopes.containsKey(digest);
+  }
+
   /** Takes an envelope out; null if it is not here. */
   synchronized ParsedEnvelope takeOrNull(Digest digest) {
     ParsedEnvelope envelope = envelopes.remove(digest);

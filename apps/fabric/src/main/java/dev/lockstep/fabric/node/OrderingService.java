@@ -111,12 +111,18 @@ public final class OrderingService implements Service, RequestVerifier {
   public boolean isValid(UUID client, byte[] command) {
     try {
       ByteReader in = new ByteReader(command);
-      if (in.u8() != Commands.SUBMIT) {
-        return true;
-      }
-      List<ParsedEnvelope> envelopes = new ArrayList<>();
-      List<Ecdsa.Signed> signatures = new ArrayList<>();
-      for (Commands.Submission each : Commands.readSubmissions(in)) {
+      return in.u8() != Commands.SUBMIT || checkTogether(Commands.readSubmissions(in));
+    } catch (dev.lockstep.services.command.RefusedException e) {
+      return false;
+    }
+  }
+
+  /** Checks all signatures with one sum; if all are valid, none has to be checked again. */
+  private boolean checkTogether(List<Commands.Submission> submissions) {
+    List<ParsedEnvelope> envelopes = new ArrayList<>();
+    List<Ecdsa.Signed> signatures = new ArrayList<>();
+    try {
+      for (Commands.Submission each : submissions) {
         ParsedEnvelope envelope = ParsedEnvelope.of(each.envelope());
         RulesAtConfig known = rules.get(envelope.channel());
         Ecdsa.Signed signature =
@@ -126,14 +132,14 @@ public final class OrderingService implements Service, RequestVerifier {
           signatures.add(signature);
         }
       }
-      if (!Ecdsa.areValid(signatures)) {
-        return false;
-      }
-      envelopes.forEach(checked::put);
-      return true;
-    } catch (dev.lockstep.services.command.RefusedException | RefusedException e) {
+    } catch (RefusedException e) {
       return false;
     }
+    if (!Ecdsa.areValid(signatures)) {
+      return false;
+    }
+    envelopes.forEach(checked::put);
+    return true;
   }
 
   // ---- commands -----------------------------------------------------------------------------
@@ -190,6 +196,10 @@ public final class OrderingService implements Service, RequestVerifier {
   }
 
   private byte[] submit(List<Commands.Submission> submissions, MessageContext context) {
+    // It came from the log or from a peer. One by one, catching up would cost more than keeping up.
+    if (submissions.size() > 1 && !checked.contains(Digest.hash(submissions.get(0).envelope()))) {
+      checkTogether(submissions);
+    }
     List<Verdict> verdicts = new ArrayList<>(submissions.size());
     for (Commands.Submission each : submissions) {
       verdicts.add(submit(each.envelope(), context));
