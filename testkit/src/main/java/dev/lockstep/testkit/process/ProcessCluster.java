@@ -65,7 +65,11 @@ public final class ProcessCluster implements AutoCloseable {
    * the same.
    */
   public static final List<String> MEMORY =
-      List.of("-XX:MaxNewSize=96m", "-Dio.netty.leakDetection.level=disabled");
+      List.of(
+          "-Xms112m",
+          "-XX:NewSize=80m",
+          "-XX:MaxNewSize=80m",
+          "-Dio.netty.leakDetection.level=disabled");
 
   /**
    * Large pages, with which a processor finds memory sooner, if the launch script found that the
@@ -263,6 +267,8 @@ public final class ProcessCluster implements AutoCloseable {
     // Where the launch script gave this process an archive of its classes, a replica has it too.
     command.addAll(ownOptions("-XX:SharedArchiveFile"));
     command.addAll(ownOptions("-Xlog:cds"));
+    command.addAll(ownOptions("-XX:AOTCache="));
+    command.addAll(ownOptions("-Xlog:aot"));
     command.addAll(javaOptions);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
