@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.benchmarks.Axis;
 import dev.lockstep.benchmarks.LinePlot;
+import dev.lockstep.cli.Cleanup;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.config.Durability;
@@ -192,7 +193,8 @@ final class FabricEvaluateCommand implements Callable<Integer> {
     folder.keepFrontends(1);
     SigningIdentity client = signer(network.client(), SampleNetwork.CLIENTS);
     List<Map<String, Object>> all = new ArrayList<>();
-    try {
+    Cleanup down = new Cleanup(() -> fabric("down", service.toString()));
+    try (down) {
       fabric("up", service.toString(), "--timeout", "300");
       int before = warmUp;
       for (int messages : blocks) {
@@ -221,8 +223,6 @@ final class FabricEvaluateCommand implements Callable<Integer> {
             rows);
         all.addAll(rows);
       }
-    } finally {
-      fabric("down", service.toString());
     }
     return all;
   }

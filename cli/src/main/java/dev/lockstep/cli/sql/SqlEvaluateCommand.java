@@ -1,5 +1,6 @@
 package dev.lockstep.cli.sql;
 
+import dev.lockstep.cli.Cleanup;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.PidFile;
 import dev.lockstep.sql.bench.Database;
@@ -10,6 +11,7 @@ import dev.lockstep.sql.tpcc.Options;
 import dev.lockstep.sql.tpcc.Result;
 import dev.lockstep.sql.tpcc.Run;
 import dev.lockstep.sql.tpcc.Scale;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -122,7 +124,9 @@ final class SqlEvaluateCommand implements Callable<Integer> {
         cluster.toString(),
         "--engine=" + engine.name().toLowerCase(Locale.ROOT),
         "--base-port=" + basePort);
-    try (Plain plain = plain()) {
+    Cleanup down = new Cleanup(() -> sql("down", cluster.toString()));
+    try (down;
+        Plain plain = plain()) {
       sql("up", cluster.toString(), "--timeout=300");
       List<Long> processes = processes(cluster);
       String url = "jdbc:lockstep:" + cluster;
@@ -138,8 +142,6 @@ final class SqlEvaluateCommand implements Callable<Integer> {
       return write(sides);
     } catch (SQLException e) {
       throw new CommandFailure(e.getMessage());
-    } finally {
-      sql("down", cluster.toString());
     }
   }
 
@@ -247,10 +249,10 @@ final class SqlEvaluateCommand implements Callable<Integer> {
   }
 
   /** A database without replicas. */
-  private record Plain(String url, List<Long> processes, Runnable end) implements AutoCloseable {
+  private record Plain(String url, List<Long> processes, Closeable end) implements AutoCloseable {
     @Override
-    public void close() {
-      end.run();
+    public void close() throws IOException {
+      end.close();
     }
   }
 
@@ -270,6 +272,6 @@ final class SqlEvaluateCommand implements Callable<Integer> {
       statement.execute("SELECT pg_reload_conf()");
     }
     List<Long> process = PostgresServer.process(folder).map(ProcessHandle::pid).stream().toList();
-    return new Plain(server.address(), process, server::close);
+    return new Plain(server.address(), process, new Cleanup(server::close));
   }
 }
