@@ -13,6 +13,7 @@ public interface BenchCluster extends AutoCloseable {
    * @param cpuNanos of its process; 0 where replicas have none of their own
    * @param residentBytes of its process; 0 where that is not known
    * @param refusals requests that it answered BUSY
+   * @param held requests that wait for their delivery now
    */
   record Sample(
       int replica,
@@ -21,6 +22,7 @@ public interface BenchCluster extends AutoCloseable {
       long instances,
       long requests,
       long refusals,
+      long held,
       long regency) {}
 
   /** What clients need to know. */

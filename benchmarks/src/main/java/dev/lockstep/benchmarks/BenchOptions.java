@@ -153,7 +153,7 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
   }
 
   /** The cluster's limits, wide enough for the load. */
-  Limits limits() {
+  public Limits limits() {
     View.RequestAuthentication authentication =
         group.sign ? View.RequestAuthentication.SIGNED : View.RequestAuthentication.VOUCHED;
     Limits limits = Limits.defaults(authentication);
@@ -162,7 +162,9 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
         limits.batchRequests(),
         Math.max(limits.batchBytes(), 2 * load.requestBytes),
         Math.max(limits.requestBytes(), load.requestBytes),
-        Math.max(limits.sessionWindow(), load.inFlight),
+        // No wider than a client can use: replicas hold as many replies of each session.
+        Math.max(
+            limits.sessionWindow(), Math.min(load.inFlight, limits.clientInFlight() / sessions)),
         limits.clientInFlight(),
         Math.max(limits.sessionsPerClient(), sessions),
         limits.sessions(),

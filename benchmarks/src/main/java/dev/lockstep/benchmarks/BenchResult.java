@@ -90,6 +90,11 @@ public record BenchResult(
     return replicas.stream().mapToLong(BenchCluster.Sample::refusals).sum();
   }
 
+  /** Requests that waited for their delivery at the end, at the replica that had most. */
+  private long held() {
+    return end.stream().mapToLong(BenchCluster.Sample::held).max().orElse(0);
+  }
+
   /** By how much the regency of the replica that is furthest ahead has grown. */
   public long regencyChanges() {
     return regency(end) - regency(begin);
@@ -195,6 +200,7 @@ public record BenchResult(
     map.put("resident_mb", residentMegabytes());
     map.put("requests_per_instance", rounded(batch()));
     map.put("refusals", refusals());
+    map.put("held_requests", held());
     map.put("regency_changes", regencyChanges());
     map.put("failures", failures);
     map.put("unfinished", unfinished);
@@ -253,6 +259,7 @@ public record BenchResult(
     line(text, "memory, MB", residentMegabytes().toString().replaceAll("[{}]", ""));
     line(text, "batch", String.format(Locale.ROOT, "%.1f requests per instance", batch()));
     line(text, "refusals", refusals() == 0 ? "none" : refusals() + " requests answered BUSY");
+    line(text, "held", held() + " requests at the end, by the replica with most");
     line(text, "regencies", regencyChanges() + " changes");
     line(text, "failures", failures.isEmpty() ? "none" : failures.toString());
     if (unfinished > 0) {

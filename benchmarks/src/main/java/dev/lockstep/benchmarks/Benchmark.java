@@ -99,11 +99,11 @@ public final class Benchmark {
    *
    * @throws IOException if they cannot be started
    */
-  public static <S extends Service> BenchCluster cluster(
+  static <S extends Service> BenchCluster cluster(
       BenchOptions options, Class<S> service, Supplier<S> constructor) throws IOException {
     return options.group().oneProcess()
         ? new EmbeddedCluster(options, constructor)
-        : new ReplicaProcesses(options, service);
+        : new ReplicaProcesses(options.group(), options.limits(), service);
   }
 
   private static Moment moment(BenchCluster cluster) throws IOException {
@@ -119,15 +119,7 @@ public final class Benchmark {
     processes.add(ProcessHandle.current());
     Warmth warmth = new Warmth();
     long begin = System.nanoTime();
-    watch(
-        meter,
-        true,
-        most,
-        progress,
-        () ->
-            warmth.look(
-                processes.stream().mapToLong(Usage::compilerNanos).sum(),
-                processes.stream().mapToLong(Usage::cpuNanos).sum()));
+    watch(meter, true, most, progress, () -> warmth.look(processes));
     return (System.nanoTime() - begin) / 1e9;
   }
 

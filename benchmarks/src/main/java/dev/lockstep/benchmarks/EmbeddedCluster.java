@@ -61,6 +61,7 @@ final class EmbeddedCluster implements BenchCluster {
                       .tags("event", "over_budget", "peer", "none")
                       .functionCounter()
                       .count(),
+              (long) metrics.get("lockstep.pending.requests").gauge().value(),
               (long) metrics.get("lockstep.regency").gauge().value()));
     }
     return samples;

@@ -3,6 +3,7 @@ package dev.lockstep.benchmarks;
 import dev.lockstep.api.Service;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.process.ReplicaHandle;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Each replica in a process of its own, in a temporary folder that goes with it. */
-final class ReplicaProcesses implements BenchCluster {
+public final class ReplicaProcesses implements BenchCluster {
   /** Most heap of a replica. */
   private static final String HEAP = "-Xmx1g";
 
@@ -25,15 +26,15 @@ final class ReplicaProcesses implements BenchCluster {
   private final ProcessCluster cluster;
 
   /** Starts the replicas and waits until all of them take part. */
-  ReplicaProcesses(BenchOptions options, Class<? extends Service> service) throws IOException {
-    BenchOptions.Group group = options.group();
+  public ReplicaProcesses(BenchOptions.Group group, Limits limits, Class<? extends Service> service)
+      throws IOException {
     folder = Files.createTempDirectory("lockstep-bench-");
     Runtime.getRuntime().addShutdownHook(atExit);
     ProcessCluster.Builder builder =
         ProcessCluster.builder(folder.resolve("cluster"), service)
             .replicas(group.replicas())
             .faults(group.faults())
-            .limits(options.limits())
+            .limits(limits)
             .durability(group.durability())
             .javaOptions(HEAP, "-XX:+UseParallelGC");
     if (group.mode() == View.Mode.CRASH) {
@@ -68,6 +69,11 @@ final class ReplicaProcesses implements BenchCluster {
         .toList();
   }
 
+  /** The process of the replica that leads now. */
+  public ProcessHandle leader() throws IOException {
+    return ProcessHandle.of(cluster.replica(cluster.leader()).pid()).orElseThrow();
+  }
+
   @Override
   public List<Sample> sample() throws IOException {
     List<Sample> samples = new ArrayList<>();
@@ -84,6 +90,7 @@ final class ReplicaProcesses implements BenchCluster {
                 (long)
                     replica.metric(
                         "lockstep_protocol_events_total", "event=\"over_budget\",peer=\"none\""),
+                (long) replica.metric("lockstep_pending_requests", ""),
                 (long) replica.metric("lockstep_regency", "")));
       } catch (IllegalStateException e) {
         throw new IOException(

@@ -2,13 +2,14 @@ package dev.lockstep.benchmarks;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 
 /**
  * Whether processes are as fast as they get: a new Java virtual machine is ten times as slow as a
  * warm one, and is warm when its compilers have little left to do. Throughput does not show that,
  * since it goes up and down with whatever else the machine does.
  */
-final class Warmth {
+public final class Warmth {
   /** So many of the latest looks are compared. */
   private static final int LOOKS = 5;
 
@@ -18,6 +19,16 @@ final class Warmth {
   private record Look(long compilerNanos, long cpuNanos) {}
 
   private final Deque<Look> latest = new ArrayDeque<>();
+
+  /** Of processes that nobody has looked at yet. */
+  public Warmth() {}
+
+  /** Looks at them again, once a second; returns whether they are warm. */
+  public boolean look(List<ProcessHandle> processes) {
+    return look(
+        processes.stream().mapToLong(Usage::compilerNanos).sum(),
+        processes.stream().mapToLong(Usage::cpuNanos).sum());
+  }
 
   /**
    * Looks again, once a second. Both are of all processes together, since their start.

@@ -81,7 +81,9 @@ class BenchOptionsTest {
     assertThat(limits.requestBytes()).isEqualTo(1 << 20);
     assertThat(limits.batchBytes()).isGreaterThan(1 << 20);
     assertThat(limits.sessionsPerClient()).isEqualTo(5000);
-    assertThat(limits.sessionWindow()).isEqualTo(100);
+    assertThat(limits.sessionWindow()).as("so many sessions cannot use more").isEqualTo(64);
+    assertThat(new BenchOptions(options.group(), load(0, 0, 2, 100), 0, 1).limits().sessionWindow())
+        .isEqualTo(100);
     assertThat(limits.authentication()).isEqualTo(View.RequestAuthentication.SIGNED);
   }
 }

@@ -21,9 +21,9 @@ class SuiteTest {
       for (BenchOptions.Load load : part.loads()) {
         Histogram latencies = Meter.histogram();
         latencies.recordValueWithCount(2_000_000, 100L * load.clients() * load.inFlight());
-        BenchCluster.Sample begin = new BenchCluster.Sample(0, 0, 0, 0, 0, 0, 0);
+        BenchCluster.Sample begin = new BenchCluster.Sample(0, 0, 0, 0, 0, 0, 0, 0);
         BenchCluster.Sample end =
-            new BenchCluster.Sample(0, 1_000_000_000, 300 << 20, 10, 1000, 0, 0);
+            new BenchCluster.Sample(0, 1_000_000_000, 300 << 20, 10, 1000, 0, 0, 0);
         results.add(
             new BenchResult(
                 new BenchOptions(part.group(), load, 0, 1),

@@ -69,7 +69,8 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--full",
       description =
-          "Also Lockstep with signed requests, with reads among the writes, and with f = 2 and 3.")
+          "Also Lockstep with signed requests, with reads among the writes, durable, with many more"
+              + " calls in flight, with a short timeout, and with f = 2 and 3.")
   private boolean full;
 
   @Option(names = "--rounds", paramLabel = "N", description = "How often each side is measured.")
@@ -81,8 +82,8 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "S",
-      description = "How long a side is loaded before: new Java machines are slow.")
-  private int warmup = 30;
+      description = "How long a side is loaded before at most, until its compilers are done.")
+  private int warmup = 60;
 
   @Option(
       names = "--against",

@@ -58,6 +58,10 @@ public final class Comparison {
       lastWords =
           process.follow(
               report -> {
+                if (report.vital() != null) {
+                  results.add(round, stage.side(), report.vital(), report.value());
+                  return;
+                }
                 if (report.figure() == null) {
                   reported.set(report.failure());
                   return;
@@ -73,7 +77,7 @@ public final class Comparison {
             Locale.ROOT,
             "up to %,.0f operations/s",
             figures.stream().mapToDouble(Figure::throughput).max().orElse(0));
-    if (figures.size() < stage.loads().size()) {
+    if (figures.size() < stage.loads().size() || reported.get() != null) {
       String why = reported.get() == null ? lastWords : reported.get();
       results.fail(stage.side(), "round " + (round + 1) + ": " + why);
       outcome = "failed: " + why;

@@ -28,12 +28,14 @@ final class JavaProcess {
    * The beginning of a command line.
    *
    * @param temporary folder for what libraries leave behind
+   * @param options of the virtual machine, beside those that all have
    */
-  static List<String> command(Class<?> main, String classPath, String temporary) {
+  static List<String> command(
+      Class<?> main, String classPath, String temporary, List<String> options) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(OPTIONS);
-    command.addAll(ProcessCluster.COMPILERS);
+    command.addAll(options);
     command.addAll(ProcessCluster.PAGES);
     command.add("-Djava.io.tmpdir=" + temporary);
     command.add("-cp");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.benchmarks.ClosedLoop;
 import dev.lockstep.benchmarks.Meter;
 import dev.lockstep.benchmarks.Usage;
+import dev.lockstep.benchmarks.Warmth;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -25,6 +27,11 @@ final class LoadMain {
   /** A load that follows another has this long to become what it is. */
   private static final int SETTLE_MILLIS = 1000;
 
+  /** A group is young so long after its start. */
+  private static final int YOUNG_SECONDS = 10;
+
+  private static final int IDLE_SECONDS = 4;
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private LoadMain() {}
@@ -38,8 +45,8 @@ final class LoadMain {
    */
   record Order(Side side, List<Load> loads, int warmupSeconds, int seconds, Path folder) {}
 
-  /** A measured load, or why there are no more. */
-  record Report(Figure figure, String failure) {}
+  /** A measured load, a vital with its value, or why there are no more; the others are null. */
+  record Report(Figure figure, Vital vital, double value, String failure) {}
 
   /**
    * @param args an {@link Order}
@@ -50,7 +57,7 @@ final class LoadMain {
       run(JSON.readValue(args[0], Order.class));
     } catch (Exception e) {
       e.printStackTrace();
-      say(new Report(null, e.getMessage() == null ? e.toString() : e.getMessage()));
+      say(new Report(null, null, 0, e.getMessage() == null ? e.toString() : e.getMessage()));
     }
     System.exit(0);
   }
@@ -86,16 +93,32 @@ final class LoadMain {
               thread.setDaemon(true);
               return thread;
             });
-    boolean lockstep = order.side.system().startsWith("lockstep");
     try (Group group =
-        lockstep
+        Sides.isLockstep(order.side)
             ? new LockstepGroup(order.side, widest)
             : new ProcessGroup(order.side, order.folder)) {
       warm(group, order, timer);
       for (Load load : order.loads) {
-        say(new Report(measure(group, load, order.seconds, timer), null));
+        say(new Report(measure(group, load, order.seconds, timer), null, 0, null));
+      }
+      if (group instanceof LockstepGroup lockstep && hasVitals(order.side)) {
+        say(new Report(null, Vital.IDLE, idle(group) / order.side.replicas(), null));
+        say(new Report(null, Vital.FAILOVER, lockstep.failOver(), null));
       }
     }
+  }
+
+  private static boolean hasVitals(Side side) {
+    return side.equals(Sides.lockstep(1, false)) || side.equals(Sides.lockstepLocal());
+  }
+
+  /** Processors that all replicas take. */
+  private static double idle(Group group) throws Exception {
+    TimeUnit.SECONDS.sleep(
+        IDLE_SECONDS); // until the compilers are done with what the last load left
+    long before = group.use().cpuNanos();
+    TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+    return (group.use().cpuNanos() - before) / 1e9 / IDLE_SECONDS;
   }
 
   /** A load that needs at least as much room as each of them. */
@@ -109,23 +132,43 @@ final class LoadMain {
   }
 
   /**
-   * Loads the group with what has most calls outstanding, then with what has fewest: with full
-   * batches, code that runs once for each of them is too rare to be compiled.
+   * Loads the group with most clients, then with fewest: with full batches, code that runs once for
+   * each of them is too rare to be compiled.
    */
   private static void warm(Group group, Order order, ScheduledExecutorService timer)
       throws Exception {
-    Comparator<Load> byCalls = Comparator.comparingInt(Load::calls);
-    long millis = TimeUnit.SECONDS.toMillis(order.warmupSeconds) / 2;
-    warm(group, Collections.max(order.loads, byCalls), millis, timer);
-    warm(group, Collections.min(order.loads, byCalls), millis, timer);
+    Comparator<Load> byClients = Comparator.comparingInt(Load::clients);
+    Load many = Collections.max(order.loads, byClients);
+    int seconds = order.warmupSeconds / 2;
+    warm(group, many, seconds, timer, hasVitals(order.side));
+    warm(group, Load.of(many.bytes(), 1, 1), seconds, timer, false);
   }
 
-  private static void warm(Group group, Load load, long millis, ScheduledExecutorService timer)
+  /** Until the compilers have little left to do, or the time is over. */
+  private static void warm(
+      Group group, Load load, int mostSeconds, ScheduledExecutorService timer, boolean tellsYoung)
       throws Exception {
+    List<ProcessHandle> processes =
+        Stream.concat(Stream.of(ProcessHandle.current()), ProcessHandle.current().children())
+            .toList();
     try (Group.Clients clients = group.connect(load)) {
-      ClosedLoop loop = loop(group, clients, load, timer, new Meter());
+      Meter meter = new Meter();
+      ClosedLoop loop = loop(group, clients, load, timer, meter);
       loop.start();
-      TimeUnit.MILLISECONDS.sleep(millis);
+      Warmth warmth = new Warmth();
+      for (int second = 0; second < mostSeconds && !warmth.look(processes); second++) {
+        meter.take();
+        long begin = System.nanoTime();
+        TimeUnit.SECONDS.sleep(1);
+        if (tellsYoung && second == YOUNG_SECONDS) {
+          say(
+              new Report(
+                  null,
+                  Vital.YOUNG,
+                  meter.take().getTotalCount() * 1e9 / (System.nanoTime() - begin),
+                  null));
+        }
+      }
       loop.stop();
     }
   }

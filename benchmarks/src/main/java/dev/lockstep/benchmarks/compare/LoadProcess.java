@@ -39,12 +39,17 @@ final class LoadProcess implements AutoCloseable {
             JavaProcess.command(
                 LoadMain.class,
                 Sides.isPeer(stage.side()) ? peersClassPath + File.pathSeparator + own : own,
-                folder.toString()));
+                folder.toString(),
+                Sides.isLockstep(stage.side()) ? ProcessCluster.COMPILERS : List.of()));
     command.add(
         new ObjectMapper()
             .writeValueAsString(
                 new LoadMain.Order(
-                    stage.side(), stage.loads(), plan.warmupSeconds(), plan.seconds(), folder)));
+                    stage.side(),
+                    stage.loads(),
+                    plan.warmupSeconds(stage),
+                    plan.seconds(),
+                    folder)));
     process = new ProcessBuilder(command).redirectError(log().toFile()).start();
     Runtime.getRuntime().addShutdownHook(atExit);
     limit =

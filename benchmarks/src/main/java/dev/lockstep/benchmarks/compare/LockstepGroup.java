@@ -1,10 +1,10 @@
 package dev.lockstep.benchmarks.compare;
 
-import dev.lockstep.benchmarks.BenchCluster;
 import dev.lockstep.benchmarks.BenchOptions;
-import dev.lockstep.benchmarks.Benchmark;
 import dev.lockstep.benchmarks.Caller;
+import dev.lockstep.benchmarks.ReplicaProcesses;
 import dev.lockstep.config.Durability;
+import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.echo.EchoService;
 import java.io.IOException;
@@ -16,12 +16,16 @@ final class LockstepGroup implements Group {
   /** What {@link Side#contestant} is for it. */
   enum Mode {
     BYZANTINE,
+    LOCAL,
     SIGNED,
     CRASH
   }
 
+  /** The request timeout of {@link Mode#LOCAL}. */
+  static final long LOCAL_TIMEOUT_MILLIS = 75;
+
   private final BenchOptions.Group group;
-  private final BenchCluster cluster;
+  private final ReplicaProcesses cluster;
 
   /**
    * @param widest that it is to serve
@@ -37,9 +41,12 @@ final class LockstepGroup implements Group {
             true,
             side.synced() ? Durability.DURABLE : Durability.MEMORY,
             false);
-    cluster =
-        Benchmark.cluster(
-            new BenchOptions(group, load(widest), 0, 1), EchoService.class, EchoService::new);
+    Limits limits = new BenchOptions(group, load(widest), 0, 1).limits();
+    if (mode == Mode.LOCAL) {
+      limits =
+          limits.with(limits.batchBytes(), limits.clockBoundMicros(), 1000 * LOCAL_TIMEOUT_MILLIS);
+    }
+    cluster = new ReplicaProcesses(group, limits, EchoService.class);
   }
 
   private static BenchOptions.Load load(Load load) {
@@ -92,6 +99,18 @@ final class LockstepGroup implements Group {
         return writer.call(operation);
       }
     };
+  }
+
+  /** Kills the leader, and returns the milliseconds from then to the answer to a new call. */
+  double failOver() throws Exception {
+    ProcessHandle leader = cluster.leader();
+    try (Clients clients = connect(Load.of(0, 1, 1))) {
+      long begin = System.nanoTime();
+      leader.destroyForcibly();
+      leader.onExit().get();
+      clients.callers().get(0).call(operation(0)).get();
+      return (System.nanoTime() - begin) / 1e6;
+    }
   }
 
   @Override

@@ -11,7 +11,7 @@ import java.util.TreeSet;
  *
  * @param rounds how often each side is started, warmed and measured
  * @param seconds that each load is measured
- * @param warmupSeconds for which a side is loaded before that
+ * @param warmupSeconds for which a side is loaded before that, at most
  */
 public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSeconds) {
   /** What others than Lockstep there are to compare with. */
@@ -24,6 +24,11 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
   private static final double BETWEEN_SECONDS = 2.2;
   private static final int MOST_FAULTS = 3;
   private static final int OWN_CLIENTS = 200;
+
+  /** Calls of each client beside those that were asked for, to see whether there is a cliff. */
+  private static final int[] FURTHER_IN_FLIGHT = {5, 500};
+
+  private static final int LOCAL_WARMUP_SECONDS = 10;
   private static final int[] READS = {50, 90, 100};
 
   /** A side and its loads, in the order in which they are measured. */
@@ -78,6 +83,14 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
     for (boolean synced : syncs) {
       List<Load> ofLockstep = with(loads, own);
       if (wish.full && synced == syncs.get(0)) {
+        // Before larger operations come: what they leave behind would slow these.
+        List<Load> further = new ArrayList<>();
+        for (int inFlight : FURTHER_IN_FLIGHT) {
+          further.add(Load.of(many.bytes(), many.clients(), inFlight));
+        }
+        further.removeIf(
+            load -> loads.contains(load) || (long) load.bytes() * load.calls() > MOST_BYTES);
+        ofLockstep.addAll(loads.indexOf(many) + 1, further);
         for (int reads : READS) {
           ofLockstep.add(new Load(many.bytes(), many.clients(), many.inFlight(), false, reads));
         }
@@ -91,6 +104,10 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
       }
     }
     if (wish.full) {
+      if (wish.fsync == Fsync.NO) {
+        stages.add(new Stage(Sides.lockstep(1, true), List.of(many)));
+      }
+      stages.add(new Stage(Sides.lockstepLocal(), List.of(loads.get(0))));
       stages.add(new Stage(Sides.lockstepSigned(syncs.get(0)), List.of(many)));
       for (int faults = 2; faults <= MOST_FAULTS; faults++) {
         stages.add(new Stage(Sides.lockstep(faults, syncs.get(0)), List.of(many)));
@@ -113,9 +130,19 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
     return all;
   }
 
+  /**
+   * The most that a side is loaded before it is measured; one that only loses its leader need not
+   * be warm.
+   */
+  int warmupSeconds(Stage stage) {
+    return stage.side.equals(Sides.lockstepLocal())
+        ? Math.min(LOCAL_WARMUP_SECONDS, warmupSeconds)
+        : warmupSeconds;
+  }
+
   /** How long a stage takes, roughly. */
   double seconds(Stage stage) {
-    return START_SECONDS + warmupSeconds + stage.loads.size() * (seconds + BETWEEN_SECONDS);
+    return START_SECONDS + warmupSeconds(stage) + stage.loads.size() * (seconds + BETWEEN_SECONDS);
   }
 
   /** How long all of it takes, roughly. */

@@ -47,7 +47,8 @@ final class ProcessGroup implements Group {
         JavaProcess.command(
             ReplicaMain.class,
             System.getProperty("java.class.path"),
-            System.getProperty("java.io.tmpdir"));
+            System.getProperty("java.io.tmpdir"),
+            List.of());
     command.add(name);
     command.add(new ObjectMapper().writeValueAsString(layout));
     command.add(Integer.toString(id));

@@ -41,11 +41,10 @@ public final class Report {
   /** A table for each load, aligned with spaces. */
   public String toText() {
     StringBuilder text = new StringBuilder("\n").append(machine()).append('\n');
-    rows()
+    tables()
         .forEach(
-            (load, rows) -> {
-              text.append('\n').append(load.describe()).append('\n');
-              rows.add(0, COLUMNS);
+            (title, rows) -> {
+              text.append('\n').append(title).append('\n');
               for (List<String> row : rows) {
                 text.append("  ");
                 for (int i = 0; i < row.size(); i++) {
@@ -81,12 +80,20 @@ public final class Report {
         verifies.get(1).median());
   }
 
-  private Map<Load, List<List<String>>> rows() {
-    Map<Load, List<List<String>>> rows = new LinkedHashMap<>();
+  /** By title, each with the names of its columns first: one for each load, then the goals. */
+  private Map<String, List<List<String>>> tables() {
+    Map<String, List<List<String>>> tables = new LinkedHashMap<>();
     for (Results.Cell cell : results.cells()) {
-      rows.computeIfAbsent(cell.load(), any -> new ArrayList<>()).add(row(cell));
+      tables
+          .computeIfAbsent(cell.load().describe(), any -> new ArrayList<>(List.of(COLUMNS)))
+          .add(row(cell));
     }
-    return rows;
+    for (Goals.Row goal : Goals.of(results)) {
+      tables
+          .computeIfAbsent("Goals", any -> new ArrayList<>(List.of(Goals.COLUMNS)))
+          .add(goal.cells());
+    }
+    return tables;
   }
 
   private List<String> row(Results.Cell cell) {
@@ -157,7 +164,7 @@ public final class Report {
         String.format(
             Locale.ROOT,
             "Measured with %d processors and Java %s, replicas and clients together; medians of %d"
-                + " rounds of %d s, after %d s of load.%n%n",
+                + " rounds of %d s, after up to %d s of load.%n%n",
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("java.version"),
             results.plan().rounds(),
@@ -179,12 +186,13 @@ public final class Report {
               + " |\n");
     }
     sides.forEach(text::append);
-    rows()
+    tables()
         .forEach(
-            (load, rows) -> {
-              text.append("\n### ").append(load.describe()).append("\n\n");
-              text.append("| ").append(String.join(" | ", COLUMNS)).append(" |\n");
-              text.append("| --- ".repeat(COLUMNS.size())).append("|\n");
+            (title, rows) -> {
+              List<String> columns = rows.remove(0);
+              text.append("\n### ").append(title).append("\n\n");
+              text.append("| ").append(String.join(" | ", columns)).append(" |\n");
+              text.append("| --- ".repeat(columns.size())).append("|\n");
               for (List<String> row : rows) {
                 text.append("| ").append(String.join(" | ", row)).append(" |\n");
               }
@@ -251,7 +259,7 @@ public final class Report {
     }
     lines.forEach(
         (side, points) -> {
-          if (side.faults() == 1) {
+          if (side.faults() == 1 && !side.equals(Sides.lockstepLocal())) {
             points.sort((one, other) -> Integer.compare(calls(one), calls(other)));
             plot.add(side.name(), systems().indexOf(side.system()), side.synced(), points);
           }

@@ -16,6 +16,8 @@ public final class Results {
   private final List<MachineSpeed> machines = new ArrayList<>();
   private final Map<Integer, List<SignatureSpeed>> signatures = new TreeMap<>();
 
+  private final Map<Side, Map<Vital, Map<Integer, Double>>> vitals = new LinkedHashMap<>();
+
   /** One load on one side. */
   record Cell(Side side, Load load) {}
 
@@ -25,6 +27,35 @@ public final class Results {
 
   void add(int round, Side side, Load load, Figure figure) {
     cells.computeIfAbsent(new Cell(side, load), any -> new TreeMap<>()).put(round, figure);
+  }
+
+  void add(int round, Side side, Vital vital, double value) {
+    vitals
+        .computeIfAbsent(side, any -> new TreeMap<>())
+        .computeIfAbsent(vital, any -> new TreeMap<>())
+        .put(round, value);
+  }
+
+  /** Not a number if it was not measured in that round; so with the next two. */
+  double vital(int round, Side side, Vital vital) {
+    return vitals
+        .getOrDefault(side, Map.of())
+        .getOrDefault(vital, Map.of())
+        .getOrDefault(round, Double.NaN);
+  }
+
+  double figure(int round, Side side, Load load, ToDoubleFunction<Figure> of) {
+    Figure figure = cells.getOrDefault(new Cell(side, load), Map.of()).get(round);
+    return figure == null ? Double.NaN : of.applyAsDouble(figure);
+  }
+
+  /** Requests a second if all processors did nothing but sign each once and check it so often. */
+  double signedOneByOne(int round, int checks) {
+    List<SignatureSpeed> alone = signatures.getOrDefault(1, List.of());
+    return round >= alone.size()
+        ? Double.NaN
+        : Runtime.getRuntime().availableProcessors()
+            / (1 / alone.get(round).signs() + checks / alone.get(round).verifies());
   }
 
   void fail(Side side, String why) {
@@ -109,6 +140,7 @@ public final class Results {
       figures.add(toMap(cell));
     }
     map.put("figures", figures);
+    map.put("goals", Goals.of(this).stream().map(Goals.Row::toMap).toList());
     Map<String, String> why = new LinkedHashMap<>();
     failures.forEach((side, reason) -> why.put(side.name(), reason));
     map.put("failures", why);

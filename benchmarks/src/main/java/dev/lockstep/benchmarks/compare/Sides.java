@@ -42,6 +42,17 @@ final class Sides {
         "votes and requests are signed");
   }
 
+  /** With a timeout for local networks. */
+  static Side lockstepLocal() {
+    return lockstep(
+        "lockstep-local",
+        "Lockstep, Byzantine, short timeout",
+        LockstepGroup.Mode.LOCAL,
+        1,
+        false,
+        "votes are signed, requests vouched for by f+1 replicas");
+  }
+
   static Side lockstepCrash(int faults, boolean synced) {
     return lockstep(
         "lockstep-crash",
@@ -83,6 +94,10 @@ final class Sides {
   private static Side peer(
       String system, String title, String className, boolean synced, String persists) {
     return new Side(system, title, PEERS + className, 3, 1, synced, "nothing", persists);
+  }
+
+  static boolean isLockstep(Side side) {
+    return side.system().startsWith("lockstep");
   }
 
   static boolean isPeer(Side side) {

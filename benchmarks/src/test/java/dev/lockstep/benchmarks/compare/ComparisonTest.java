@@ -23,6 +23,7 @@ class ComparisonTest {
     Results results = new Comparison(plan, "", progress::add).run();
     assertThat(results.failures()).isEmpty();
     assertThat(progress).hasSize(3);
+    assertThat(results.vital(0, Sides.lockstep(1, false), Vital.FAILOVER)).isPositive();
     // Shared and own connections, for the bare pattern and Lockstep in both modes.
     assertThat(results.cells()).hasSize(6);
     for (Results.Cell cell : results.cells()) {

@@ -1,0 +1,212 @@
+package dev.lockstep.benchmarks.compare;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/**
+ * What Lockstep is meant to reach, and how far a run came. Each ratio is of figures of one round;
+ * goals for which the run has no figures are left out.
+ */
+final class Goals {
+  static final List<String> COLUMNS =
+      List.of("goal", "wanted", "measured", "lowest to highest", "Lockstep", "against", "met");
+
+  private static final Side BYZANTINE = Sides.lockstep(1, false);
+  private static final Side FLOOR = Sides.floor(1);
+  private static final Load ONE = Load.of(0, 1, 1);
+  private static final Load CLIENTS = Load.of(0, 200, 1);
+  private static final Load MANY = Load.of(0, 200, 20);
+
+  /**
+   * @param format of a value, with its unit
+   */
+  record Bound(double value, boolean upper, String format) {
+    static Bound least(double ratio) {
+      return new Bound(ratio, false, "%.2f x");
+    }
+
+    static Bound most(double ratio) {
+      return new Bound(ratio, true, "%.2f x");
+    }
+
+    String show(double some) {
+      return String.format(Locale.ROOT, format, some);
+    }
+  }
+
+  /**
+   * @param own the median of Lockstep's figures, if the goal is a ratio; else empty
+   * @param against that of what they are divided by
+   */
+  record Row(String what, Bound wanted, Spread measured, String own, String against) {
+    boolean isMet() {
+      return wanted.upper ? measured.median() <= wanted.value : measured.median() >= wanted.value;
+    }
+
+    List<String> cells() {
+      return List.of(
+          what,
+          (wanted.upper ? "at most " : "at least ") + wanted.show(wanted.value),
+          wanted.show(measured.median()),
+          wanted.show(measured.least()) + " to " + wanted.show(measured.most()),
+          own,
+          against,
+          isMet() ? "yes" : "no");
+    }
+
+    Map<String, Object> toMap() {
+      Map<String, Object> map = new LinkedHashMap<>();
+      map.put("goal", what);
+      map.put(wanted.upper ? "at_most" : "at_least", wanted.value);
+      map.put("measured", measured.toMap());
+      map.put("met", isMet());
+      return map;
+    }
+  }
+
+  private final Results results;
+  private final List<Row> rows = new ArrayList<>();
+
+  private Goals(Results results) {
+    this.results = results;
+  }
+
+  static List<Row> of(Results results) {
+    Goals goals = new Goals(results);
+    goals.againstOthers();
+    goals.againstItself();
+    goals.absolute();
+    return goals.rows;
+  }
+
+  private void againstOthers() {
+    ofFloor(CLIENTS, 0.2);
+    ratio(
+        CLIENTS.describe() + " / best other system",
+        Bound.least(2.5),
+        throughput(BYZANTINE, CLIENTS),
+        round -> peers(round, CLIENTS, Figure::throughput).max().orElse(Double.NaN));
+    ofFloor(new Load(0, 200, 1, true, 0), 0.6);
+    ratio(
+        MANY.describe() + " / Aeron",
+        Bound.least(0.8),
+        throughput(BYZANTINE, MANY),
+        throughput(Sides.peer("aeron", false), MANY));
+    ofFloor(Load.of(1024, 200, 20), 0.5);
+    ofFloor(Load.of(4096, 200, 20), 0.5);
+    ratio("one client, p50 ms / floor", Bound.most(2.5), latency(BYZANTINE), latency(FLOOR));
+    ratio(
+        "crash mode, one client, p50 ms / best other system",
+        Bound.most(1),
+        latency(Sides.lockstepCrash(1, false)),
+        round -> peers(round, ONE, Figure::p50Millis).min().orElse(Double.NaN));
+    ratio(
+        "signed requests / one signature and four checks for each",
+        Bound.least(2.0 / 3),
+        throughput(Sides.lockstepSigned(false), MANY),
+        round -> results.signedOneByOne(round, BYZANTINE.replicas()));
+  }
+
+  private void againstItself() {
+    IntToDoubleFunction many = throughput(BYZANTINE, MANY);
+    IntToDoubleFunction few = throughput(BYZANTINE, Load.of(0, 200, 5));
+    IntToDoubleFunction most = throughput(BYZANTINE, Load.of(0, 200, 500));
+    IntToDoubleFunction peak =
+        round ->
+            Math.max(
+                many.applyAsDouble(round),
+                Math.max(few.applyAsDouble(round), most.applyAsDouble(round)));
+    ratio("1,000 in flight / peak", Bound.least(0.9), few, peak);
+    ratio("100,000 in flight / peak", Bound.least(0.9), most, peak);
+    ratio("durable / in memory", Bound.least(0.7), throughput(Sides.lockstep(1, true), MANY), many);
+    ratio("7 replicas / 4", Bound.least(0.55), throughput(Sides.lockstep(2, false), MANY), many);
+    ratio("10 replicas / 4", Bound.least(0.35), throughput(Sides.lockstep(3, false), MANY), many);
+    // The young group has the first load of those with most clients.
+    if (results.cells().stream().allMatch(cell -> cell.load().clients() <= CLIENTS.clients())) {
+      ratio(
+          "started ten seconds ago / warm, 200 clients",
+          Bound.least(0.5),
+          round -> results.vital(round, BYZANTINE, Vital.YOUNG),
+          throughput(BYZANTINE, CLIENTS));
+    }
+  }
+
+  private void absolute() {
+    value(
+        "leader's crash to the next answer",
+        new Bound(1000, true, "%,.0f ms"),
+        round -> results.vital(round, BYZANTINE, Vital.FAILOVER));
+    value(
+        "the same, request timeout " + LockstepGroup.LOCAL_TIMEOUT_MILLIS + " ms",
+        new Bound(300, true, "%,.0f ms"),
+        round -> results.vital(round, Sides.lockstepLocal(), Vital.FAILOVER));
+    value(
+        "memory of the largest replica, 200 clients",
+        new Bound(256, true, "%,.0f MB"),
+        round -> results.figure(round, BYZANTINE, CLIENTS, Figure::residentMegabytes));
+    value(
+        "an idle replica, of a processor",
+        new Bound(1, true, "%.1f %%"),
+        round -> 100 * results.vital(round, BYZANTINE, Vital.IDLE));
+  }
+
+  private void ofFloor(Load load, double least) {
+    ratio(
+        load.describe() + " / floor",
+        Bound.least(least),
+        throughput(BYZANTINE, load),
+        throughput(FLOOR, load));
+  }
+
+  private IntToDoubleFunction throughput(Side side, Load load) {
+    return round -> results.figure(round, side, load, Figure::throughput);
+  }
+
+  private IntToDoubleFunction latency(Side side) {
+    return round -> results.figure(round, side, ONE, Figure::p50Millis);
+  }
+
+  private DoubleStream peers(int round, Load load, ToDoubleFunction<Figure> of) {
+    return results.cells().stream()
+        .map(Results.Cell::side)
+        .filter(Sides::isPeer)
+        .distinct()
+        .mapToDouble(side -> results.figure(round, side, load, of))
+        .filter(value -> value > 0);
+  }
+
+  private void ratio(
+      String what, Bound wanted, IntToDoubleFunction own, IntToDoubleFunction against) {
+    List<Double> ratios = rounds(round -> own.applyAsDouble(round) / against.applyAsDouble(round));
+    if (!ratios.isEmpty()) {
+      rows.add(new Row(what, wanted, Spread.of(ratios), median(own), median(against)));
+    }
+  }
+
+  private void value(String what, Bound wanted, IntToDoubleFunction own) {
+    List<Double> values = rounds(own);
+    if (!values.isEmpty()) {
+      rows.add(new Row(what, wanted, Spread.of(values), "", ""));
+    }
+  }
+
+  private String median(IntToDoubleFunction of) {
+    double median = Spread.of(rounds(of)).median();
+    return String.format(Locale.ROOT, median < 100 ? "%.2f" : "%,.0f", median);
+  }
+
+  private List<Double> rounds(IntToDoubleFunction of) {
+    return IntStream.range(0, results.plan().rounds())
+        .mapToDouble(of)
+        .filter(Double::isFinite)
+        .boxed()
+        .toList();
+  }
+}
