@@ -68,6 +68,9 @@ final class Pending {
   /** It was sent to all more than once. */
   boolean repeated;
 
+  /** A quorum has answered, if only with digests. */
+  boolean answered;
+
   /** A BUSY has delayed the next retry already. */
   boolean delayed;
 

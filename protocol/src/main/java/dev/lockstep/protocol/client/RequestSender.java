@@ -227,8 +227,14 @@ final class RequestSender {
     return pending.isPaused() || (!unsigned.isEmpty() && unsigned.contains(pending));
   }
 
-  /** A quorum answered the call. */
+  /**
+   * A quorum answered the call. Counts once: a liar who repeats itself makes it so again and again.
+   */
   void onAnswered(Pending pending) {
+    if (pending.answered) {
+      return;
+    }
+    pending.answered = true;
     answerTimes.add(now - pending.launchedAt);
     answeredAt = now;
     answeredAfter = now - pending.launchedAt;

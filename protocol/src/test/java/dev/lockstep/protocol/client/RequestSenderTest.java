@@ -222,4 +222,19 @@ class RequestSenderTest {
     sender.retransmit(lost);
     assertThat(parts.sent).hasSize(4);
   }
+
+  /**
+   * A quorum of digests stands anew with each copy that a liar sends, who keeps the result back.
+   */
+  @Test
+  void repeatedRepliesDoNotPutOffARetry() {
+    Pending pending = parts.launched(session, Request.Kind.ORDERED, null, 1);
+    parts.receivers();
+    for (int millis = 10; millis <= 1000; millis += 10) {
+      parts.at(millis);
+      sender.onAnswered(pending);
+    }
+    sender.retransmit(pending);
+    assertThat(parts.sent).hasSize(4);
+  }
 }
