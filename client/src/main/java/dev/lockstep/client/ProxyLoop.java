@@ -1,7 +1,6 @@
 package dev.lockstep.client;
 
 import dev.lockstep.api.InvocationException;
-import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.PushListener;
 import dev.lockstep.network.LinkHandler;
 import dev.lockstep.network.ReplicaLinks;
@@ -16,6 +15,7 @@ import dev.lockstep.protocol.client.ReplyExtractor;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.View;
 import io.netty.channel.EventLoop;
@@ -377,9 +377,9 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   }
 
   @Override
-  public void replied(long id, int replica, Message.Outcome outcome, Bytes result) {
+  public void replied(long id, int replica, Outcome outcome, Bytes result) {
     Call call = calls.get(id);
-    if (call.listener != null && outcome == Message.Outcome.EXECUTED && result != null) {
+    if (call.listener != null && outcome == Outcome.EXECUTED && result != null) {
       told.add(() -> call.listener.onReply(replica, result.array()));
     }
   }
@@ -448,7 +448,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
           () ->
               failed(
                   call,
-                  Outcome.MAY_EXECUTE,
+                  InvocationException.Outcome.MAY_EXECUTE,
                   "the proxy is closed; the operation may still be executed"));
     }
     calls.clear();
@@ -459,11 +459,14 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   private void failSubmitted() {
     for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
-      failed(call, Outcome.NOT_EXECUTED, "the proxy is closed; the operation was not executed");
+      failed(
+          call,
+          InvocationException.Outcome.NOT_EXECUTED,
+          "the proxy is closed; the operation was not executed");
     }
   }
 
-  private void failed(Call call, Outcome outcome, String sentence) {
+  private void failed(Call call, InvocationException.Outcome outcome, String sentence) {
     onDone.accept(call);
     try {
       call.fail(new InvocationException(outcome, sentence));

@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.network.ClientConnection;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.replica.RequestIntake.Incoming;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -165,7 +166,7 @@ final class ClientLane {
   }
 
   /** Its requests are too many (BUSY), or its sessions (REFUSED). */
-  private static boolean isForWantOfRoom(Message.Outcome outcome) {
-    return outcome == Message.Outcome.BUSY || outcome == Message.Outcome.REFUSED;
+  private static boolean isForWantOfRoom(Outcome outcome) {
+    return outcome == Outcome.BUSY || outcome == Outcome.REFUSED;
   }
 }

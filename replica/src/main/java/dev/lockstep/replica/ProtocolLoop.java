@@ -7,6 +7,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.Monitor;
@@ -300,8 +301,7 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
               counters.refusedForSpace();
               ports.reply(
                   incoming.client(),
-                  RequestIntake.refusal(
-                      view(), incoming.request().request(), Message.Outcome.BUSY));
+                  RequestIntake.refusal(view(), incoming.request().request(), Outcome.BUSY));
             } else {
               core.onClientRequest(incoming.client(), incoming.request());
             }

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.Statements;
@@ -87,7 +88,7 @@ final class RequestIntake {
     }
     if (requestVerifierOrNull != null && isForService(body) && !isWanted(body)) {
       counters.refusedRequest();
-      return new Unwanted(refusal(view.get(), body, Message.Outcome.REFUSED));
+      return new Unwanted(refusal(view.get(), body, Outcome.REFUSED));
     }
     body.digest(); // made here, where it does not hold up the protocol loop
     return new Incoming(client, request);
@@ -127,7 +128,7 @@ final class RequestIntake {
   }
 
   /** The answer to a request that is not taken, and was not executed. */
-  static Message.Reply refusal(View view, Request request, Message.Outcome outcome) {
+  static Message.Reply refusal(View view, Request request, Outcome outcome) {
     return new Message.Reply(
         view.id(),
         request.session(),

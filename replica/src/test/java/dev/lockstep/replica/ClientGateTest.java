@@ -9,6 +9,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.view.Limits;
@@ -106,8 +107,8 @@ class ClientGateTest {
             1,
             1,
             Digest.ZERO,
-            Message.Outcome.EXECUTED,
-            ResultDigest.of(Message.Outcome.EXECUTED, Bytes.EMPTY),
+            Outcome.EXECUTED,
+            ResultDigest.of(Outcome.EXECUTED, Bytes.EMPTY),
             Bytes.EMPTY,
             1));
     routes.flush();
@@ -171,7 +172,7 @@ class ClientGateTest {
     assertThat(alice.flushed).isEqualTo(2);
     for (byte[] answer : alice.sent) {
       Message.Reply refusal = (Message.Reply) Codec.decode(answer, view.codecLimits());
-      assertThat(refusal.outcome()).isEqualTo(Message.Outcome.REFUSED);
+      assertThat(refusal.outcome()).isEqualTo(Outcome.REFUSED);
     }
     // An OPEN is none of the service's business.
     arrive(alice, request(ALICE, Request.Kind.OPEN, UNWANTED, SIGNATURE));

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.replica.ClientLane.Outgoing;
@@ -48,7 +49,7 @@ class ClientLaneTest {
             new Request(Request.Kind.ORDERED, client, 1, sequence, Bytes.EMPTY, Bytes.EMPTY), 0));
   }
 
-  private static Message.Reply reply(Message.Outcome outcome) {
+  private static Message.Reply reply(Outcome outcome) {
     return new Message.Reply(
         0, 1, 1, Digest.ZERO, outcome, ResultDigest.of(outcome, Bytes.EMPTY), Bytes.EMPTY, 1);
   }
@@ -101,8 +102,8 @@ class ClientLaneTest {
     alice.isWritable = false;
     lane.post(
         List.of(
-            new Outgoing(alice, reply(Message.Outcome.EXECUTED)),
-            new Outgoing(bob, reply(Message.Outcome.EXECUTED))));
+            new Outgoing(alice, reply(Outcome.EXECUTED)),
+            new Outgoing(bob, reply(Outcome.EXECUTED))));
     loop.run();
     assertThat(alice.flushed).isEqualTo(1);
     assertThat(alice.isRead).isFalse();
@@ -114,7 +115,7 @@ class ClientLaneTest {
 
   @Test
   void whoIsOverItsBudgetIsNotReadForAWhile() {
-    lane.post(List.of(new Outgoing(alice, reply(Message.Outcome.BUSY))));
+    lane.post(List.of(new Outgoing(alice, reply(Outcome.BUSY))));
     loop.run();
     assertThat(alice.sent).hasSize(1);
     assertThat(alice.isRead).isFalse();
@@ -130,7 +131,7 @@ class ClientLaneTest {
   @Test
   void whatComesForAConnectionThatIsGoneLeavesNothingBehind() {
     lane.remove(alice);
-    lane.post(List.of(new Outgoing(alice, reply(Message.Outcome.BUSY))));
+    lane.post(List.of(new Outgoing(alice, reply(Outcome.BUSY))));
     loop.run();
     assertThat(alice.sent).isEmpty();
     assertThat(alice.isRead).isTrue();
@@ -140,7 +141,7 @@ class ClientLaneTest {
   @Test
   void nothingIsNotedOfAConnectionThatIsGone() {
     alice.isWritable = false;
-    lane.post(List.of(new Outgoing(alice, reply(Message.Outcome.BUSY))));
+    lane.post(List.of(new Outgoing(alice, reply(Outcome.BUSY))));
     loop.run();
     lane.remove(alice);
     lane.add(alice);

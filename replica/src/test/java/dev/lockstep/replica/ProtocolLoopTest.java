@@ -19,6 +19,7 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
@@ -275,7 +276,7 @@ class ProtocolLoopTest {
 
   private void assertOpened(int reply) throws DecodeException {
     Message message = Codec.decode(alice.sent.get(reply), view.codecLimits());
-    assertThat(((Message.Reply) message).outcome()).isEqualTo(Message.Outcome.OPENED);
+    assertThat(((Message.Reply) message).outcome()).isEqualTo(Outcome.OPENED);
   }
 
   @Test

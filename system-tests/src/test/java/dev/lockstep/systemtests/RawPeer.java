@@ -10,6 +10,7 @@ import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -143,7 +144,7 @@ final class RawPeer implements Closeable {
     while (true) {
       try {
         if (Codec.decode(read(), CodecLimits.DEFAULTS) instanceof Message.Reply reply
-            && reply.outcome() == Message.Outcome.OPENED
+            && reply.outcome() == Outcome.OPENED
             && reply.result() != null) {
           return OpenedResult.decodeOrNull(reply.result()).session();
         }

@@ -2,7 +2,7 @@ package dev.lockstep.protocol.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Message.Outcome;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.view.QuorumSystem;
 import java.util.ArrayList;
 import java.util.List;

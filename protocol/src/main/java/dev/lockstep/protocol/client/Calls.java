@@ -2,8 +2,8 @@ package dev.lockstep.protocol.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientResult.Status;
-import dev.lockstep.protocol.message.Message.Outcome;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -5,7 +5,7 @@ import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Message.Outcome;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.QuorumRule;

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.client;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.view.View;
 
 /**
@@ -67,7 +68,7 @@ public interface ClientActions {
    *
    * @param result null if it sent the digest only
    */
-  default void replied(long call, int replica, Message.Outcome outcome, Bytes result) {}
+  default void replied(long call, int replica, Outcome outcome, Bytes result) {}
 
   /** At least one correct replica pushed this; told once. */
   default void pushed(Message.Push push) {}

@@ -2,9 +2,9 @@ package dev.lockstep.protocol.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientResult.Status;
-import dev.lockstep.protocol.message.Message.Outcome;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.Limits;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package dev.lockstep.protocol.client;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Message.Outcome;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import java.util.List;

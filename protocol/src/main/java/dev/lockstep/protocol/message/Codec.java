@@ -19,7 +19,6 @@ import dev.lockstep.protocol.message.Message.Forwarded;
 import dev.lockstep.protocol.message.Message.ManifestOf;
 import dev.lockstep.protocol.message.Message.Missing;
 import dev.lockstep.protocol.message.Message.Offers;
-import dev.lockstep.protocol.message.Message.Outcome;
 import dev.lockstep.protocol.message.Message.Piece;
 import dev.lockstep.protocol.message.Message.Propose;
 import dev.lockstep.protocol.message.Message.Push;

@@ -9,8 +9,8 @@ import dev.lockstep.protocol.bytes.Encoder;
 import java.util.List;
 
 /**
- * The result of an OPEN that was answered {@link Message.Outcome#OPENED} (RULES 9): the session,
- * and what closing an older one returned.
+ * The result of an OPEN that was answered {@link Outcome#OPENED} (RULES 9): the session, and what
+ * closing an older one returned.
  *
  * <pre>
  * opened      i64 session, i64 closedLastExecuted, held*
@@ -25,14 +25,14 @@ import java.util.List;
 public record OpenedResult(long session, long closedLastExecuted, List<Held> held) {
   private static final int HELD_LEAST = 8 + Digest.BYTES + 1 + 4;
 
-  private static final Message.Outcome[] OUTCOMES = Message.Outcome.values();
+  private static final Outcome[] OUTCOMES = Outcome.values();
 
   /**
    * A reply of the closed session.
    *
    * @param request digest of the request that was executed with this sequence
    */
-  public record Held(long sequence, Digest request, Message.Outcome outcome, Bytes result) {}
+  public record Held(long sequence, Digest request, Outcome outcome, Bytes result) {}
 
   public OpenedResult {
     held = List.copyOf(held);

@@ -11,7 +11,7 @@ import dev.lockstep.protocol.bytes.Encoder;
 public final class ResultDigest {
   private ResultDigest() {}
 
-  public static Digest of(Message.Outcome outcome, Bytes result) {
+  public static Digest of(Outcome outcome, Bytes result) {
     return new Encoder(32).label("LOCKSTEP-RESULT").u8(outcome.ordinal()).hashWith(result);
   }
 }

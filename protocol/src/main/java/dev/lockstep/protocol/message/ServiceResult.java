@@ -20,6 +20,6 @@ public record ServiceResult(Bytes bytes, Digest digest) {
 
   /** Hashes the bytes. */
   public static ServiceResult of(Bytes bytes) {
-    return new ServiceResult(bytes, ResultDigest.of(Message.Outcome.EXECUTED, bytes));
+    return new ServiceResult(bytes, ResultDigest.of(Outcome.EXECUTED, bytes));
   }
 }

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.client.ClientResult.Status;
-import dev.lockstep.protocol.message.Message.Outcome;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import java.util.List;
 import org.junit.jupiter.api.Nested;

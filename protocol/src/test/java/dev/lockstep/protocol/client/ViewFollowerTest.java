@@ -7,7 +7,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.ledger.ViewChain;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Message.Outcome;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.replica.TestCrypto;

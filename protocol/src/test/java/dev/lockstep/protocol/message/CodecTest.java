@@ -89,7 +89,7 @@ class CodecTest {
   void enumerationsKeepTheirOrder() {
     assertThat(Arrays.toString(Request.Kind.values()))
         .isEqualTo("[OPEN, ORDERED, UNORDERED, CLOSE, RECONFIGURE]");
-    assertThat(Arrays.toString(Message.Outcome.values()))
+    assertThat(Arrays.toString(Outcome.values()))
         .isEqualTo("[EXECUTED, OPENED, EXPIRED, CONFLICT, FORGOTTEN, REFUSED, BUSY]");
   }
 
@@ -126,8 +126,7 @@ class CodecTest {
     refuses(with(status, 22, 255), "flag is 255, not 0 or 1");
 
     byte[] reply =
-        Codec.encode(
-            new Message.Reply(0, 0, 0, Digest.ZERO, Message.Outcome.BUSY, Digest.ZERO, null, 0));
+        Codec.encode(new Message.Reply(0, 0, 0, Digest.ZERO, Outcome.BUSY, Digest.ZERO, null, 0));
     refuses(with(reply, reply.length - 9, 2), "flag is 2, not 0 or 1");
 
     byte[] recover =
@@ -148,8 +147,7 @@ class CodecTest {
     refuses(with(request, 2, 255), "unknown kind of request 255");
 
     byte[] reply =
-        Codec.encode(
-            new Message.Reply(0, 0, 0, Digest.ZERO, Message.Outcome.BUSY, Digest.ZERO, null, 0));
+        Codec.encode(new Message.Reply(0, 0, 0, Digest.ZERO, Outcome.BUSY, Digest.ZERO, null, 0));
     refuses(with(reply, 2 + 4 + 8 + 8 + 32, 7), "unknown outcome 7");
   }
 
@@ -194,7 +192,7 @@ class CodecTest {
             small,
             5,
             "result of",
-            n -> new Message.Reply(0, 0, 0, zero, Message.Outcome.EXECUTED, zero, zeros(n), 0)),
+            n -> new Message.Reply(0, 0, 0, zero, Outcome.EXECUTED, zero, zeros(n), 0)),
         limit(small, 4, "signature of", n -> new Message.ClientRequest(request(0, n), 0)),
         limit(small, 4, "signature of", n -> new Message.Accept(0, 0, zero, zeros(n))),
         limit(small, 4, "signature of", n -> new Message.Recover(0, 0, zeros(n))),

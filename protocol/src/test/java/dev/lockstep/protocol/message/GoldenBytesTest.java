@@ -129,7 +129,7 @@ class GoldenBytesTest {
               CERTIFICATE,
               List.of(new Claim(0, 2, SIGNATURE))),
           new Message.ClientRequest(ORDERED, 2),
-          new Message.Reply(1, 16, 3, D1, Message.Outcome.FORGOTTEN, D2, SIGNATURE, 42),
+          new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42),
           new Message.Push(42, 3, 1, SIGNATURE),
           new Message.Fetched(17, 42, 9, 43),
           new Message.FetchOffers(),

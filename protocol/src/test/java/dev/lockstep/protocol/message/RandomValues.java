@@ -77,7 +77,7 @@ public final class RandomValues {
             i64(),
             i64(),
             digest(),
-            oneOf(Message.Outcome.values()),
+            oneOf(Outcome.values()),
             digest(),
             flag() ? bytes() : null,
             i64()),

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.Testimony;
@@ -400,7 +401,7 @@ class PeerCostsTest {
     assertThat(weight(victim.waitingReads)).isBetween(120L << 20, 128L << 20);
     assertThat(victim.replies)
         .hasSize(20 * 200 - victim.waitingReads.size())
-        .allMatch(reply -> ((Message.Reply) reply).outcome() == Message.Outcome.BUSY);
+        .allMatch(reply -> ((Message.Reply) reply).outcome() == Outcome.BUSY);
 
     // What is done makes room.
     int before = victim.replies.size();

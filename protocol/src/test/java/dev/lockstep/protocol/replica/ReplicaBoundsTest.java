@@ -7,6 +7,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
@@ -303,8 +304,7 @@ class ReplicaBoundsTest {
       harness.request(client, new Message.ClientRequest(request, -1, sequence - 1, false));
     }
     return harness.replies.stream()
-        .filter(
-            each -> each instanceof Message.Reply reply && reply.outcome() == Message.Outcome.BUSY)
+        .filter(each -> each instanceof Message.Reply reply && reply.outcome() == Outcome.BUSY)
         .count();
   }
 

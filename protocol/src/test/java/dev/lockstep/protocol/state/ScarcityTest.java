@@ -10,7 +10,7 @@ import static dev.lockstep.protocol.state.Script.verdicts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.DecodeException;
-import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import org.junit.jupiter.api.Test;
 
@@ -42,9 +42,9 @@ class ScarcityTest {
     assertThat(verdicts(script.batch(ordered(ALICE, ids[0], 3, "x"), ordered(BOB, ids[0], 7))))
         .containsExactly(Verdict.DUPLICATE, Verdict.EXPIRED);
     script.batch(ordered(ALICE, ids[0], 3));
-    assertThat(script.reply().outcome()).isEqualTo(Message.Outcome.FORGOTTEN);
+    assertThat(script.reply().outcome()).isEqualTo(Outcome.FORGOTTEN);
     script.batch(ordered(ALICE, ids[0], 7));
-    assertThat(script.reply().outcome()).isEqualTo(Message.Outcome.EXECUTED);
+    assertThat(script.reply().outcome()).isEqualTo(Outcome.EXECUTED);
     script.batch(ordered(ALICE, ids[0], 7, "x"), ordered(ALICE, ids[2], 3, "x"));
     assertThat(verdicts(script.effects)).containsExactly(Verdict.CONFLICT, Verdict.CONFLICT);
 

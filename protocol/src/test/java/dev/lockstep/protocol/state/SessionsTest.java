@@ -17,8 +17,8 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.rules.DeliveryRule;
@@ -443,7 +443,7 @@ class SessionsTest {
     assertThat(verdicts(script.effects))
         .containsExactly(Verdict.EXECUTE, Verdict.CLOSED, Verdict.EXPIRED, Verdict.EXPIRED);
     assertThat(script.effects.ended()).containsExactly(s);
-    assertThat(script.answers.get(1).reply().outcome()).isEqualTo(Message.Outcome.EXECUTED);
+    assertThat(script.answers.get(1).reply().outcome()).isEqualTo(Outcome.EXECUTED);
     assertThat(script.answers.get(1).reply().result()).isEqualTo(Bytes.EMPTY);
     assertThat(sessions.lastExecuted(ALICE, s)).isNegative();
 

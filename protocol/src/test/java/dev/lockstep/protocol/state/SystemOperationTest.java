@@ -8,7 +8,7 @@ import static dev.lockstep.protocol.state.Script.verdicts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ class SystemOperationTest {
     assertThat(done).containsExactly("2 at 3");
     assertThat(script.answers.get(1).reply().result()).isEqualTo(bytes("view 8"));
     assertThat(script.reply().result()).isEqualTo(bytes("view 8"));
-    assertThat(script.reply().outcome()).isEqualTo(Message.Outcome.EXECUTED);
+    assertThat(script.reply().outcome()).isEqualTo(Outcome.EXECUTED);
   }
 
   @Test

@@ -9,7 +9,7 @@ import static dev.lockstep.simulator.mutant.Mutants.breaks;
 import static dev.lockstep.simulator.mutant.Mutants.stalls;
 
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.message.Message.Outcome;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.rules.EntryRule;
 import dev.lockstep.protocol.rules.SelectionRule;

@@ -10,7 +10,7 @@ import static dev.lockstep.simulator.mutant.Mutants.stalls;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Message.Outcome;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.rules.DeliveryRule;

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.View;
@@ -128,7 +129,7 @@ public final class RawClient implements SimClient {
   public void receive(int replica, Message.ToClient message) {
     if (message instanceof Message.Reply reply) {
       replies.computeIfAbsent(replica, any -> new ArrayList<>()).add(reply);
-      if (reply.outcome() == Message.Outcome.OPENED && reply.result() != null) {
+      if (reply.outcome() == Outcome.OPENED && reply.result() != null) {
         session = ByteBuffer.wrap(reply.result().array()).getLong();
       }
     }

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.simulator.adversary.catalogue.Adversaries;
 import dev.lockstep.simulator.adversary.compound.Chain;
@@ -163,7 +164,7 @@ class AdversariesTest {
         2,
         sequence,
         context.request(1, sequence).digest(),
-        Message.Outcome.EXECUTED,
+        Outcome.EXECUTED,
         Digest.ZERO,
         Bytes.EMPTY,
         3);

@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.simulator.adversary.catalogue.Adversaries;
 import java.util.ArrayList;
@@ -267,7 +268,7 @@ class FollowerBehavioursTest {
               2,
               sequence,
               context.request(1, sequence).digest(),
-              Message.Outcome.EXECUTED,
+              Outcome.EXECUTED,
               Digest.ZERO,
               Bytes.EMPTY,
               5);

@@ -4,7 +4,7 @@ import static dev.lockstep.simulator.scenario.Scenario.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.histories.KvOperation;
-import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.simulator.script.RawClient;
 import dev.lockstep.simulator.script.SimCluster;
@@ -54,8 +54,7 @@ class VariantsOfOneSequenceTest {
     assertThat(client.repliesOf(1))
         .anyMatch(
             reply ->
-                reply.requestDigest().equals(x.digest())
-                    && reply.outcome() == Message.Outcome.CONFLICT);
+                reply.requestDigest().equals(x.digest()) && reply.outcome() == Outcome.CONFLICT);
     cluster.finish();
   }
 

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.port.Actions;
@@ -158,7 +159,7 @@ public record Misbehaviour(UnaryOperator<Actions> interceptor, RequestVerifier r
   }
 
   private static Message.Reply lie(Message.Reply truth) {
-    if (truth.outcome() != Message.Outcome.EXECUTED) {
+    if (truth.outcome() != Outcome.EXECUTED) {
       return truth;
     }
     Bytes result = truth.result();

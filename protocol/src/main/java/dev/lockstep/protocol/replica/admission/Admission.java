@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.admission;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -123,14 +124,14 @@ public final class Admission implements BodyIntake {
     }
     if (answers.isInvented(client, message)) {
       out.count(Event.OVER_BUDGET);
-      replies.refuse(request, message.replier(), Message.Outcome.BUSY);
+      replies.refuse(request, message.replier(), Outcome.BUSY);
       return;
     }
     switch (pool.offerDirect(request, message.replier(), clock.now())) {
       case TAKEN -> becameAuthentic(request);
       case BUSY -> {
         out.count(Event.OVER_BUDGET);
-        replies.refuse(request, message.replier(), Message.Outcome.BUSY);
+        replies.refuse(request, message.replier(), Outcome.BUSY);
       }
       case DELIVERED, SUPERSEDED, VOID_AGAIN -> {
         replies.again(request, message.replier());
@@ -155,7 +156,7 @@ public final class Admission implements BodyIntake {
       execution.read(request.client(), request, replier);
     } else {
       out.count(Event.OVER_BUDGET);
-      replies.refuse(request, replier, Message.Outcome.BUSY);
+      replies.refuse(request, replier, Outcome.BUSY);
     }
   }
 

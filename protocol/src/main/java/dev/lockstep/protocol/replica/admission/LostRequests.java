@@ -1,6 +1,6 @@
 package dev.lockstep.protocol.replica.admission;
 
-import dev.lockstep.protocol.message.Message.Outcome;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.requests.PooledRequest;

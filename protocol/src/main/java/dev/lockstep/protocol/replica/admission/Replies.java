@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -89,7 +90,7 @@ public final class Replies implements ViewListener {
   }
 
   /** Answers a request that is not executed. */
-  public void refuse(Request request, int replier, Message.Outcome outcome) {
+  public void refuse(Request request, int replier, Outcome outcome) {
     Digest digest = ResultDigest.of(outcome, Bytes.EMPTY);
     answer(request.client(), replier, reply(viewNow(), request, outcome, digest, Bytes.EMPTY));
   }
@@ -106,10 +107,10 @@ public final class Replies implements ViewListener {
       return;
     }
     if (!view.limits().isSendable(result.bytes())) {
-      refuse(request, replier, Message.Outcome.REFUSED);
+      refuse(request, replier, Outcome.REFUSED);
       return;
     }
-    Message.Outcome executed = Message.Outcome.EXECUTED;
+    Outcome executed = Outcome.EXECUTED;
     answer(client, replier, reply(view.id(), request, executed, result.digest(), result.bytes()));
   }
 
@@ -127,7 +128,7 @@ public final class Replies implements ViewListener {
   }
 
   private Message.Reply reply(
-      int view, Request request, Message.Outcome outcome, Digest digest, Bytes result) {
+      int view, Request request, Outcome outcome, Digest digest, Bytes result) {
     return new Message.Reply(
         view,
         request.session(),

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
@@ -181,8 +182,7 @@ class AdmissionTest {
     assertThat(facts.replies)
         .singleElement()
         .isInstanceOfSatisfying(
-            Message.Reply.class,
-            reply -> assertThat(reply.outcome()).isEqualTo(Message.Outcome.BUSY));
+            Message.Reply.class, reply -> assertThat(reply.outcome()).isEqualTo(Outcome.BUSY));
     facts.voice.learn();
     sends(BOB, read(4));
     assertThat(facts.reads).hasSize(2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
@@ -35,7 +36,7 @@ class LostRequestsTest {
         Bytes.EMPTY);
   }
 
-  private List<Message.Outcome> told() {
+  private List<Outcome> told() {
     return facts.replies.stream().map(reply -> ((Message.Reply) reply).outcome()).toList();
   }
 
@@ -49,7 +50,7 @@ class LostRequestsTest {
   void aClientThatSentAnotherRequestForTheSamePlaceHearsOfTheConflict() {
     facts.pool.offerDirect(request(1), -1, 0);
     facts.pool.executed(request(2).reference(), 0, lost);
-    assertThat(told()).containsExactly(Message.Outcome.CONFLICT);
+    assertThat(told()).containsExactly(Outcome.CONFLICT);
     assertThat(facts.counted).containsExactly(Event.EQUIVOCATING_CLIENT);
   }
 
@@ -62,7 +63,7 @@ class LostRequestsTest {
     facts.pool.offerDirect(request(1), -1, 0);
     deliverUpTo(2);
     facts.pool.ended(SESSION, 0, lost);
-    assertThat(told()).containsExactly(Message.Outcome.EXPIRED);
+    assertThat(told()).containsExactly(Outcome.EXPIRED);
   }
 
   /** Its client asked other replicas, and may not even have a connection here. */

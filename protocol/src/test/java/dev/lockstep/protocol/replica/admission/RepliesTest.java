@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.replica.PartFixture;
@@ -54,7 +55,7 @@ class RepliesTest {
   void aReplicaWhoseStateIsNotProvedSaysNothing() {
     facts.voice.setTentative(true);
     answer(2, 10);
-    replies.refuse(READ, 2, Message.Outcome.BUSY);
+    replies.refuse(READ, 2, Outcome.BUSY);
     assertThat(facts.replies).isEmpty();
   }
 }

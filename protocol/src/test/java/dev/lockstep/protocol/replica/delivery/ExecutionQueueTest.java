@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.admission.Replies;
@@ -49,8 +50,7 @@ class ExecutionQueueTest {
     assertThat(facts.replies)
         .singleElement()
         .isInstanceOfSatisfying(
-            Message.Reply.class,
-            reply -> assertThat(reply.outcome()).isEqualTo(Message.Outcome.OPENED));
+            Message.Reply.class, reply -> assertThat(reply.outcome()).isEqualTo(Outcome.OPENED));
   }
 
   /** Thousands of old decisions would otherwise be thousands of replies that nobody waits for. */

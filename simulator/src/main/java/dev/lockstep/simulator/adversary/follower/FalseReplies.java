@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.simulator.adversary.AdversaryContext;
 import dev.lockstep.simulator.adversary.Behaviour;
 
@@ -29,14 +30,12 @@ public final class FalseReplies extends Behaviour {
           case 1 ->
               reply(r, r.view(), r.outcome(), Digest.hash(result.array()), result, r.instance());
           case 2 -> reply(r, r.view(), r.outcome(), r.resultDigest(), result, r.instance());
-          case 3 ->
-              reply(r, r.view(), Message.Outcome.EXPIRED, r.resultDigest(), null, r.instance());
-          case 4 ->
-              reply(r, r.view(), Message.Outcome.CONFLICT, r.resultDigest(), null, r.instance());
+          case 3 -> reply(r, r.view(), Outcome.EXPIRED, r.resultDigest(), null, r.instance());
+          case 4 -> reply(r, r.view(), Outcome.CONFLICT, r.resultDigest(), null, r.instance());
           case 5 -> reply(r, r.view() + 1, r.outcome(), r.resultDigest(), r.result(), r.instance());
           case 6 ->
               reply(r, r.view(), r.outcome(), r.resultDigest(), r.result(), r.instance() + 1_000);
-          default -> reply(r, r.view(), Message.Outcome.BUSY, noise, null, 0);
+          default -> reply(r, r.view(), Outcome.BUSY, noise, null, 0);
         };
     context.reply(client, lie);
     if (chance(30, 1, r.sequence())) {
@@ -48,7 +47,7 @@ public final class FalseReplies extends Behaviour {
   private static Message.Reply reply(
       Message.Reply r,
       int view,
-      Message.Outcome outcome,
+      Outcome outcome,
       Digest resultDigest,
       Bytes result,
       long instance) {
