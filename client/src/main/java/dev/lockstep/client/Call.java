@@ -7,6 +7,7 @@ import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientResult;
 import dev.lockstep.protocol.message.Request;
 import java.util.ArrayList;
@@ -44,6 +45,28 @@ final class Call {
     this.comparator = comparator;
     this.extractor = extractor;
     this.listener = listener;
+  }
+
+  boolean isRead() {
+    return kind == Request.Kind.UNORDERED;
+  }
+
+  /** Has the core make it, in what is left of its time; returns false if nothing is. */
+  boolean giveTo(Client core, long id, long nowNanos) {
+    long left = timeoutMicros - Math.max(0, nowNanos - startedNanos) / 1000;
+    if (left <= 0) {
+      return false;
+    }
+    long handle = session.handle();
+    Bytes bytes = new Bytes(operation);
+    if (kind == Request.Kind.RECONFIGURE) {
+      core.reconfigure(handle, id, bytes, left);
+    } else if (isRead()) {
+      core.invokeUnordered(handle, id, bytes, comparatorOfBytes(), extractorOfBytes(), left);
+    } else {
+      core.invoke(handle, id, bytes, comparatorOfBytes(), extractorOfBytes(), left);
+    }
+    return true;
   }
 
   /** For the core; null to compare digests. */

@@ -10,13 +10,10 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientActions;
 import dev.lockstep.protocol.client.ClientResult;
-import dev.lockstep.protocol.client.ReplyComparator;
-import dev.lockstep.protocol.client.ReplyExtractor;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Outcome;
-import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.View;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -47,6 +44,9 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   /** A timer fires no sooner than this after it is set, in microseconds. */
   private static final long TIMER_GRAIN = 1_000;
 
+  private static final ClientResult NOT_EXECUTED =
+      ClientResult.of(ClientResult.Status.NOT_EXECUTED);
+
   private final EventLoop loop;
   private final CodecLimits limits;
   private final Consumer<Call> onDone;
@@ -56,6 +56,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
   private final KnownGroup group;
+  private final Backlog backlog;
   private Client client;
   private ReplicaLinks links;
   private PushListener pushListener;
@@ -67,6 +68,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private final List<Runnable> told = new ArrayList<>();
   private long nextCall;
   private boolean inBundle;
+  private long turnNanos;
 
   /** No new calls are taken. */
   private boolean closing;
@@ -90,6 +92,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     this.loop = loop;
     this.group = group;
     limits = group.view().codecLimits();
+    backlog = new Backlog(group.view().limits().clientInFlight(), this::invoke);
     this.onDone = onDone;
   }
 
@@ -136,6 +139,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
                   if (!closing && handles.contains(handle)) {
                     enter();
                     client.closeSession(handle);
+                    endWaiting(handle);
                   }
                 }));
   }
@@ -154,7 +158,8 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     if (!inBundle) {
       inBundle = true;
       executes(() -> guarded(this::endOfBundle));
-      client.onTime(System.nanoTime() / 1000, System.currentTimeMillis() * 1000);
+      turnNanos = System.nanoTime();
+      client.onTime(turnNanos / 1000, System.currentTimeMillis() * 1000);
     }
   }
 
@@ -199,6 +204,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       }
     }
     lost.clear();
+    backlog.refill();
     client.endTurn();
     inBundle = false;
     links.flush();
@@ -250,7 +256,11 @@ final class ProxyLoop implements ClientActions, LinkHandler {
         () -> {
           enter();
           for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
-            invoke(call);
+            if (call.isRead()) {
+              invoke(call);
+            } else {
+              backlog.add(call);
+            }
           }
         });
   }
@@ -264,15 +274,8 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     } else if (refused.remove(handle)) {
       client.reopenSession(handle);
     }
-    Bytes operation = new Bytes(call.operation);
-    ReplyComparator comparator = call.comparatorOfBytes();
-    ReplyExtractor extractor = call.extractorOfBytes();
-    if (call.kind == Request.Kind.RECONFIGURE) {
-      client.reconfigure(handle, id, operation, call.timeoutMicros);
-    } else if (call.kind == Request.Kind.ORDERED) {
-      client.invoke(handle, id, operation, comparator, extractor, call.timeoutMicros);
-    } else {
-      client.invokeUnordered(handle, id, operation, comparator, extractor, call.timeoutMicros);
+    if (!call.giveTo(client, id, turnNanos)) {
+      completed(id, NOT_EXECUTED);
     }
   }
 
@@ -350,6 +353,18 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   @Override
   public void completed(long id, ClientResult result) {
     Call call = calls.remove(id);
+    if (!call.isRead()) {
+      backlog.onEnded(call);
+    }
+    complete(call, result);
+  }
+
+  /** What waited behind calls that ended with their session must not be executed without them. */
+  private void endWaiting(long handle) {
+    backlog.remove(handle).forEach(call -> complete(call, NOT_EXECUTED));
+  }
+
+  private void complete(Call call, ClientResult result) {
     boolean sessionRefused = refused.contains(call.session.handle());
     told.add(
         () -> {
@@ -366,6 +381,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   @Override
   public void sessionLost(long handle) {
     lost.add(handle);
+    endWaiting(handle);
   }
 
   @Override
@@ -373,6 +389,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     LOG.warn("the group has no room for another session of this client");
     if (client.sessionOf(handle) == 0) {
       refused.add(handle);
+      endWaiting(handle);
     }
   }
 
@@ -418,6 +435,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     toClose = handles.size();
     for (long handle : List.copyOf(handles)) {
       client.closeSession(handle);
+      endWaiting(handle);
     }
     maybeEnd();
   }
@@ -452,6 +470,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
                   "the proxy is closed; the operation may still be executed"));
     }
     calls.clear();
+    handles.forEach(this::endWaiting);
     tell();
     failSubmitted();
     over.complete(null);

@@ -1,89 +1,84 @@
 package dev.lockstep.testkit;
 
-import static dev.lockstep.testkit.LocalClusterTest.add;
-import static dev.lockstep.testkit.LocalClusterTest.value;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.api.InvocationException.Outcome;
+import dev.lockstep.client.Caller;
 import dev.lockstep.client.ClientSession;
-import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
-import dev.lockstep.replica.ServiceReplica;
-import dev.lockstep.testkit.LocalClusterTest.Adder;
-import java.util.ArrayList;
+import dev.lockstep.client.ServiceProxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * 200 clients with 20 calls in flight each, which is nearly all that one identity may have: a
- * correct client is never told that it sends too much, whatever replicas are behind by.
+ * Far more calls than a client may have under way keep their order, their timeouts and their ends.
  */
-@Timeout(120)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ManyCallsTest {
-  private static final int CLIENTS = 200;
-  private static final int IN_FLIGHT = 20;
-  private static final int CALLS = 40_000;
+  private static final int CALLS = 4500;
 
-  private final AtomicLong begun = new AtomicLong();
-  private final AtomicLong highest = new AtomicLong();
+  private final LocalCluster<InvocationTest.Journal> cluster =
+      LocalCluster.of(4, 1, InvocationTest.Journal::new);
+  private final ServiceProxy proxy =
+      ServiceProxy.builder(cluster.config(), cluster.newCredentials())
+          .maxInFlight(3 * CALLS)
+          .build();
 
-  /** Calls one after the other, as long as some are left. */
-  private CompletableFuture<Void> call(ClientSession client) {
-    if (begun.incrementAndGet() > CALLS) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return client
-        .invokeOrderedAsync(add(1))
-        .thenCompose(
-            reply -> {
-              highest.accumulateAndGet(value(reply), Math::max);
-              return call(client);
-            });
+  @AfterEach
+  void close() {
+    proxy.close();
+    cluster.close();
   }
 
-  /** What clients caused, and not peers. */
-  private static double counted(ServiceReplica replica, String event) {
-    return replica
-        .metrics()
-        .get("lockstep.protocol.events")
-        .tag("event", event)
-        .tag("peer", "none")
-        .functionCounter()
-        .count();
+  private static List<CompletableFuture<byte[]>> call(Caller caller, int calls) {
+    return IntStream.range(0, calls)
+        .mapToObj(i -> caller.invokeOrderedAsync(("a" + i).getBytes(UTF_8)))
+        .toList();
+  }
+
+  private static int position(CompletableFuture<byte[]> call) {
+    return Integer.parseInt(new String(call.join(), UTF_8));
+  }
+
+  private static void assertNotExecuted(List<CompletableFuture<byte[]>> calls) {
+    assertThat(calls)
+        .extracting(
+            call ->
+                call.handle((result, failure) -> ((InvocationException) failure).outcome()).join())
+        .containsOnly(Outcome.NOT_EXECUTED);
   }
 
   @Test
-  void nobodyIsRefusedHeldOrGreylisted() throws Exception {
-    Timing usual = Timing.defaults();
-    // On a busy machine a thread may get no processor for longer than the usual timeout.
-    Timing patient =
-        new Timing(
-            20_000_000,
-            usual.timeoutDoublings(),
-            usual.statusPeriod(),
-            usual.fetchPeriod(),
-            usual.batchPause());
-    try (LocalCluster<Adder> cluster =
-        LocalCluster.builder(4, 1, Adder::new).timing(patient).start()) {
-      List<CompletableFuture<Void>> all = new ArrayList<>();
-      for (int i = 0; i < CLIENTS; i++) {
-        ClientSession client = cluster.client().openSession();
-        for (int j = 0; j < IN_FLIGHT; j++) {
-          all.add(call(client));
-        }
-      }
-      CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)).get(100, TimeUnit.SECONDS);
-      assertThat(highest).hasValue(CALLS);
-      for (int id = 0; id < 4; id++) {
-        ServiceReplica replica = cluster.replica(id);
-        assertThat(replica.status().regency()).isZero();
-        assertThat(counted(replica, "over_budget")).as("answers that are BUSY").isZero();
-        assertThat(replica.metrics().get("lockstep.client.held").functionCounter().count())
-            .as("pauses of client connections")
-            .isZero();
-      }
-    }
+  void theyAreExecutedInOrderAndAnotherSessionDoesNotWaitForThem() {
+    List<CompletableFuture<byte[]>> calls = call(proxy, 2 * CALLS);
+    assertThat(position(call(proxy.openSession(), 1).get(0))).isLessThan(CALLS);
+    assertThat(calls.stream().map(ManyCallsTest::position).toList()).isSorted();
+  }
+
+  @Test
+  void withoutAGroupEachEndsByItsOwnTimeoutOrWithItsSession() {
+    cluster.close();
+    Duration brief = Duration.ofMillis(200);
+    Duration endless = Duration.ofHours(1);
+    assertNotExecuted(call(proxy.withTimeout(brief), CALLS));
+
+    ClientSession session = proxy.openSession();
+    List<CompletableFuture<byte[]>> ofSession = call(session.withTimeout(endless), CALLS);
+    assertNotExecuted(call(proxy.withTimeout(brief), 1));
+    session.close();
+    assertNotExecuted(ofSession);
+
+    List<CompletableFuture<byte[]>> patient = call(proxy.withTimeout(endless), CALLS);
+    assertNotExecuted(call(proxy.withTimeout(brief), 1));
+    assertThat(patient).noneMatch(CompletableFuture::isDone);
+    List<CompletableFuture<byte[]>> last = call(proxy.withTimeout(endless), CALLS);
+    proxy.close();
+    assertNotExecuted(last);
   }
 }

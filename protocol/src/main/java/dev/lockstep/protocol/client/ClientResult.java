@@ -41,7 +41,8 @@ public record ClientResult(Status status, Bytes value) {
     REFUSED
   }
 
-  static ClientResult of(Status status) {
+  /** An outcome without a result. */
+  public static ClientResult of(Status status) {
     return new ClientResult(status, null);
   }
 
