@@ -1,6 +1,7 @@
 package dev.lockstep.simulator;
 
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Testimony;
 import java.util.List;
@@ -44,6 +45,8 @@ public final class Describe {
       return "DECISION i" + m.batch().instance() + " " + m.batch().digest();
     } else if (message instanceof Message.Forwarded m) {
       return "FORWARDED " + requests(m.requests());
+    } else if (message instanceof Message.Vouched m) {
+      return "VOUCHED " + m.requests().stream().map(Reference::digest).toList();
     } else if (message instanceof Message.RequestBodies m) {
       return "REQUEST_BODIES " + requests(m.requests());
     } else if (message instanceof Message.Value m) {

@@ -53,8 +53,7 @@ public final class Batch {
   static Batch decode(Decoder in) throws DecodeException {
     int start = in.position();
     Header header = new Header(in.i32(), in.i64(), in.i64(), in.digest(), in.i64(), in.digest());
-    List<Reference> references =
-        in.list(in.limits().batchRequests(), Reference.BYTES, "references", Elements::reference);
+    List<Reference> references = Elements.references(in, in.limits().batchRequests());
     return new Batch(header, references, in.hashOfRead(new Encoder(32).label(LABEL), start));
   }
 
@@ -70,15 +69,8 @@ public final class Batch {
         .i64(header.timestampMicros)
         .digest(header.nonceSeed)
         .i64(header.proposedInRegency)
-        .digest(header.ancestor)
-        .i32(references.size());
-    for (Reference reference : references) {
-      out.i64(reference.client().high())
-          .i64(reference.client().low())
-          .i64(reference.session())
-          .i64(reference.sequence())
-          .digest(reference.digest());
-    }
+        .digest(header.ancestor);
+    Elements.putReferences(out, references);
   }
 
   public Header header() {

@@ -33,6 +33,7 @@ import dev.lockstep.protocol.message.Message.StopData;
 import dev.lockstep.protocol.message.Message.Sync;
 import dev.lockstep.protocol.message.Message.Value;
 import dev.lockstep.protocol.message.Message.Views;
+import dev.lockstep.protocol.message.Message.Vouched;
 import dev.lockstep.protocol.message.Message.Write;
 
 /**
@@ -73,6 +74,7 @@ public final class Codec {
   private static final int VIEWS = 28;
   private static final int FETCH_VIEWS = 29;
   private static final int RESULTS = 30;
+  private static final int VOUCHED = 31;
 
   private static final Outcome[] OUTCOMES = Outcome.values();
 
@@ -119,6 +121,8 @@ public final class Codec {
       encode(out.u8(FETCH_REQUESTS), fetch);
     } else if (message instanceof Forwarded forwarded) {
       encode(out.u8(FORWARDED), forwarded);
+    } else if (message instanceof Vouched vouched) {
+      Elements.putReferences(out.u8(VOUCHED), vouched.requests());
     } else if (message instanceof RequestBodies bodies) {
       encode(out.u8(REQUEST_BODIES), bodies);
     } else if (message instanceof Missing missing) {
@@ -171,6 +175,7 @@ public final class Codec {
           case VALUE -> value(in);
           case FETCH_REQUESTS -> fetchRequests(in);
           case FORWARDED -> forwarded(in);
+          case VOUCHED -> new Vouched(Elements.references(in, in.limits().listedRequests()));
           case REQUEST_BODIES -> bodies(in);
           case MISSING -> missing(in);
           case RECOVER -> recover(in);
@@ -303,10 +308,16 @@ public final class Codec {
 
   private static void encode(Encoder out, FetchDecisions message) {
     out.i64(message.from()).i64(message.to()).i32(message.bytes());
+    out.flag(message.bodiesOrNull() != null);
+    if (message.bodiesOrNull() != null) {
+      out.bytes(message.bodiesOrNull());
+    }
   }
 
   private static FetchDecisions fetchDecisions(Decoder in) throws DecodeException {
-    return new FetchDecisions(in.i64(), in.i64(), in.i32());
+    int most = in.limits().batchRequests() / Byte.SIZE + 1;
+    return new FetchDecisions(
+        in.i64(), in.i64(), in.i32(), in.flag() ? in.bytes(most, "places") : null);
   }
 
   private static void encode(Encoder out, Fetched message) {

@@ -136,7 +136,22 @@ public final class Elements {
     return Batch.decode(in);
   }
 
-  static Reference reference(Decoder in) throws DecodeException {
+  static void putReferences(Encoder out, List<Reference> references) {
+    out.i32(references.size());
+    for (Reference reference : references) {
+      out.i64(reference.client().high())
+          .i64(reference.client().low())
+          .i64(reference.session())
+          .i64(reference.sequence())
+          .digest(reference.digest());
+    }
+  }
+
+  static List<Reference> references(Decoder in, int most) throws DecodeException {
+    return in.list(most, Reference.BYTES, "references", Elements::reference);
+  }
+
+  private static Reference reference(Decoder in) throws DecodeException {
     return new Reference(client(in), in.i64(), in.i64(), in.digest());
   }
 

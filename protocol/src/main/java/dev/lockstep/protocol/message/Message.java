@@ -162,7 +162,7 @@ public sealed interface Message {
     }
   }
 
-  /** A decided instance; the bodies of its requests come along as far as they fit. */
+  /** A decided instance; the bodies of its requests come along as far as they are wanted. */
   record Decision(Batch batch, Certificate certificate, List<Request> bodies)
       implements ReplicaMessage {
     public Decision {
@@ -180,8 +180,16 @@ public sealed interface Message {
    * order, then one {@link Fetched}.
    *
    * @param bytes about as much is wanted at a time; one decision always may be sent
+   * @param bodiesOrNull the places in a batch whose bodies are wanted, as the bytes of a {@link
+   *     java.util.BitSet}; null for all
    */
-  record FetchDecisions(long from, long to, int bytes) implements ReplicaMessage {
+  record FetchDecisions(long from, long to, int bytes, Bytes bodiesOrNull)
+      implements ReplicaMessage {
+    /** With all bodies. */
+    public FetchDecisions(long from, long to, int bytes) {
+      this(from, to, bytes, null);
+    }
+
     @Override
     public void handle(int from, MessageHandler to) {
       to.onFetchDecisions(from, this);
@@ -290,7 +298,7 @@ public sealed interface Message {
     }
   }
 
-  /** Asks for bodies; {@code vouch} asks to vouch for them too, now or when it becomes possible. */
+  /** Asks for bodies; with {@code vouch} for a {@link Vouched} instead, now or when possible. */
   record FetchRequests(List<Digest> digests, boolean vouch) implements ReplicaMessage {
     public FetchRequests {
       digests = List.copyOf(digests);
@@ -299,6 +307,18 @@ public sealed interface Message {
     @Override
     public void handle(int from, MessageHandler to) {
       to.onFetchRequests(from, this);
+    }
+  }
+
+  /** As {@link Forwarded}, by name: whoever lacks the body of one asks the sender. */
+  record Vouched(List<Reference> requests) implements ReplicaMessage {
+    public Vouched {
+      requests = List.copyOf(requests);
+    }
+
+    @Override
+    public void handle(int from, MessageHandler to) {
+      to.onVouched(from, this);
     }
   }
 
@@ -328,7 +348,7 @@ public sealed interface Message {
 
   /**
    * The sender cannot WRITE a proposal for want of these requests (RULES 13). {@code overdue}: for
-   * longer than a request timeout.
+   * longer than a request timeout, which is a complaint; else it asks for their bodies.
    */
   record Missing(long instance, long regency, List<Digest> digests, boolean overdue)
       implements ReplicaMessage {

@@ -25,6 +25,7 @@ import dev.lockstep.protocol.message.Message.StopData;
 import dev.lockstep.protocol.message.Message.Sync;
 import dev.lockstep.protocol.message.Message.Value;
 import dev.lockstep.protocol.message.Message.Views;
+import dev.lockstep.protocol.message.Message.Vouched;
 import dev.lockstep.protocol.message.Message.Write;
 
 /** What is done with each kind of message of a replica: none can be forgotten. */
@@ -66,6 +67,8 @@ public interface MessageHandler {
   void onValue(int from, Value message);
 
   void onFetchRequests(int from, FetchRequests message);
+
+  void onVouched(int from, Vouched message);
 
   void onForwarded(int from, Forwarded message);
 

@@ -106,6 +106,11 @@ public final class Request {
     return operation.length() + signature.length() + HOLDING_BYTES;
   }
 
+  /** Whether it is no longer than its name: then it is sent to replicas that may have it. */
+  public boolean isShort() {
+    return operation.length() <= Reference.BYTES;
+  }
+
   public Request withSignature(Bytes newSignature) {
     Request signed = new Request(kind, client, session, sequence, operation, newSignature);
     signed.reference = reference;

@@ -63,7 +63,7 @@
  *  7 STATUS           i32 view, i64 regency, i64 nextRegency, flag synced, i64 lastDelivered,
  *                     i64 learnUntil, i64 othersLearnUntil
  *  8 DECISION         batch, certificate, request* bodies
- *  9 FETCH_DECISIONS  i64 from, i64 to, i32 bytes
+ *  9 FETCH_DECISIONS  i64 from, i64 to, i32 bytes, bytes? places
  * 10 FETCH_VALUE      i64 instance, digest
  * 11 VALUE            batch
  * 12 FETCH_REQUESTS   digest*, flag vouch
@@ -88,6 +88,7 @@
  * 28 VIEWS            certified*, i32 readyIn, bytes ready
  * 29 FETCH_VIEWS      i32 above
  * 30 RESULTS          i64 instance, i64 checksum
+ * 31 VOUCHED          reference*
  * </pre>
  *
  * Types from 64 on are records of the vote file: {@link dev.lockstep.protocol.record.RecordCodec}.

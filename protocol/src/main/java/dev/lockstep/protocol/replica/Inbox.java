@@ -129,6 +129,11 @@ final class Inbox implements MessageHandler {
   }
 
   @Override
+  public void onVouched(int from, Message.Vouched vouched) {
+    parts.admission.onVouched(from, vouched);
+  }
+
+  @Override
   public void onRequestBodies(int from, Message.RequestBodies bodies) {
     parts.admission.onBodies(from, bodies);
   }

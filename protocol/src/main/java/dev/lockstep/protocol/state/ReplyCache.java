@@ -213,6 +213,11 @@ public final class ReplyCache implements ReplicatedPart {
           ? reply(viewId, reference, opens.get(reference.client(), open.nonce()))
           : null;
     }
+    return answer(viewId, reference);
+  }
+
+  /** The same without the body, for requests in sessions. */
+  public Message.Reply answer(int viewId, Reference reference) {
     Session session = sessions.get(reference.session());
     if (session == null || !session.client.equals(reference.client())) {
       boolean toCome = session == null && SessionId.instance(reference.session()) > lastInstance;

@@ -22,5 +22,10 @@ public enum Standing {
    * must not wait because of it: the deadline may have passed, or the session ended, since the
    * leader looked, and a client that chooses when could depose leaders with that.
    */
-  VOID
+  VOID;
+
+  /** Whether the request can have no effect any more. */
+  public boolean isOver() {
+    return this != NEXT && this != LATER;
+  }
 }

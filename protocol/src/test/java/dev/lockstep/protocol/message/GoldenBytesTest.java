@@ -109,7 +109,7 @@ class GoldenBytesTest {
               11, List.of(ENTRY, ENTRY), List.of(CERTIFICATE), List.of(BATCH), SIGNATURE),
           new Message.Status(1, 11, 12, true, 42, 44),
           new Message.Decision(BATCH, CERTIFICATE, List.of(ORDERED)),
-          new Message.FetchDecisions(17, 80, 1 << 20),
+          new Message.FetchDecisions(17, 80, 1 << 20, new Bytes(new byte[] {5})),
           new Message.FetchValue(42, D2),
           new Message.Value(BATCH),
           new Message.FetchRequests(List.of(D1, D2), true),
@@ -142,7 +142,8 @@ class GoldenBytesTest {
           new Message.Certify(3, SIGNATURE),
           new Message.Views(List.of(CERTIFIED), 2, SIGNATURE),
           new Message.FetchViews(2),
-          new Message.Results(1024, 7));
+          new Message.Results(1024, 7),
+          new Message.Vouched(List.of(ORDERED.reference())));
 
   private static final List<Record> RECORDS =
       List.of(

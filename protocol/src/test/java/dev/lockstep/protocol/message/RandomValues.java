@@ -52,7 +52,8 @@ public final class RandomValues {
             bytes()),
         new Message.Status(i32(), i64(), i64(), flag(), i64(), i64()),
         new Message.Decision(batch(), certificate(), list(3, this::request)),
-        new Message.FetchDecisions(i64(), i64(), i32()),
+        new Message.FetchDecisions(
+            i64(), i64(), i32(), flag() ? new Bytes(new byte[] {(byte) i32()}) : null),
         new Message.FetchValue(i64(), digest()),
         new Message.Value(batch()),
         new Message.FetchRequests(list(4, this::digest), flag()),
@@ -90,6 +91,7 @@ public final class RandomValues {
         new Message.Piece(i64(), i32(), bytes()),
         new Message.Certify(i32(), bytes()),
         new Message.Results(i64(), i64()),
+        new Message.Vouched(list(4, this::reference)),
         new Message.Views(list(3, this::certifiedView), i32(), bytes()),
         new Message.FetchViews(i32()));
   }

@@ -254,11 +254,15 @@ final class HostileMessages {
       case 10 -> new Message.Decision(batch(), certificate(), list(this::request));
       case 11 ->
           random.nextBoolean()
-              ? new Message.FetchDecisions(instance(), instance(), values.i32())
+              ? new Message.FetchDecisions(
+                  instance(), instance(), values.i32(), values.flag() ? values.bytes() : null)
               : transfer();
       case 12 -> new Message.FetchValue(instance(), digest());
       case 13 -> new Message.Value(batch());
-      case 14 -> new Message.FetchRequests(list(this::digest), values.flag());
+      case 14 ->
+          values.flag()
+              ? new Message.Vouched(list(this::reference))
+              : new Message.FetchRequests(list(this::digest), values.flag());
       case 15 ->
           random.nextBoolean()
               ? new Message.Forwarded(list(this::request))

@@ -82,6 +82,8 @@ final class Costs {
       return bytes;
     } else if (message instanceof Message.FetchRequests m) {
       return SHORT_BYTES + 32 * m.digests().size();
+    } else if (message instanceof Message.Vouched m) {
+      return SHORT_BYTES + REFERENCE_BYTES * m.requests().size();
     } else if (message instanceof Message.Missing m) {
       return SHORT_BYTES + 32 * m.digests().size();
     }

@@ -27,8 +27,11 @@ record TargetedLoss(FaultEvent event, FaultEvent.Filter filter) {
           message instanceof Message.Decision decision && matches(decision.batch().instance());
       case FORWARDED ->
           message instanceof Message.Forwarded forwarded
-              && matches(
-                  forwarded.requests().isEmpty() ? 0 : forwarded.requests().get(0).sequence());
+                  && matches(
+                      forwarded.requests().isEmpty() ? 0 : forwarded.requests().get(0).sequence())
+              || message instanceof Message.Vouched vouched
+                  && matches(
+                      vouched.requests().isEmpty() ? 0 : vouched.requests().get(0).sequence());
       case STATUS -> message instanceof Message.Status status && matches(status.lastDelivered());
     };
   }

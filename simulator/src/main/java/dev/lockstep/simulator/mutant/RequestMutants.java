@@ -87,7 +87,7 @@ final class RequestMutants {
                 new Flaw() {
                   @Override
                   public void receives(Replica core, Message.ReplicaMessage message) {
-                    if (message instanceof Message.RequestBodies bodies) {
+                    if (message instanceof Message.Forwarded bodies) {
                       bodies
                           .requests()
                           .forEach(

@@ -255,7 +255,8 @@ class FollowerBehavioursTest {
     assertTrue(forged);
     context.conspiracy.learn(genuine);
     context.receive(adversary, 1, new Message.FetchRequests(List.of(genuine.digest()), true));
-    assertEquals(new Message.Forwarded(List.of(genuine)), context.taken().get(0).message());
+    assertEquals(
+        new Message.Vouched(List.of(genuine.reference())), context.taken().get(0).message());
   }
 
   @Test

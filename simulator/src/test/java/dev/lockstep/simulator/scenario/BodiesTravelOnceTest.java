@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
  * Replicas send each other a long request only where it is lacking. Whatever is late on busy
  * machines would else be made later still, by a copy from each replica to each.
  */
-@org.junit.jupiter.api.Disabled("each replica sends each a copy")
 class BodiesTravelOnceTest {
   private static final int LONG = 90_000;
   private static final int LAGGARD = 3;
@@ -94,5 +93,16 @@ class BodiesTravelOnceTest {
     deaf.stop();
     cluster.runUntilDelivered(cluster.replica(0).lastDelivered());
     assertThat(copies()).isOne();
+  }
+
+  @Test
+  void aReplyThatWasLostIsGivenAgainOnTheWordOfOthers() {
+    MessageRule lost = cluster.drop(m -> m.is(Message.Reply.class));
+    Call call = submit();
+    cluster.runUntil(() -> lost.taken().size() == cluster.size());
+    lost.stop();
+    cluster.drop(m -> m.isFrom(alice.endpoint()) && m.to() >= LAGGARD);
+    cluster.runUntil(call::hasResult);
+    assertThat(copies()).isZero();
   }
 }

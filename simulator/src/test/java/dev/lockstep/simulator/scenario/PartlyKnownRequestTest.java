@@ -116,7 +116,7 @@ class PartlyKnownRequestTest {
   @Test
   void theWordOfTheLeaderAloneIsEnoughIfAFetchedBodyCountsAsAuthentic() {
     start(SimCluster.withReplicas(4).variant(Broken.mutant("fetched-body-vouches")).unchecked());
-    Request request = client.request(1, KvOperation.put(KEY, 1));
+    Request request = client.request(1, KvOperation.put(KEY, 1).padded(100, 0));
     client.send(0, request);
     serveAlice();
     assertThat(client.answeredBy(request)).isNotEmpty();

@@ -118,6 +118,7 @@ final class Flood extends Passing {
         new Message.Value(batch),
         new Message.FetchRequests(digests, true),
         new Message.Forwarded(requests),
+        new Message.Vouched(requests.stream().map(Request::reference).toList()),
         new Message.RequestBodies(requests),
         new Message.Missing(next, regency, digests, true),
         new Message.Recover(random.nextLong(), 0, Bytes.EMPTY),

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.admission;
 
+import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -138,7 +139,7 @@ public final class Admission implements BodyIntake {
         if (message.again() && costs.mayRelay(request.weight())) {
           // A client that asks again lacks replies of others, whom it may be unable to reach.
           // A first copy that is late only shows that this replica has much to read.
-          out.broadcast(new Message.Forwarded(List.of(request)));
+          carrier.vouchToAll(List.of(request));
         }
       }
       // Once is no sign of that: from far away all that belongs to a session may come after its
@@ -171,20 +172,50 @@ public final class Admission implements BodyIntake {
     if (!mayBring(from, forwarded.requests())) {
       return;
     }
-    for (Request request : forwarded.requests()) {
-      if (request.kind() == Request.Kind.UNORDERED || !isWellFormed(request)) {
-        out.count(Event.BAD_REQUEST, from);
-      } else if (pool.isSigned()) {
-        // Nothing more can come of a delivered one, whoever signed it.
-        if (sessions.standing(request) != Standing.DELIVERED || pool.isPinned(request.digest())) {
-          onBody(from, request);
+    forwarded.requests().forEach(request -> onVouch(from, request));
+  }
+
+  /**
+   * A peer vouches for requests by their names. A name whose parts do not belong together gets an
+   * answer that no client takes, or a question to the peer.
+   */
+  public void onVouched(int from, Message.Vouched vouched) {
+    if (!costs.charge(
+        from, Cost.BROUGHT_BYTES, (long) Request.HOLDING_BYTES * vouched.requests().size())) {
+      return;
+    }
+    Set<Digest> wanted = new LinkedHashSet<>();
+    for (Reference named : vouched.requests()) {
+      Request body = pool.bodyOrNull(named.digest());
+      // The body that is here may have come with a wrong signature.
+      if (body != null && (!pool.isSigned() || pool.isKnownAuthentic(named.digest()))) {
+        onVouch(from, body);
+      } else if (sessions.standing(named).isOver()) {
+        if (costs.charge(from, Cost.ANSWERED_BYTES, ANSWER_BYTES)) {
+          replies.again(named, from);
         }
-        answerIfOver(from, request);
-      } else if (pool.vouch(from, request, clock.now())) {
-        becameAuthentic(request);
-      } else {
-        answerIfOver(from, request);
+      } else if (wanted.size() < CodecLimits.CARRIED_REQUESTS) {
+        wanted.add(named.digest());
       }
+    }
+    if (!wanted.isEmpty() && costs.charge(from, Cost.QUESTION)) {
+      out.send(from, new Message.FetchRequests(List.copyOf(wanted), false));
+    }
+  }
+
+  private void onVouch(int from, Request request) {
+    if (request.kind() == Request.Kind.UNORDERED || !isWellFormed(request)) {
+      out.count(Event.BAD_REQUEST, from);
+    } else if (pool.isSigned()) {
+      // Nothing more can come of a delivered one, whoever signed it.
+      if (sessions.standing(request) != Standing.DELIVERED || pool.isPinned(request.digest())) {
+        onBody(from, request);
+      }
+      answerIfOver(from, request);
+    } else if (pool.vouch(from, request, clock.now())) {
+      becameAuthentic(request);
+    } else {
+      answerIfOver(from, request);
     }
   }
 
@@ -255,6 +286,7 @@ public final class Admission implements BodyIntake {
     }
     if (missing.overdue()) {
       complain(from, missing.instance(), digests);
+      return;
     }
     List<Request> known = new ArrayList<>();
     for (Digest digest : digests) {
@@ -289,7 +321,7 @@ public final class Admission implements BodyIntake {
   public void onTime() {
     Overdue overdue = pool.onDeadline(clock.now(), timeouts.current());
     if (!overdue.forward().isEmpty()) {
-      out.broadcast(new Message.Forwarded(overdue.forward()));
+      carrier.vouchToAll(overdue.forward());
       out.count(Event.FORWARDED);
     }
     if (overdue.suspect() && regency.isSynced()) {
@@ -300,14 +332,12 @@ public final class Admission implements BodyIntake {
 
   private void becameAuthentic(Request request) {
     for (int asker : pool.takeAskers(request.digest())) {
-      out.send(asker, new Message.Forwarded(List.of(request)));
+      out.send(asker, new Message.Vouched(List.of(request.reference())));
     }
   }
 
   private void answerIfOver(int from, Request request) {
-    Standing standing = sessions.standing(request);
-    if (standing != Standing.NEXT
-        && standing != Standing.LATER
+    if (sessions.standing(request).isOver()
         && costs.charge(from, Cost.ANSWERED_BYTES, ANSWER_BYTES)) {
       // The peer has the whole answer itself.
       replies.again(request, from);

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
+import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -83,6 +84,14 @@ public final class Replies implements ViewListener {
 
   /** Answers what was executed, or can never be, from what is held. */
   public void again(Request request, int replier) {
+    Message.Reply reply = held.answer(viewNow(), request);
+    if (reply != null) {
+      answer(request.client(), replier, reply);
+    }
+  }
+
+  /** The same by the name of a request in a session. */
+  public void again(Reference request, int replier) {
     Message.Reply reply = held.answer(viewNow(), request);
     if (reply != null) {
       answer(request.client(), replier, reply);

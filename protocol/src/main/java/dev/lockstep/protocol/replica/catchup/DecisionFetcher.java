@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.replica.catchup;
 
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
@@ -12,10 +14,12 @@ import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 
@@ -24,6 +28,10 @@ import java.util.List;
  * FETCH_DECISIONS is under way, for different ranges, spread over the peers that claim to have
  * them; the next one leaves as soon as one is answered, so that a laggard gains on a group that
  * decides at full speed.
+ *
+ * <p>Who was only slow has the requests from their clients. It asks for decisions without bodies,
+ * and then for the bodies that it lacks; once it lacked any, for whole decisions, which saves the
+ * second question.
  *
  * <p>Decisions prove themselves, so a source can only be useless: silent, slow, or without what it
  * claims. It is replaced after {@link #patience} and shunned for a while, longer each time.
@@ -53,14 +61,16 @@ public final class DecisionFetcher implements DeliveryListener {
     final long to;
     final int source;
     final long since;
+    final boolean hasBodies;
     long next;
     long deadline;
 
-    Range(long from, long to, int source, long since) {
+    Range(long from, long to, int source, long since, boolean hasBodies) {
       this.from = from;
       this.to = to;
       this.source = source;
       this.since = since;
+      this.hasBodies = hasBodies;
       next = from;
     }
   }
@@ -80,6 +90,9 @@ public final class DecisionFetcher implements DeliveryListener {
   private final long patienceMicros;
   private final List<Range> ranges = new ArrayList<>();
   private boolean catching;
+
+  /** Bodies had to be asked for since this replica fell behind. */
+  private boolean lackedBodies;
 
   /** Up to here nothing was missing when it was looked last, and nothing can be since. */
   private long complete;
@@ -159,6 +172,7 @@ public final class DecisionFetcher implements DeliveryListener {
     long target = archives.highest();
     if (target <= last) {
       catching = false;
+      lackedBodies = false;
       return;
     }
     if (!catching && target <= last + 2L * genesis.window()) {
@@ -176,8 +190,36 @@ public final class DecisionFetcher implements DeliveryListener {
       if (source < 0) {
         return;
       }
-      ask(source, from, endOfGap(from, Math.min(end, from + RANGE - 1)));
+      askFrom(source, from, Math.min(end, from + RANGE - 1));
     }
+  }
+
+  private void askFrom(int source, long from, long end) {
+    Batch decided = decidedOrNull(from);
+    if (decided != null) {
+      lackedBodies = true;
+      ask(source, from, from, placesWithoutBodies(decided));
+    } else if (!lackedBodies && from <= pendingUpTo()) {
+      ask(source, from, endOfGap(from, Math.min(end, pendingUpTo())), Bytes.EMPTY);
+    } else {
+      ask(source, from, endOfGap(from, end), null);
+    }
+  }
+
+  /** How far what is pending here without gaps reaches, if batches are like the last one. */
+  private long pendingUpTo() {
+    DecisionLog.Entry last = log.entryOrNull(log.last());
+    int each = last == null ? 1 : Math.max(1, last.bodies().size());
+    return log.last() + (pool.proposableCount() + each - 1) / each;
+  }
+
+  private Bytes placesWithoutBodies(Batch decided) {
+    PooledRequest[] named = pool.named(decided);
+    BitSet places = new BitSet();
+    for (int i = 0; i < named.length; i++) {
+      places.set(i, named[i].requestOrNull() == null);
+    }
+    return new Bytes(places.toByteArray());
   }
 
   private long firstMissing(long from, long end) {
@@ -197,7 +239,10 @@ public final class DecisionFetcher implements DeliveryListener {
 
   private long endOfGap(long from, long end) {
     long t = from;
-    while (t < end && rangeOf(t + 1) == null && !isHeld(t + 1)) {
+    while (t < end
+        && rangeOf(t + 1) == null
+        && !early.hasDecision(t + 1)
+        && decidedOrNull(t + 1) == null) {
       t++;
     }
     return t;
@@ -213,15 +258,13 @@ public final class DecisionFetcher implements DeliveryListener {
   }
 
   private boolean isHeld(long instance) {
-    if (instance > window.horizon()) {
-      return early.hasDecision(instance);
-    }
-    Slot slot = window.slotOrNull(instance);
-    if (slot == null || slot.decidedValueOrNull() == null) {
-      return false;
-    }
-    // Others have forgotten the bodies of what they delivered, but for their logs.
-    return instance > log.last() + 1 || pool.hasAllBodies(slot.decidedValueOrNull());
+    Batch decided = decidedOrNull(instance);
+    return decided == null ? early.hasDecision(instance) : pool.hasAllBodies(decided);
+  }
+
+  private Batch decidedOrNull(long instance) {
+    Slot slot = instance <= log.last() ? null : window.slotOrNull(instance);
+    return slot == null ? null : slot.decidedValueOrNull();
   }
 
   /** What is above the horizon has to be kept meanwhile. */
@@ -229,12 +272,12 @@ public final class DecisionFetcher implements DeliveryListener {
     return instance <= window.horizon() || early.hasRoom(source);
   }
 
-  private void ask(int source, long from, long to) {
-    Range range = new Range(from, to, source, clock.now());
+  private void ask(int source, long from, long to, Bytes bodiesOrNull) {
+    Range range = new Range(from, to, source, clock.now(), !Bytes.EMPTY.equals(bodiesOrNull));
     range.deadline = clock.now() + patience();
     ranges.add(range);
     sources.onAsked(source);
-    out.send(source, new Message.FetchDecisions(from, to, RANGE_BYTES));
+    out.send(source, new Message.FetchDecisions(from, to, RANGE_BYTES, bodiesOrNull));
   }
 
   /**
@@ -247,12 +290,20 @@ public final class DecisionFetcher implements DeliveryListener {
 
   /** A good decision came from the peer, asked for or not. */
   public void onDecision(int from, long instance) {
+    boolean lacksBodies = decidedOrNull(instance) != null && !isHeld(instance);
     for (Range range : ranges) {
-      if (range.source == from && range.from <= instance && instance <= range.to) {
+      if (range.source == from
+          && range.from <= instance
+          && instance <= range.to
+          && !(lacksBodies && range.hasBodies)) {
         range.next = Math.max(range.next, instance + 1);
         range.deadline =
             Math.min(clock.now() + patience(), range.since + RANGE_PATIENCE * patience());
       }
+    }
+    if (lacksBodies && catching) {
+      complete = 0;
+      pump();
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.replica.catchup;
 
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.VoteStorage;
 import dev.lockstep.protocol.record.Record;
@@ -10,6 +11,8 @@ import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.ViewHistory;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -36,14 +39,17 @@ public final class DecisionServer {
   /** Reads of the storage for one peer at the same time. */
   private static final int READS = 8;
 
+  /** A decision may be asked for in two halves: without bodies, then with those that lack. */
+  private static final int HALVES = 2;
+
   private static final class Peer {
     /** Decisions that may still be pushed to it in this period. */
     int pushesLeft = PUSHED;
 
     long pushedBytes;
 
-    /** Reads of the storage for it that are under way. */
-    int reads;
+    /** Its questions for which storage is being read. */
+    final List<Message.FetchDecisions> reads = new ArrayList<>();
 
     /** Decisions up to here were sent in this period: not again unless it asks. */
     long pushedUpTo;
@@ -51,7 +57,7 @@ public final class DecisionServer {
     /** It asks for what it needs itself. */
     boolean asks;
 
-    /** Decisions that it may be given before they count as given again. */
+    /** Halves of decisions that it may be given before they count as given again. */
     long due;
 
     /** The last one that {@link #due} knows of. */
@@ -84,7 +90,7 @@ public final class DecisionServer {
         });
   }
 
-  /** Sends a peer that is a little behind what it lacks above {@code from}. */
+  /** Sends a peer that is a little behind the decisions above {@code from}, but no long bodies. */
   void push(int other, long from) {
     Peer peer = peers.of(other);
     if (peer.asks) {
@@ -98,7 +104,7 @@ public final class DecisionServer {
         return;
       }
       peer.pushedBytes += entry.bytes();
-      send(other, entry);
+      send(other, entry, entry.bodies().stream().filter(Request::isShort).toList());
       peer.pushedUpTo = t;
     }
   }
@@ -114,7 +120,7 @@ public final class DecisionServer {
    */
   private boolean isDue(Peer peer) {
     long givable = log.last() - log.firstGivable() + 1;
-    peer.due = Math.min(givable, peer.due + log.last() - peer.counted);
+    peer.due = Math.min(HALVES * givable, peer.due + HALVES * (log.last() - peer.counted));
     peer.counted = log.last();
     return peer.due > 0;
   }
@@ -125,23 +131,33 @@ public final class DecisionServer {
    */
   private long mostRead(int other) {
     Peer peer = peers.of(other);
-    if (peer.reads >= READS) {
+    if (peer.reads.size() >= READS) {
       return 0;
     }
-    return peer.reads == 0 && costs.has(other, Cost.BYTES_GIVEN_AGAIN)
+    return peer.reads.isEmpty() && costs.has(other, Cost.BYTES_GIVEN_AGAIN)
         ? RANGE
-        : peer.due - (long) peer.reads * RANGE;
+        : peer.due / HALVES - (long) peer.reads.size() * RANGE;
   }
 
-  private void send(int other, DecisionLog.Entry entry) {
+  private void answer(int other, DecisionLog.Entry entry, Message.FetchDecisions fetch) {
+    List<Request> bodies = entry.bodies();
+    if (fetch.bodiesOrNull() != null) {
+      BitSet places = BitSet.valueOf(fetch.bodiesOrNull().array()).get(0, bodies.size());
+      bodies = places.stream().mapToObj(bodies::get).toList();
+    }
+    send(other, entry, bodies);
+  }
+
+  /** Its bytes count whole, whatever is left out: it may have been read from storage. */
+  private void send(int other, DecisionLog.Entry entry, List<Request> bodies) {
     costs.owe(other, Cost.ANSWERED_BYTES, entry.bytes());
     Peer peer = peers.of(other);
     if (isDue(peer)) {
-      peer.due--;
+      peer.due -= bodies.size() < entry.bodies().size() ? 1 : HALVES;
     } else {
       costs.givenAgain(other, entry.bytes());
     }
-    out.send(other, new Message.Decision(entry.batch(), entry.certificate(), entry.bodies()));
+    out.send(other, new Message.Decision(entry.batch(), entry.certificate(), bodies));
     out.count(Event.DECISION_PUSHED, other);
   }
 
@@ -165,7 +181,7 @@ public final class DecisionServer {
     } else if (from <= to && from < log.first() && from >= log.firstGivable()) {
       long most = mostRead(sender);
       if (most > 0) {
-        peer.reads++;
+        peer.reads.add(fetch);
         storage.readDecisions(sender, from, Math.min(to, from + most - 1), bytes);
       } else {
         out.count(Event.OVER_BUDGET, sender);
@@ -180,7 +196,7 @@ public final class DecisionServer {
           break;
         }
         sent += entry.bytes();
-        send(sender, entry);
+        answer(sender, entry, fetch);
       }
       finish(sender, from, t);
       return;
@@ -195,18 +211,23 @@ public final class DecisionServer {
    */
   public void onRead(int requester, long from, List<Record.Decided> decisions) {
     Peer peer = peers.ofOrNull(requester);
-    if (peer == null || peer.reads == 0) {
+    Message.FetchDecisions fetch =
+        peer == null
+            ? null
+            : peer.reads.stream().filter(each -> each.from() == from).findFirst().orElse(null);
+    if (fetch == null) {
       return;
     }
-    peer.reads--;
+    peer.reads.remove(fetch);
     long t = from;
     for (Record.Decided decided : decisions) {
       if (decided.batch().instance() != t) {
         break;
       }
-      send(
+      answer(
           requester,
-          DecisionLog.Entry.of(decided.batch(), decided.certificate(), decided.bodies()));
+          DecisionLog.Entry.of(decided.batch(), decided.certificate(), decided.bodies()),
+          fetch);
       t++;
     }
     finish(requester, from, t);

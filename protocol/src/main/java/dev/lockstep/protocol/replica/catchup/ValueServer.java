@@ -77,23 +77,40 @@ public final class ValueServer {
     if (!costs.charge(from, Cost.QUESTION)) {
       return;
     }
+    if (fetch.vouch()) {
+      vouch(from, wanted);
+    } else {
+      giveBodies(from, wanted);
+    }
+  }
+
+  private void vouch(int to, Set<Digest> wanted) {
+    List<Reference> vouched = new ArrayList<>();
+    for (Digest digest : wanted) {
+      Request body = pool.bodyOrNull(digest);
+      if (body != null && pool.isKnownAuthentic(digest)) {
+        vouched.add(body.reference());
+      } else {
+        pool.rememberAsker(digest, to);
+      }
+    }
+    if (!vouched.isEmpty()
+        && costs.charge(to, Cost.ANSWERED_BYTES, (long) Request.HOLDING_BYTES * vouched.size())) {
+      out.send(to, new Message.Vouched(vouched));
+    }
+  }
+
+  private void giveBodies(int to, Set<Digest> wanted) {
     List<Request> vouched = new ArrayList<>();
     List<Request> held = new ArrayList<>();
     for (Digest digest : wanted) {
       Request body = pool.bodyOrNull(digest);
-      if (body != null && pool.isKnownAuthentic(digest)) {
-        vouched.add(body);
-        continue;
-      }
       if (body != null) {
-        held.add(body);
-      }
-      if (fetch.vouch()) {
-        pool.rememberAsker(digest, from);
+        (pool.isKnownAuthentic(digest) ? vouched : held).add(body);
       }
     }
-    carrier.answer(from, vouched, Message.Forwarded::new);
-    carrier.answer(from, held, Message.RequestBodies::new);
+    carrier.answer(to, vouched, Message.Forwarded::new);
+    carrier.answer(to, held, Message.RequestBodies::new);
   }
 
   private static long bytes(Batch value) {

@@ -66,6 +66,22 @@ public final class RequestCarrier {
     }
   }
 
+  /**
+   * Vouches for requests that the others probably have: for long ones by their names. What is late
+   * on busy machines would be made later still by a copy from each replica to each.
+   */
+  public void vouchToAll(List<Request> requests) {
+    List<Request> whole = requests.stream().filter(Request::isShort).toList();
+    if (!whole.isEmpty()) {
+      out.broadcast(new Message.Forwarded(whole));
+    }
+    if (whole.size() < requests.size()) {
+      out.broadcast(
+          new Message.Vouched(
+              requests.stream().filter(each -> !each.isShort()).map(Request::reference).toList()));
+    }
+  }
+
   private boolean send(
       int to, List<Request> some, long bytes, Function<List<Request>, Message.ReplicaMessage> as) {
     if (!costs.charge(to, Cost.ANSWERED_BYTES, bytes)) {

@@ -204,7 +204,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
       Request request = each.requestOrNull();
       bytes += request.operation().length();
       references.add(request.reference());
-      if (request.operation().length() <= Reference.BYTES) {
+      if (request.isShort()) {
         inlined.add(request);
       }
     }

@@ -14,14 +14,13 @@ import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Work;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /** Asks for the values and bodies without which a slot can be neither voted for nor delivered. */
 public final class ValueFetcher implements Lacking {
-  /** Bodies of a proposal that are asked for at a time from everybody. */
-  private static final int FETCHED_BODIES = 64;
 
   /** The pause between two questions doubles so many times, each time when all were asked. */
   private static final int MOST_DOUBLINGS = 3;
@@ -96,7 +95,7 @@ public final class ValueFetcher implements Lacking {
       if (slot.questions.next == 0 || slot.questions.next > clock.now()) {
         continue;
       }
-      long pause = fetchMicros << Math.min(rounds(slot), MOST_DOUBLINGS);
+      long pause = timeouts.lossAfter(fetchMicros << Math.min(rounds(slot), MOST_DOUBLINGS));
       slot.questions.next = 0;
       if (fetch(slot)) {
         slot.questions.next = clock.now() + pause;
@@ -132,43 +131,40 @@ public final class ValueFetcher implements Lacking {
     return true;
   }
 
+  /** Bodies come from the leader, who has them; of all others only their word is needed. */
   private boolean fetchForProposal(Slot slot) {
     Message.Propose propose = slot.proposal.message;
     List<Digest> lacking = pool.lacking(propose.batch(), true);
     if (lacking.isEmpty() || slot.consensus.votedIn() >= regency.installed()) {
       return false;
     }
-    boolean overdue = slot.openSince >= 0 && clock.now() - slot.openSince > timeouts.base();
-    tellMissing(slot, propose, lacking, overdue);
-    if (slot.questions.repeated == 0) {
-      return true; // the leader has them, and sends them once
+    List<Digest> bodiless = new ArrayList<>();
+    List<Digest> unvouched = new ArrayList<>();
+    for (Digest digest : lacking) {
+      (pool.isSigned() || pool.bodyOrNull(digest) == null ? bodiless : unvouched).add(digest);
     }
-    List<Digest> some = lacking.subList(0, Math.min(FETCHED_BODIES, lacking.size()));
-    Message.FetchRequests fetch = new Message.FetchRequests(some, !pool.isSigned());
-    if (pool.isSigned()) {
-      out.send(nextSource(slot), fetch);
-    } else {
-      // Each of the others answers with all of them: its word is asked for as much as the bodies.
-      out.broadcast(fetch);
+    int leader = regency.leaderAt(slot.instance, propose.regency());
+    if (!bodiless.isEmpty() && leader != self) {
+      out.send(leader, new Message.Missing(slot.instance, propose.regency(), bodiless, false));
+    }
+    if (!unvouched.isEmpty()) {
+      out.broadcast(new Message.FetchRequests(unvouched, true));
+    }
+    if (!pool.isSigned()
+        && slot.openSince >= 0
+        && clock.now() - slot.openSince > timeouts.lossAfter(timeouts.base())) {
+      complain(propose, lacking);
     }
     return true;
   }
 
-  private void tellMissing(
-      Slot slot, Message.Propose propose, List<Digest> lacking, boolean overdue) {
-    Message.Missing missing =
-        new Message.Missing(slot.instance, propose.regency(), lacking, overdue);
-    int leader = regency.leaderAt(slot.instance, propose.regency());
-    if (!pool.isSigned() && overdue) {
-      out.broadcast(missing);
-      Set<Digest> lacked = new HashSet<>(lacking);
-      for (Reference proposed : propose.batch().references()) {
-        if (lacked.remove(proposed.digest())) {
-          pool.complain(proposed, self);
-        }
+  private void complain(Message.Propose propose, List<Digest> lacking) {
+    out.broadcast(new Message.Missing(propose.instance(), propose.regency(), lacking, true));
+    Set<Digest> lacked = new HashSet<>(lacking);
+    for (Reference proposed : propose.batch().references()) {
+      if (lacked.remove(proposed.digest())) {
+        pool.complain(proposed, self);
       }
-    } else if (leader != self) {
-      out.send(leader, missing);
     }
   }
 

@@ -158,8 +158,7 @@ public final class Voter implements RegencyListener {
     int most = regency.limits().batchRequests();
     return propose.batch().references().size() > most
         || propose.inlined().size() > most
-        || propose.inlined().stream()
-            .anyMatch(request -> request.operation().length() > Reference.BYTES);
+        || !propose.inlined().stream().allMatch(Request::isShort);
   }
 
   /**

@@ -142,7 +142,7 @@ final class BatchChooser {
   }
 
   private Remainder chooseOpen(PooledRequest open, boolean greylisted, BatchInTheMaking batch) {
-    if (PendingRequests.isOver(sessions.standing(open.request))) {
+    if (sessions.standing(open.request).isOver()) {
       return Remainder.OVER;
     } else if (open.inFlight) {
       return Remainder.EXHAUSTED;

@@ -77,11 +77,6 @@ final class PendingRequests {
     deadlines = new Deadlines(rule, vouches, this::discardIfOver, budgets.clientRequests());
   }
 
-  /** Whether a request can have no effect any more. */
-  static boolean isOver(Standing standing) {
-    return standing != Standing.NEXT && standing != Standing.LATER;
-  }
-
   int count() {
     return count;
   }
@@ -262,7 +257,7 @@ final class PendingRequests {
    * it waited, or whose nonce another OPEN used. That is no progress of the leader's.
    */
   boolean discardIfOver(PooledRequest entry, long nowMicros) {
-    if (!isOver(sessions.standing(entry.request))) {
+    if (!sessions.standing(entry.request).isOver()) {
       return false;
     }
     remove(entry, false, nowMicros);
@@ -390,7 +385,7 @@ final class PendingRequests {
       for (PooledRequest entry : queue.all()) {
         entry.inFlight = false;
         Standing standing = sessions.standing(entry.request);
-        if (isOver(standing)) {
+        if (standing.isOver()) {
           remove(entry, false, nowMicros);
         } else if (rule.hasDeadline(standing == Standing.NEXT)) {
           becomeReady(entry, nowMicros);

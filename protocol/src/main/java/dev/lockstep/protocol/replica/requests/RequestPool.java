@@ -187,7 +187,7 @@ public final class RequestPool implements ViewListener {
       return Admitted.TAKEN;
     }
     Standing standing = sessions.standing(request);
-    if (PendingRequests.isOver(standing)) {
+    if (standing.isOver()) {
       supply(request, true);
       boolean again = authenticButOver.containsKey(request.digest());
       rememberOver(request.digest(), standing);
@@ -220,7 +220,7 @@ public final class RequestPool implements ViewListener {
       return Admitted.TAKEN;
     }
     Standing standing = sessions.standing(request);
-    if (PendingRequests.isOver(standing)) {
+    if (standing.isOver()) {
       if (known != null) {
         supply(request, true);
       }
@@ -238,7 +238,7 @@ public final class RequestPool implements ViewListener {
   public boolean vouch(int replica, Request request, long nowMicros) {
     PooledRequest entry = index.getOrNull(request.digest());
     if (entry == null) {
-      if (PendingRequests.isOver(sessions.standing(request))) {
+      if (sessions.standing(request).isOver()) {
         return false;
       }
       entry = index.expect(request.digest());
@@ -287,7 +287,7 @@ public final class RequestPool implements ViewListener {
     sponsors.release(entry);
     index.add(entry);
     Admitted admitted =
-        entry.isPending() || PendingRequests.isOver(standing)
+        entry.isPending() || standing.isOver()
             ? Admitted.DELIVERED
             : pending.add(entry, standing, nowMicros);
     if (admitted != Admitted.TAKEN) {

@@ -137,7 +137,8 @@ class AdmissionTest {
     facts.pool.rememberAsker(request.digest(), 3);
     sends(ALICE, request);
     assertThat(facts.sent)
-        .containsExactly(new PartFixture.Sent(3, new Message.Forwarded(List.of(request))));
+        .containsExactly(
+            new PartFixture.Sent(3, new Message.Vouched(List.of(request.reference()))));
   }
 
   /**
@@ -187,5 +188,21 @@ class AdmissionTest {
     sends(BOB, read(4));
     assertThat(facts.reads).hasSize(2);
     assertThat(facts.replies).hasSize(1);
+  }
+
+  @Test
+  void aVouchByNameCountsOnceTheBodyIsHere() {
+    Request request = open(ALICE);
+    Message.Vouched vouched =
+        new Message.Vouched(List.of(request.reference(), request.reference()));
+    admission.onVouched(2, vouched);
+    assertThat(facts.takeSent())
+        .containsExactly(new Message.FetchRequests(List.of(request.digest()), false));
+    admission.onForwarded(2, new Message.Forwarded(List.of(request)));
+    admission.onVouched(2, vouched);
+    assertThat(facts.pool.pendingCount()).isZero();
+    admission.onVouched(3, vouched);
+    assertThat(facts.pool.pendingCount()).isOne();
+    assertThat(facts.sent).isEmpty();
   }
 }

@@ -2,7 +2,12 @@ package dev.lockstep.protocol.replica.catchup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Early;
@@ -172,5 +177,23 @@ class DecisionFetcherTest {
     fetcher.onDelivered();
     assertThat(both).isTrue();
     assertThat(fetcher.isOutOfReach()).isFalse();
+  }
+
+  @Test
+  void aSourceThatLeavesOutBodiesThatWereAskedForIsNotAskedAgain() {
+    Batch batch =
+        new Batch(
+            facts.emptyBatch(1, 0).header(),
+            List.of(new Reference(new ClientId(0, 1), 1, 1, Digest.ZERO)));
+    facts.open(1).decision = PartFixture.certificate(batch);
+    facts.values.add(facts.window.slotOrNull(1), batch);
+    fetcher.start();
+    fetcher.onClaim(1, 1000);
+    assertThat(questions().get(0).bodiesOrNull()).isEqualTo(new Bytes(new byte[] {1}));
+    fetcher.onDecision(1, 1);
+    fetcher.onFetched(1, new Message.Fetched(1, 2, 1, 1000));
+    assertThat(questions()).isEmpty();
+    fetcher.onClaim(3, 1000);
+    assertThat(questions()).extracting(Message.FetchDecisions::from).containsExactly(1L);
   }
 }

@@ -61,6 +61,8 @@ class ValueServerTest {
     assertThat(facts.takeSent())
         .containsExactly(
             new Message.Forwarded(List.of(own)), new Message.RequestBodies(List.of(heard)));
+    ask(true, own, heard);
+    assertThat(facts.takeSent()).containsExactly(new Message.Vouched(List.of(own.reference())));
   }
 
   @Test

@@ -67,6 +67,7 @@ class ValueFetcherTest {
     assertThat(facts.sent).hasSize(1);
     assertThat(facts.sent.get(0).to()).isZero();
     assertThat(facts.sent(Message.Missing.class).get(0).overdue()).isFalse();
+    facts.pool.supply(request, false);
     facts.sent.clear();
     pass(2 * Parts.REQUEST_MICROS);
     assertThat(facts.sent(Message.Missing.class).get(0).overdue()).isTrue();

@@ -86,7 +86,8 @@ public final class ByzzFuzz extends Behaviour {
     } else if (message instanceof Message.Decision m) {
       return decision(m, which, delta);
     } else if (message instanceof Message.FetchDecisions m) {
-      return new Message.FetchDecisions(m.from() + delta, m.to() + delta, m.bytes());
+      return new Message.FetchDecisions(
+          m.from() + delta, m.to() + delta, m.bytes(), m.bodiesOrNull());
     } else if (message instanceof Message.Fetched m) {
       return new Message.Fetched(
           m.from(), m.next() + delta, m.first() + delta, m.lastDelivered() + delta);
@@ -96,6 +97,8 @@ public final class ByzzFuzz extends Behaviour {
       return new Message.Value(Forge.sibling(m.batch(), which % 4));
     } else if (message instanceof Message.FetchRequests m) {
       return new Message.FetchRequests(dropLast(m.digests()), !m.vouch());
+    } else if (message instanceof Message.Vouched m) {
+      return new Message.Vouched(dropLast(m.requests()));
     } else if (message instanceof Message.Forwarded m) {
       return new Message.Forwarded(dropLast(m.requests()));
     } else if (message instanceof Message.RequestBodies m) {

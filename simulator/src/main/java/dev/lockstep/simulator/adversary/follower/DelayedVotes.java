@@ -31,7 +31,8 @@ public final class DelayedVotes extends Behaviour {
     if (message instanceof Message.Decision
         || message instanceof Message.Value
         || message instanceof Message.RequestBodies
-        || message instanceof Message.Forwarded) {
+        || message instanceof Message.Forwarded
+        || message instanceof Message.Vouched) {
       int index = context.random().nextInt(DELAYS.length);
       context.sendLater(DELAYS[index] * MILLIS, to, message);
     } else {

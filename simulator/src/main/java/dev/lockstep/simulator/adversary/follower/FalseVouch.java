@@ -38,6 +38,8 @@ public final class FalseVouch extends Behaviour {
       List<Request> lie = List.of(Forge.forged(context.random(), request.request()));
       for (int peer : context.others()) {
         context.send(peer, new Message.Forwarded(lie));
+        // Said twice, it must still be one voice.
+        context.send(peer, new Message.Vouched(List.of(lie.get(0).reference())));
       }
     }
     // Now and then only the others know the request.
@@ -56,7 +58,7 @@ public final class FalseVouch extends Behaviour {
         }
       }
       if (!stolen.isEmpty()) {
-        context.send(from, new Message.Forwarded(stolen));
+        context.send(from, new Message.Vouched(stolen.stream().map(Request::reference).toList()));
       }
     }
     return true;

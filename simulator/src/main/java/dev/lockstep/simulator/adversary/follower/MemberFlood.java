@@ -97,6 +97,7 @@ public final class MemberFlood extends Behaviour {
         new Message.Value(large),
         new Message.FetchRequests(digests(context, random), true),
         new Message.Forwarded(invented),
+        new Message.Vouched(large.references()),
         new Message.RequestBodies(invented),
         new Message.Missing(next, regency, digests(context, random), true),
         new Message.Recover(random.nextLong(), claim.incarnation(), claim.signature()),

@@ -144,18 +144,19 @@ public final class InvalidProposal extends RewritingLeader {
   @Override
   public boolean onReceive(AdversaryContext context, int from, Message.ReplicaMessage message) {
     if (message instanceof Message.FetchRequests fetch) {
-      List<Request> asked = new ArrayList<>();
-      for (Digest digest : fetch.digests()) {
-        Request fake = fakes.get(digest);
-        if (fake != null && asked.size() < 8) {
-          asked.add(fake);
-        }
-      }
-      if (!asked.isEmpty()) {
-        context.send(from, new Message.RequestBodies(asked));
-        context.send(from, new Message.Forwarded(asked));
-      }
+      giveFakes(context, from, fetch.digests());
+    } else if (message instanceof Message.Missing missing) {
+      giveFakes(context, from, missing.digests());
     }
     return super.onReceive(context, from, message);
+  }
+
+  private void giveFakes(AdversaryContext context, int to, List<Digest> digests) {
+    List<Request> asked =
+        digests.stream().filter(fakes::containsKey).map(fakes::get).limit(8).toList();
+    if (!asked.isEmpty()) {
+      context.send(to, new Message.RequestBodies(asked));
+      context.send(to, new Message.Forwarded(asked));
+    }
   }
 }
