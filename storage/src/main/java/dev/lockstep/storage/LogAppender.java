@@ -205,12 +205,10 @@ final class LogAppender {
     }
     long offset = position + buffer.position();
     if (buffer.capacity() < size) {
-      ByteBuffer whole = ByteBuffer.allocateDirect(size);
-      whole.put(header).put(payload).put(Frame.FRAME_END).flip();
-      write(whole);
-    } else {
-      buffer.put(header).put(payload).put(Frame.FRAME_END);
+      // Kept: all full batches are about so long, and such memory is dear to get and late to go.
+      buffer = ByteBuffer.allocateDirect(size + BUFFER_BYTES);
     }
+    buffer.put(header).put(payload).put(Frame.FRAME_END);
     lastOrdinal++;
     segment.sawInstance(instance);
     return offset;
