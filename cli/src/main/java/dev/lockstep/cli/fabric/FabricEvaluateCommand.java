@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -157,7 +158,7 @@ final class FabricEvaluateCommand implements Callable<Integer> {
               "p50Millis",
               "p95Millis",
               "cpuMicrosPerEnvelope")) {
-        page.append("| ").append(row.get(column)).append(' ');
+        page.append("| ").append(Objects.toString(row.get(column), "-")).append(' ');
       }
       page.append("|\n");
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -78,12 +79,16 @@ record Measurement(
     row.put("receivers", receivers);
     row.put("envelopesPerSecond", Math.round(result.envelopesPerSecond()));
     row.put("blocksPerSecond", Math.round(result.blocksPerSecond() * 10) / 10.0);
-    row.put("p50Millis", Math.round(result.p50Millis()));
-    row.put("p95Millis", Math.round(result.p95Millis()));
+    row.put("p50Millis", roundedOrNull(result.p50Millis()));
+    row.put("p95Millis", roundedOrNull(result.p95Millis()));
     row.put(
-        "cpuMicrosPerEnvelope",
-        Math.round(cpuMicros / Math.max(1, result.envelopesPerSecond() * seconds)));
+        "cpuMicrosPerEnvelope", roundedOrNull(cpuMicros / (result.envelopesPerSecond() * seconds)));
     return row;
+  }
+
+  /** Null where nothing came that could be measured. */
+  private static Long roundedOrNull(double figure) {
+    return Double.isFinite(figure) ? Math.round(figure) : null;
   }
 
   /** Processor time of what of the service runs on this machine. */
@@ -106,6 +111,6 @@ record Measurement(
     return String.format(
         "%s, %s nodes, data %s B (envelope %s B), %s receivers: %s envelopes/s, %s blocks/s, p50"
             + " %s ms, p95 %s ms, %s us of processor time of the service per envelope",
-        row.values().toArray());
+        row.values().stream().map(each -> Objects.toString(each, "-")).toArray());
   }
 }

@@ -201,9 +201,7 @@ public final class Load {
         room.acquire();
         long number = numbers.incrementAndGet();
         Envelope envelope = make.message(number, settings.dataBytes);
-        if (measuring) {
-          sentNanos.put(number, System.nanoTime());
-        }
+        sentNanos.put(number, System.nanoTime());
         requests.onNext(envelope);
       }
     } catch (InterruptedException e) {
@@ -250,17 +248,17 @@ public final class Load {
     long now = System.nanoTime();
     blocks.incrementAndGet();
     envelopes.addAndGet(data.size());
-    if (sentNanos.isEmpty()) {
-      return;
-    }
+
     long[] taken =
         data.stream()
             .map(envelope -> sentNanos.remove(Envelopes.number(envelope)))
             .filter(sent -> sent != null)
             .mapToLong(sent -> now - sent)
             .toArray();
-    synchronized (latencies) {
-      Arrays.stream(taken).forEach(latencies::add);
+    if (measuring) {
+      synchronized (latencies) {
+        Arrays.stream(taken).forEach(latencies::add);
+      }
     }
   }
 }
