@@ -360,6 +360,8 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial</arg>
               <arg>-Werror</arg>
+              <!-- Else each sum of strings makes classes when it first runs: at a start, or in a first change of leader. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

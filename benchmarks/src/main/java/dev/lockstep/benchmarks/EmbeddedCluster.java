@@ -69,6 +69,9 @@ final class EmbeddedCluster implements BenchCluster {
 
   @Override
   public void close() {
+    // The launch script makes its archive of classes from such a run. With those of a change of
+    // leader in it, the first real one does not wait for them.
+    cluster.replica(0).handOver();
     cluster.close();
   }
 }
