@@ -10,7 +10,7 @@ import java.util.List;
  * since it goes up and down with whatever else the machine does.
  */
 public final class Warmth {
-  /** So many of the latest looks are compared. */
+  /** New processes must have been calm for so many looks. */
   private static final int LOOKS = 5;
 
   /** Part of the processor time that compilers may still take. */
@@ -18,10 +18,18 @@ public final class Warmth {
 
   private record Look(long compilerNanos, long cpuNanos) {}
 
+  private final int looks;
   private final Deque<Look> latest = new ArrayDeque<>();
 
   /** Of processes that nobody has looked at yet. */
-  public Warmth() {}
+  public Warmth() {
+    this(LOOKS);
+  }
+
+  /** Of processes that count as warm when they were calm for so many looks. */
+  public Warmth(int looks) {
+    this.looks = looks;
+  }
 
   /** Looks at them again, once a second; returns whether they are warm. */
   public boolean look(List<ProcessHandle> processes) {
@@ -37,7 +45,7 @@ public final class Warmth {
    */
   boolean look(long compilerNanos, long cpuNanos) {
     latest.addLast(new Look(compilerNanos, cpuNanos));
-    if (latest.size() <= LOOKS) {
+    if (latest.size() <= looks) {
       return false;
     }
     Look before = latest.removeFirst();

@@ -53,7 +53,7 @@ public final class Comparison {
     List<Figure> figures = new ArrayList<>();
     AtomicReference<String> reported = new AtomicReference<>();
     String lastWords;
-    long most = (long) plan.seconds(stage) + SLACK_SECONDS;
+    long most = plan.mostSeconds(stage) + SLACK_SECONDS;
     try (LoadProcess process = new LoadProcess(stage, plan, peersClassPath, most)) {
       lastWords =
           process.follow(

@@ -24,8 +24,14 @@ final class LoadMain {
   /** Before each line that is meant for the comparison; libraries print what they like. */
   static final String PREFIX = "compare: ";
 
-  /** A load that follows another has this long to become what it is. */
-  private static final int SETTLE_MILLIS = 1000;
+  /** A load that follows another takes other paths, which are compiled: for so long at most. */
+  static final int SETTLE_SECONDS = 5;
+
+  /**
+   * A measurement lasts until each call in flight was made so often, or so many times as long as
+   * planned: a shorter one sees only how queues fill.
+   */
+  static final int TURNS = 4;
 
   /** A group is young so long after its start. */
   private static final int YOUNG_SECONDS = 10;
@@ -139,18 +145,19 @@ final class LoadMain {
       throws Exception {
     Comparator<Load> byClients = Comparator.comparingInt(Load::clients);
     Load many = Collections.max(order.loads, byClients);
-    int seconds = order.warmupSeconds / 2;
+    boolean hasFewer = Collections.min(order.loads, byClients).clients() < many.clients();
+    int seconds = order.warmupSeconds / (hasFewer ? 2 : 1);
     warm(group, many, seconds, timer, hasVitals(order.side));
-    warm(group, Load.of(many.bytes(), 1, 1), seconds, timer, false);
+    if (hasFewer) {
+      warm(group, Load.of(many.bytes(), 1, 1), seconds, timer, false);
+    }
   }
 
   /** Until the compilers have little left to do, or the time is over. */
   private static void warm(
       Group group, Load load, int mostSeconds, ScheduledExecutorService timer, boolean tellsYoung)
       throws Exception {
-    List<ProcessHandle> processes =
-        Stream.concat(Stream.of(ProcessHandle.current()), ProcessHandle.current().children())
-            .toList();
+    List<ProcessHandle> processes = processes();
     try (Group.Clients clients = group.connect(load)) {
       Meter meter = new Meter();
       ClosedLoop loop = loop(group, clients, load, timer, meter);
@@ -173,6 +180,19 @@ final class LoadMain {
     }
   }
 
+  private static List<ProcessHandle> processes() {
+    return Stream.concat(Stream.of(ProcessHandle.current()), ProcessHandle.current().children())
+        .toList();
+  }
+
+  private static void settle() throws InterruptedException {
+    List<ProcessHandle> processes = processes();
+    Warmth warmth = new Warmth(1);
+    for (int second = 0; second < SETTLE_SECONDS && !warmth.look(processes); second++) {
+      TimeUnit.SECONDS.sleep(1);
+    }
+  }
+
   private static ClosedLoop loop(
       Group group, Group.Clients clients, Load load, ScheduledExecutorService timer, Meter meter) {
     return new ClosedLoop(
@@ -190,14 +210,18 @@ final class LoadMain {
       Meter meter = new Meter();
       ClosedLoop loop = loop(group, clients, load, timer, meter);
       loop.start();
-      TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
+      settle();
       long failedBefore = failures(meter);
       Group.Use before = group.use();
       long ownBefore = Usage.cpuNanos(ProcessHandle.current());
       meter.take();
       long begin = System.nanoTime();
       TimeUnit.SECONDS.sleep(seconds);
-      Histogram latencies = meter.take();
+      Histogram latencies = meter.take().copy();
+      for (int i = 1; i < TURNS && latencies.getTotalCount() < (long) TURNS * load.calls(); i++) {
+        TimeUnit.SECONDS.sleep(seconds);
+        latencies.add(meter.take());
+      }
       double passed = (System.nanoTime() - begin) / 1e9;
       long own = Usage.cpuNanos(ProcessHandle.current()) - ownBefore;
       Group.Use after = group.use();

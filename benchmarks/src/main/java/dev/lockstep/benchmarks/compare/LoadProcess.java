@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The process of a {@link LoadMain}, and the folder that its group writes in. Neither is left
@@ -21,6 +22,10 @@ import java.util.function.Consumer;
 final class LoadProcess implements AutoCloseable {
   private static final int END_SECONDS = 10;
   private static final int ATTEMPTS = 20;
+
+  /** Lockstep runs as its launch script has it run. */
+  private static final List<String> AS_LAUNCHED =
+      Stream.concat(ProcessCluster.COMPILERS.stream(), ProcessCluster.CLASSES.stream()).toList();
 
   private final Path folder = Files.createTempDirectory("lockstep-compare-");
   private final Process process;
@@ -40,7 +45,7 @@ final class LoadProcess implements AutoCloseable {
                 LoadMain.class,
                 Sides.isPeer(stage.side()) ? peersClassPath + File.pathSeparator + own : own,
                 folder.toString(),
-                Sides.isLockstep(stage.side()) ? ProcessCluster.COMPILERS : List.of()));
+                Sides.isLockstep(stage.side()) ? AS_LAUNCHED : List.of()));
     command.add(
         new ObjectMapper()
             .writeValueAsString(

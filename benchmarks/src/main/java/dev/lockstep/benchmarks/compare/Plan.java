@@ -21,7 +21,7 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
   static final long MOST_BYTES = 64 << 20;
 
   private static final int START_SECONDS = 4;
-  private static final double BETWEEN_SECONDS = 2.2;
+  private static final double BETWEEN_SECONDS = 3.5;
   private static final int MOST_FAULTS = 3;
   private static final int OWN_CLIENTS = 200;
 
@@ -131,18 +131,24 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
   }
 
   /**
-   * The most that a side is loaded before it is measured; one that only loses its leader need not
-   * be warm.
+   * The most that a side is loaded before it is measured. More processes have more to compile; a
+   * side that only loses its leader need not be warm.
    */
   int warmupSeconds(Stage stage) {
     return stage.side.equals(Sides.lockstepLocal())
         ? Math.min(LOCAL_WARMUP_SECONDS, warmupSeconds)
-        : warmupSeconds;
+        : warmupSeconds * (stage.side.faults() + 1) / 2;
   }
 
   /** How long a stage takes, roughly. */
   double seconds(Stage stage) {
     return START_SECONDS + warmupSeconds(stage) + stage.loads.size() * (seconds + BETWEEN_SECONDS);
+  }
+
+  /** How long a stage may take. */
+  long mostSeconds(Stage stage) {
+    return warmupSeconds(stage)
+        + stage.loads.size() * ((long) LoadMain.TURNS * seconds + LoadMain.SETTLE_SECONDS);
   }
 
   /** How long all of it takes, roughly. */

@@ -77,6 +77,10 @@ public final class ProcessCluster implements AutoCloseable {
    */
   public static final List<String> PAGES = ownOptions("-XX:+UseTransparentHugePages");
 
+  /** The archive of classes that this process was started with, if any. */
+  public static final List<String> CLASSES =
+      ownOptions("-XX:SharedArchiveFile", "-Xlog:cds", "-XX:AOTCache=", "-Xlog:aot");
+
   private static final Duration START = Duration.ofSeconds(120);
   private static final long POLL_MILLIS = 50;
 
@@ -265,10 +269,7 @@ public final class ProcessCluster implements AutoCloseable {
     command.addAll(MEMORY);
     command.addAll(PAGES);
     // Where the launch script gave this process an archive of its classes, a replica has it too.
-    command.addAll(ownOptions("-XX:SharedArchiveFile"));
-    command.addAll(ownOptions("-Xlog:cds"));
-    command.addAll(ownOptions("-XX:AOTCache="));
-    command.addAll(ownOptions("-Xlog:aot"));
+    command.addAll(CLASSES);
     command.addAll(javaOptions);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
@@ -278,9 +279,9 @@ public final class ProcessCluster implements AutoCloseable {
     return command;
   }
 
-  private static List<String> ownOptions(String beginning) {
+  private static List<String> ownOptions(String... beginnings) {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(option -> option.startsWith(beginning))
+        .filter(option -> Stream.of(beginnings).anyMatch(option::startsWith))
         .toList();
   }
 
