@@ -80,4 +80,20 @@ class VouchingTest {
     assertThat(cluster.count(Event.INSTALLED_REGENCY)).as("changes of regency").isZero();
     cluster.finish();
   }
+
+  /** One after the other, each would wait for a timeout of its own (seed 41000672 stalled so). */
+  @org.junit.jupiter.api.Disabled("only the first is passed on")
+  @Test
+  void whatFollowsALateRequestInItsSessionIsPassedOnWithIt() {
+    SimCluster cluster = SimCluster.withReplicas(4).unsigned().start();
+    ScriptedClient alice = cluster.client("alice");
+    cluster.runUntil(alice::hasSession);
+    alice.cannotReach(0);
+    Call first = alice.submit(KvOperation.add(1, 1));
+    alice.submit(KvOperation.add(1, 1).padded(100, 0));
+    Call last = alice.submit(KvOperation.add(1, 1));
+    cluster.runUntil(first::isDone);
+    cluster.runUntil(last::isDone, 50_000);
+    cluster.finish();
+  }
 }
