@@ -22,7 +22,7 @@ final class LockstepGroup implements Group {
   }
 
   /** The request timeout of {@link Mode#LOCAL}. */
-  static final long LOCAL_TIMEOUT_MILLIS = 50;
+  static final long LOCAL_TIMEOUT_MILLIS = 75;
 
   private final BenchOptions.Group group;
   private final ReplicaProcesses cluster;
