@@ -69,7 +69,8 @@ public final class ProcessCluster implements AutoCloseable {
           "-Xms112m",
           "-XX:NewSize=80m",
           "-XX:MaxNewSize=80m",
-          "-Dio.netty.leakDetection.level=disabled");
+          "-Dio.netty.leakDetection.level=disabled",
+          "-Dio.netty.jfr.enabled=false");
 
   /**
    * Large pages, with which a processor finds memory sooner, if the launch script found that the
