@@ -82,7 +82,6 @@ class VouchingTest {
   }
 
   /** One after the other, each would wait for a timeout of its own (seed 41000672 stalled so). */
-  @org.junit.jupiter.api.Disabled("only the first is passed on")
   @Test
   void whatFollowsALateRequestInItsSessionIsPassedOnWithIt() {
     SimCluster cluster = SimCluster.withReplicas(4).unsigned().start();

@@ -145,11 +145,13 @@ final class Deadlines {
   /**
    * What has waited since it was forwarded last, or since it came. The first of each client goes
    * before all else, those that have waited longest before the others: a client that floods the
-   * group keeps nobody else's from being passed on.
+   * group keeps nobody else's from being passed on. Last come their successors, which would else
+   * wait for a timeout each.
    */
   private List<Request> forwardable(long nowMicros, long timeoutMicros) {
     List<Request> forward = new ArrayList<>();
     long bytes = 0;
+    List<PooledRequest> late = new ArrayList<>();
     List<PooledRequest> firsts = new ArrayList<>(timed.size());
     timed.forEach(firsts::add);
     firsts.sort(Comparator.comparingLong(Deadlines::waitsSince));
@@ -166,10 +168,30 @@ final class Deadlines {
           }
           each.forwardedAtMicros = nowMicros;
           forward.add(each.request);
+          late.add(each);
         }
       }
     }
+    addSuccessors(late, forward, FORWARD_BYTES - bytes);
     return forward;
+  }
+
+  /** They do not count as passed on: each still has both timeouts when its turn comes. */
+  private static void addSuccessors(List<PooledRequest> late, List<Request> forward, long bytes) {
+    long left = bytes;
+    for (PooledRequest each : late) {
+      for (PooledRequest next = successorOrNull(each); next != null; next = successorOrNull(next)) {
+        left -= next.request.weight();
+        if (forward.size() >= FORWARD_REQUESTS || left < 0) {
+          return;
+        }
+        forward.add(next.request);
+      }
+    }
+  }
+
+  private static PooledRequest successorOrNull(PooledRequest of) {
+    return of.lane == null ? null : of.lane.at(of.request.sequence() + 1);
   }
 
   private static long waitsSince(PooledRequest request) {
