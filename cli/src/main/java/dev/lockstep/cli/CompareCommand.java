@@ -82,7 +82,9 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "S",
-      description = "How long a side is loaded before at most, until its compilers are done.")
+      description =
+          "How long a side is loaded before at most, until its compilers are done;"
+              + " half as long again for each further fault that it tolerates.")
   private int warmup = 60;
 
   @Option(

@@ -4,6 +4,7 @@
  * <pre>
  *   CLIENT_REQUEST  client -> replica    Admission   held until delivered; a read goes to the service
  *   FORWARDED       replica -> all       Admission   the sender vouches for the request
+ *   VOUCHED         replica -> all       Admission   the same, by its name
  *   REQUEST_BODIES  replica -> replica   Admission   bodies of proposals, without a word for them
  *   MISSING         replica -> replica   Admission   somebody cannot vote for want of requests
  *   REPLY           replica -> client    Replies     whole from one, as a digest from the others
