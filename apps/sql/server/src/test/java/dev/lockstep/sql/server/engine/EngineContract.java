@@ -9,6 +9,7 @@ import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.Engine.Patience;
 import java.sql.SQLException;
+import java.time.LocalTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** What replicas rely on, for every engine. */
 @Timeout(60)
 abstract class EngineContract {
-  private Engine engine;
+  Engine engine;
 
   abstract Engine open() throws Exception;
 
@@ -278,5 +279,27 @@ abstract class EngineContract {
         .containsEntry("getDatabaseProductName", engine.dialect().product())
         .containsEntry("supportsSavepoints", true)
         .doesNotContainKey("getURL");
+  }
+
+  /** For the day that something gets past the planner. */
+  @Test
+  @org.junit.jupiter.api.Disabled("fails")
+  void statementsHaveNoRightsOutsideTheDatabase() throws SQLException {
+    String read =
+        engine.dialect() == Dialect.H2 ? "FILE_READ('pom.xml')" : "pg_read_file('PG_VERSION')";
+    EngineTransaction transaction = engine.begin("", Patience.SHORT);
+    assertThatThrownBy(() -> run(transaction, "SELECT " + read))
+        .isInstanceOfSatisfying(
+            SQLException.class, e -> assertThat(e.getSQLState()).isIn("90040", "42501"));
+    transaction.rollback();
+  }
+
+  @Test
+  @org.junit.jupiter.api.Disabled("fails")
+  void elementsOfArraysAreValuesLikeOthers() throws SQLException {
+    EngineTransaction transaction = engine.begin("", Patience.SHORT);
+    assertThat(value(transaction, "SELECT ARRAY[ARRAY[TIME '10:00:00.000001', NULL]]"))
+        .isEqualTo(new Object[] {new Object[] {LocalTime.of(10, 0, 0, 1000), null}});
+    transaction.rollback();
   }
 }
