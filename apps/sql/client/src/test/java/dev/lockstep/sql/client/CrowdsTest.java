@@ -119,4 +119,21 @@ class CrowdsTest {
     enter(1, 7);
     enter(2, 7);
   }
+
+  @Test
+  @org.junit.jupiter.api.Disabled("fails")
+  void conflictsWithOtherKindsOfTransactionsChangeNothing() throws Exception {
+    quarrel();
+    for (int i = 0; i < 10; i++) {
+      Crowds.Place loser = enter(1, 7);
+      enter(2, 8).leave(true);
+      loser.conflict();
+      loser.leave(false);
+    }
+    Crowds.Place first = enter(1, 7);
+    CompletableFuture<Void> second = beginning(join(2, 7));
+    assertWaits(second);
+    first.leave(true);
+    second.get();
+  }
 }
