@@ -1,10 +1,12 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.server.determinism.Definitions;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Planner;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.determinism.StatementPolicy;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -46,6 +48,27 @@ final class Database implements Planner.Tables {
 
   Plan plan(String schema, String sql) throws RefusedSql {
     return planner.plan(schema, sql);
+  }
+
+  /**
+   * Makes the tables of a state, without rows. It may be forged: it is taken up before others have
+   * vouched for it.
+   *
+   * @throws RefusedSql for what no client could have defined
+   */
+  void defineAnew(List<ReplicatedState.Definition> definitions) throws SQLException, RefusedSql {
+    engine.clear();
+    for (ReplicatedState.Definition each : definitions) {
+      if (Definitions.hasQuery(each.sql())) {
+        refresh();
+      }
+      Plan plan = plan(each.schema(), each.sql());
+      if (plan.kind() != StatementPolicy.Kind.DEFINE) {
+        throw Refusals.of("0A000", "one of its definitions is none");
+      }
+      engine.define(each.schema(), Definitions.withoutRows(plan.sql()));
+    }
+    refresh();
   }
 
   void checkValues(SqlStatement statement) throws RefusedSql {

@@ -372,6 +372,7 @@ public final class SqlService implements Service, AutoCloseable {
           "54000",
           "the group remembers all definitions, and there were too many; move to a new cluster");
     }
+    database.plan(schema, Definitions.withoutRows(sql)); // as whoever takes up a state will
     abandonAll();
     speculation.abandonAll();
     base.retireAndAwait();
@@ -463,13 +464,9 @@ public final class SqlService implements Service, AutoCloseable {
     try {
       state = ReplicatedState.decode(Base.readState(in));
       counters = new Counters(database, state.counters);
-      database.engine().clear();
-      for (ReplicatedState.Definition definition : state.definitions()) {
-        database.engine().define(definition.schema(), definition.sql());
-      }
-      database.refresh();
+      database.defineAnew(state.definitions());
       Dump.load(database.engine(), database.tables(), in);
-    } catch (RefusedException | SQLException e) {
+    } catch (RefusedException | RefusedSql | SQLException e) {
       throw new IOException("the state cannot be taken up: " + e.getMessage(), e);
     } catch (DatabaseBroken e) {
       onBroken(e);

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Neither a client nor a replica gets SQL past the planner and into another's engine. */
-@org.junit.jupiter.api.Disabled("fails")
 class BreakOutTest {
   private Engine engine;
   private SqlService service;

@@ -2,6 +2,7 @@ package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.server.engine.BoundedTexts;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /** Puts functions that stop in time where H2's own would fill the memory. */
@@ -23,7 +24,7 @@ final class Bounds {
       Token token = tokens.get(i);
       checkLength(tokens, i);
       String instead =
-          token.kind() == Token.Kind.WORD ? BoundedTexts.inPlaceOf(token.upper()) : null;
+          token.isName() ? BoundedTexts.inPlaceOf(token.bare().toUpperCase(Locale.ROOT)) : null;
       if (instead != null && tokens.get(i + 1).isSymbol("(") && !isTable(tokens, i)) {
         bounded.append(sql, copied, token.begin()).append(instead);
         copied = token.end();
@@ -52,13 +53,15 @@ final class Bounds {
   }
 
   /** Whether the name before a parenthesis is that of a table, and its columns follow. */
-  private static boolean isTable(List<Token> tokens, int at) {
+  static boolean isTable(List<Token> tokens, int at) {
     if (at == 0) {
       return true;
     }
     Token before = tokens.get(at - 1);
     boolean indexes =
-        before.is("ON") && tokens.subList(0, at).stream().anyMatch(t -> t.is("INDEX"));
+        before.is("ON")
+            && tokens.get(0).is("CREATE")
+            && (tokens.get(1).is("INDEX") || tokens.get(1).is("UNIQUE"));
     return indexes
         || before.isSymbol(".")
         || before.is("INTO")

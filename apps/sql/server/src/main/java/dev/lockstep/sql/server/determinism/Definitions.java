@@ -49,6 +49,12 @@ public final class Definitions {
     return tokens.size();
   }
 
+  /** Whether a definition makes a table of a query. */
+  public static boolean hasQuery(String sql) throws RefusedSql {
+    List<Token> tokens = Lexer.tokens(sql);
+    return !tokens.isEmpty() && queryAt(tokens) < tokens.size();
+  }
+
   /**
    * A definition as it is repeated before rows are loaded: a table that was filled by a query is
    * made empty.
@@ -58,13 +64,16 @@ public final class Definitions {
     if (queryAt(tokens) == tokens.size()) {
       return sql;
     }
+    return sql.substring(0, tokens.get(dataAt(tokens) - 1).end()) + " WITH NO DATA";
+  }
+
+  /**
+   * Where {@code WITH [NO] DATA} follows the query of a new table; behind the end if it does not.
+   */
+  static int dataAt(List<Token> tokens) {
     int size = tokens.size();
-    boolean saysSo = size > 2 && tokens.get(size - 1).is("DATA");
-    if (!saysSo) {
-      return sql + " WITH NO DATA";
-    }
     int with = tokens.get(size - 2).is("NO") ? size - 3 : size - 2;
-    return sql.substring(0, tokens.get(with).begin()) + "WITH NO DATA";
+    return tokens.get(size - 1).is("DATA") && tokens.get(with).is("WITH") ? with : size;
   }
 
   static void check(List<Token> tokens, Dialect dialect, String schema) throws RefusedSql {
@@ -87,6 +96,7 @@ public final class Definitions {
         && !(tokens.size() > 3 && tokens.get(2).is("REPLACE") && tokens.get(3).is("VIEW"))) {
       throw new RefusedSql("0A000", "only a view can be replaced");
     }
+    checkAllRowsAreChecked(tokens);
     boolean adds = false;
     boolean query = false;
     for (int i = 1; i < tokens.size(); i++) {
@@ -143,6 +153,22 @@ public final class Definitions {
                 + " on each replica; add the column without the default, and set it then");
       }
       i = found.last();
+    }
+  }
+
+  /** A checkpoint could not be loaded whose rows break a condition of their table. */
+  private static void checkAllRowsAreChecked(List<Token> tokens) throws RefusedSql {
+    boolean checks = false;
+    for (int i = 1; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      checks |= token.is("CHECK");
+      if (checks
+          && token.depth() == 0
+          && (token.is("NOCHECK") || token.is("VALID") && tokens.get(i - 1).is("NOT"))) {
+        throw new RefusedSql(
+            "0A000",
+            "a CHECK holds for all rows; mend those that break it, and add it without exception");
+      }
     }
   }
 

@@ -130,6 +130,10 @@ public record FunctionPolicy(Action action, String advice) {
         "DATABASE_TO_XML",
         "SCHEMA_TO_XML",
         "TABLE_TO_XML",
+        "QUERY_TO_XMLSCHEMA",
+        "QUERY_TO_XML_AND_XMLSCHEMA",
+        "TS_STAT",
+        "TS_REWRITE",
         "ROWNUM");
     word(
         Action.REFUSE,
@@ -140,6 +144,7 @@ public record FunctionPolicy(Action action, String advice) {
         "CMIN",
         "CMAX",
         "TABLEOID",
+        "TABLESAMPLE",
         "_ROWID_",
         "ROWNUM");
     String outside = "replicas reach nothing but their own database";

@@ -280,4 +280,22 @@ final class Inserts {
       }
     }
   }
+
+  /** Refuses an INSERT within another statement that leaves a value to the database. */
+  static void checkWithin(List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables)
+      throws RefusedSql {
+    for (int i = 1; i < tokens.size(); i++) {
+      Completion needed =
+          tokens.get(i).is("INSERT")
+              ? complete(tokens.subList(i, tokens.size()), dialect, schema, tables)
+              : null;
+      if (needed != null && !(needed.additions.isEmpty() && needed.replaced.isEmpty())) {
+        throw new RefusedSql(
+            "0A000",
+            "an INSERT within another statement must give the numbers and times of "
+                + needed.table
+                + " itself, since each database would choose others");
+      }
+    }
+  }
 }

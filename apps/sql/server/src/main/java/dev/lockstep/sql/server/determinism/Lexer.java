@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,11 +33,15 @@ final class Lexer {
     while (at < sql.length()) {
       char c = sql.charAt(at);
       int begin = at;
-      if (Character.isWhitespace(c)) {
+      if (c > '~' && !Character.isLetter(c) || sql.startsWith("//", at)) {
+        // To PostgreSQL the first is part of a name; to H2 the second begins a comment.
+        throw unclear(sql.substring(at, Math.min(sql.length(), at + 2)));
+      } else if (Character.isWhitespace(c)) {
         at++;
       } else if (sql.startsWith("--", at)) {
-        int end = sql.indexOf('\n', at);
-        at = end < 0 ? sql.length() : end;
+        while (at < sql.length() && sql.charAt(at) != '\n' && sql.charAt(at) != '\r') {
+          at++;
+        }
       } else if (sql.startsWith("/*", at)) {
         skipComment();
       } else if (c == '\'') {
@@ -48,7 +53,7 @@ final class Lexer {
       } else if (c == '`' || c == '[' && isBracketName()) {
         throw new RefusedSql(
             "42601", "names are quoted with \" in a replicated database, not with " + c);
-      } else if (c == '$' && dollarTag() != null) {
+      } else if (c == '$') {
         skipDollarQuoted();
         add(Token.Kind.STRING, begin);
       } else if (Character.isDigit(c)) {
@@ -65,6 +70,35 @@ final class Lexer {
     }
     if (depth != 0) {
       throw new RefusedSql("42601", "a parenthesis is not closed");
+    }
+  }
+
+  private static RefusedSql unclear(String text) {
+    return new RefusedSql(
+        "42601",
+        "engines do not agree on how to read "
+            + text
+            + " here; put names into double quotes, pass texts as parameters, and begin comments with --");
+  }
+
+  /** Refuses what this engine would cut elsewhere than it was cut here. */
+  static void checkFor(Dialect dialect, List<Token> tokens) throws RefusedSql {
+    Token last = null;
+    for (Token token : tokens) {
+      if (token.kind() == Token.Kind.STRING) {
+        String text = token.text();
+        boolean escapes = !text.startsWith("$") && text.contains("\\'");
+        boolean tagged = text.startsWith("$") && !text.startsWith("$$");
+        boolean foreign = dialect == Dialect.H2 && (tagged || escapes && !text.startsWith("'"));
+        // A text that goes on in the next line has the escapes of its first part.
+        boolean goesOn = escapes && last != null && last.kind() == Token.Kind.STRING;
+        boolean touches =
+            last != null && last.kind() == Token.Kind.NUMBER && last.end() == token.begin();
+        if (foreign || goesOn || touches) {
+          throw unclear("the quotes of a text");
+        }
+      }
+      last = token;
     }
   }
 
@@ -153,6 +187,9 @@ final class Lexer {
 
   private void skipDollarQuoted() throws RefusedSql {
     String tag = dollarTag();
+    if (tag == null) {
+      throw unclear("$");
+    }
     int end = sql.indexOf(tag, at + tag.length());
     if (end < 0) {
       throw new RefusedSql("42601", "a string does not end");

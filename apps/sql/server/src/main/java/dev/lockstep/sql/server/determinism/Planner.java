@@ -93,6 +93,7 @@ public final class Planner {
     if (tokens.isEmpty()) {
       throw new RefusedSql("42601", "the statement is empty");
     }
+    Lexer.checkFor(dialect, tokens);
     Complexity.check(tokens);
     String sql = dialect == Dialect.H2 ? Bounds.in(given, tokens) : given;
     if (!sql.equals(given)) {
@@ -115,6 +116,7 @@ public final class Planner {
     } else if (tokens.get(0).is("UPDATE") || tokens.get(0).is("MERGE")) {
       Inserts.checkDefaults(tokens, dialect, schema, tables);
     }
+    Inserts.checkWithin(tokens, dialect, schema, tables);
     Orders.Result result = Orders.check(sql, tokens, kind, dialect, schema, tables);
     order = result.order();
     if (!result.sql().equals(sql)) {
@@ -134,10 +136,12 @@ public final class Planner {
       return new Plan(Kind.DEFINE, rewriter.text(), List.of(), Plan.Order.NONE, List.of(), true);
     }
     int begin = tokens.get(query).begin();
-    String filling = sql.substring(begin, end(tokens));
+    int data = Definitions.dataAt(tokens);
+    int behind = Math.max(begin, tokens.get(data - 1).end());
+    String filling = sql.substring(begin, behind);
     Orders.Result ordered =
         Orders.check(filling, Lexer.tokens(filling), Kind.READ, dialect, schema, tables);
-    String whole = sql.substring(0, begin) + ordered.sql();
+    String whole = sql.substring(0, begin) + ordered.sql() + sql.substring(behind, end(tokens));
     List<Token> again = withoutEnd(Lexer.tokens(whole));
     Plan plan =
         rewrite(
@@ -188,7 +192,9 @@ public final class Planner {
     }
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
-      boolean changes = first.equals("WITH") && CHANGING.contains(token.upper());
+      // H2 reads what a change has done: FINAL TABLE (INSERT ...).
+      boolean mayChange = first.equals("WITH") || i > 1 && tokens.get(i - 2).is("TABLE");
+      boolean changes = mayChange && CHANGING.contains(token.upper());
       boolean locks =
           token.is("FOR")
               && i + 1 < tokens.size()

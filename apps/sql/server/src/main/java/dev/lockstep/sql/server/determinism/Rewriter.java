@@ -88,7 +88,7 @@ final class Rewriter {
   static Found findOrNull(List<Token> tokens, int at, Dialect dialect, String schema)
       throws RefusedSql {
     Token token = tokens.get(at);
-    if (token.kind() != Token.Kind.WORD) {
+    if (!token.isName()) {
       return null;
     }
     if (token.is("NEXT") && at + 2 < tokens.size() && tokens.get(at + 1).is("VALUE")) {
@@ -98,9 +98,17 @@ final class Rewriter {
     boolean isOption = token.is("IDENTITY") && at > 0 && tokens.get(at - 1).is("AS");
     boolean isCalled = !isOption && at + 1 < tokens.size() && tokens.get(at + 1).isSymbol("(");
     boolean isQualified = at > 0 && tokens.get(at - 1).isSymbol(".");
-    FunctionPolicy policy = FunctionPolicy.ofOrNull(token.text(), isCalled);
-    if (policy == null && !isCalled) {
-      return null;
+    // PostgreSQL takes (x).f for f(x).
+    boolean isField = isQualified && at > 1 && tokens.get(at - 2).isSymbol(")");
+    FunctionPolicy policy = FunctionPolicy.ofOrNull(token.bare(), isCalled || isField);
+    if (policy != null && token.kind() == Token.Kind.QUOTED_NAME) {
+      // Quotes make a keyword a name, but a function or a column of PostgreSQL's own stays one.
+      int first = isQualified && at > 1 ? at - 2 : at;
+      boolean stays =
+          isCalled
+              ? first == 0 || tokens.get(first - 1).isSymbol(".") || !Bounds.isTable(tokens, first)
+              : dialect == Dialect.POSTGRESQL && isSystemColumn(policy);
+      policy = stays ? policy : null;
     }
     if (policy == null || isQualified && !isCalled && !isSystemColumn(policy)) {
       return null;

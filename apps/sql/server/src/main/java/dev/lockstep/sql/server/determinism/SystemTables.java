@@ -11,9 +11,7 @@ final class SystemTables {
     if (!token.isName()) {
       return;
     }
-    String name =
-        (token.kind() == Token.Kind.QUOTED_NAME ? token.unquoted() : token.text())
-            .toUpperCase(Locale.ROOT);
+    String name = token.bare().toUpperCase(Locale.ROOT);
     if (name.equals("INFORMATION_SCHEMA") || name.equals("PG_CATALOG") || name.startsWith("PG_")) {
       throw new RefusedSql(
           "0A000",

@@ -38,6 +38,11 @@ record Token(Kind kind, String text, int begin, int end, int depth) {
     return text.toUpperCase(Locale.ROOT);
   }
 
+  /** As written, without the quotes of a name. */
+  String bare() {
+    return kind == Kind.QUOTED_NAME ? unquoted() : text;
+  }
+
   /** What a quoted name means. */
   String unquoted() {
     return text.substring(1, text.length() - 1).replace("\"\"", "\"");

@@ -224,6 +224,9 @@ class PlannerTest {
         "CREATE TABLE x (a INT) ENGINE \"evil\"",
         "CREATE LINKED TABLE x ('', '', '', '', 't')",
         "DROP USER x",
+        "WITH a AS (SELECT 1) INSERT INTO n (a) VALUES (1)",
+        "SELECT * FROM FINAL TABLE (INSERT INTO n (a) VALUES (1))",
+        "SELECT $a$, RAND() $a$ FROM t",
         "ALTER SYSTEM SET x = 1",
       })
   void isRefused(String sql) {
@@ -236,7 +239,9 @@ class PlannerTest {
         "SELECT t.current_date FROM t",
         "SELECT uuid('x')",
         "SELECT v[1] FROM t",
-        "SELECT E'it\\'s now()', $$random()$$",
+        "SELECT E'it''s now()', $$random()$$",
+        "INSERT INTO \"s\".\"identity\" (\"xmin\") VALUES (1)",
+        "SELECT gr\u00f6\u00dfe FROM t",
         "SELECT * FROM t ORDER BY v OFFSET 2 ROWS FETCH FIRST 3 ROWS ONLY",
         "DELETE FROM t WHERE id IN (SELECT id FROM t ORDER BY id LIMIT 1)",
         "SELECT ARRAY_AGG(v ORDER BY id) FROM t",
@@ -411,7 +416,6 @@ class PlannerTest {
         "SELECT 1 \u00a7$$, clock_timestamp() -- $$",
         "ALTER TABLE t ADD CHECK (v > 0) NOT VALID"
       })
-  @org.junit.jupiter.api.Disabled("fails")
   void isRefusedInAnySpelling(String sql) {
     assertThatThrownBy(() -> new Planner(Dialect.POSTGRESQL, tables).plan("", sql))
         .isInstanceOf(RefusedSql.class);
