@@ -54,12 +54,20 @@ public final class ByteWriter {
    *     encoding for
    */
   public ByteWriter text(String value) {
-    if (value.chars().anyMatch(c -> Character.isSurrogate((char) c))
-        && !StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
+    if (hasSurrogate(value) && !StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
       throw new IllegalArgumentException(
           "The text \"" + value + "\" has half a surrogate pair in it: it is not Unicode.");
     }
     return bytes(value.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static boolean hasSurrogate(String value) {
+    for (int i = 0; i < value.length(); i++) {
+      if (Character.isSurrogate(value.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

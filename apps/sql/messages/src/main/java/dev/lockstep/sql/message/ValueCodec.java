@@ -17,8 +17,10 @@ import java.util.UUID;
 
 /** Values as bytes: equal values have equal bytes. */
 final class ValueCodec {
-  /** Most bytes of a text or a binary value. */
-  static final int VALUE_BYTES_MAX = 64 << 20;
+  /**
+   * Most bytes of a text or a binary value: all that PostgreSQL stores must fit into a checkpoint.
+   */
+  static final int VALUE_BYTES_MAX = 1 << 30;
 
   /**
    * A number with more digits, or a point further away, is refused: it could take long to print.

@@ -15,8 +15,10 @@ import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The rows of a database in one order, the same on all replicas: tables by schema and name, rows by
@@ -46,11 +48,11 @@ final class Dump {
       throws IOException, SQLException {
     try {
       if (!table.primaryKey().isEmpty()) {
-        transaction.forEachRow(table.select(), row -> give(sink, ResultHash.encoded(row)));
+        transaction.forEachRow(table, row -> give(sink, ResultHash.encoded(row)));
         return;
       }
       List<byte[]> all = new ArrayList<>();
-      transaction.forEachRow(table.select(), row -> all.add(ResultHash.encoded(row)));
+      transaction.forEachRow(table, row -> all.add(ResultHash.encoded(row)));
       all.sort(Arrays::compareUnsigned);
       all.forEach(row -> give(sink, row));
     } catch (SinkFailed e) {
@@ -87,17 +89,16 @@ final class Dump {
   static void load(Engine engine, List<TableInfo> tables, DataInputStream in)
       throws IOException, SQLException {
     int count = in.readInt();
-    if (count != tables.size()) {
-      throw new IOException(
-          "the state has " + count + " tables, but its definitions make " + tables.size());
-    }
+    Map<List<String>, TableInfo> byName = new HashMap<>();
+    tables.forEach(table -> byName.put(List.of(table.schema(), table.name()), table));
     try (Engine.Loader loader = engine.loader()) {
-      for (TableInfo table : tables) {
+      for (int i = 0; i < count; i++) {
         String schema = in.readUTF();
         String name = in.readUTF();
-        if (!schema.equals(table.schema()) || !name.equals(table.name())) {
+        TableInfo table = byName.remove(List.of(schema, name));
+        if (table == null) {
           throw new IOException(
-              "the state has a table " + name + " where its definitions make " + table.name());
+              "the state has a table " + name + " that its definitions do not make");
         }
         for (int length = in.readInt(); length >= 0; length = in.readInt()) {
           if (length > ROW_BYTES_MAX) {

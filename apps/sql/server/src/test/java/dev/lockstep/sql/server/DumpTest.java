@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever a database can hold comes back from a checkpoint as it was. */
-@org.junit.jupiter.api.Disabled("fails")
 class DumpTest {
   @TempDir static Path folder;
   private static Engine postgres;
@@ -125,8 +124,14 @@ class DumpTest {
 
   @Tag("slow")
   @Test
-  void rowsMayHaveNothingToStore() throws Exception {
-    comesBack(postgres(), List.of("CREATE TABLE t ()"), "INSERT INTO t DEFAULT VALUES");
+  void aPartitionedTableIsKnownAndHasNoRowsOfItsOwn() throws Exception {
+    comesBack(
+        postgres(),
+        List.of(
+            "CREATE TABLE t (id SERIAL) PARTITION BY LIST (id)",
+            "CREATE TABLE p PARTITION OF t DEFAULT"),
+        "INSERT INTO t VALUES (1)");
+    assertThat(postgres.tables()).hasSize(2);
   }
 
   private static Engine postgres() throws Exception {

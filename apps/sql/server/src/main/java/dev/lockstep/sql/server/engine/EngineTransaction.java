@@ -33,8 +33,11 @@ public interface EngineTransaction {
     return null;
   }
 
-  /** Hands all rows of a query to somebody, without holding all of them. */
-  void forEachRow(String sql, RowConsumer consumer) throws SQLException;
+  /**
+   * Hands over the rows of a table one by one, by their key, in a form of which {@link
+   * Engine#loader} makes exactly the same.
+   */
+  void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException;
 
   /** Takes rows. */
   interface RowConsumer {

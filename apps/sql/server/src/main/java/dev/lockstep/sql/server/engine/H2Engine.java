@@ -61,7 +61,7 @@ public final class H2Engine extends JdbcEngine {
    * @param name unique in the process
    */
   public static H2Engine inMemory(String name) {
-    return new H2Engine("jdbc:h2:mem:" + name + "/lockstep;DB_CLOSE_DELAY=-1" + SETTINGS);
+    return new H2Engine("jdbc:h2:mem:" + name + "/lockstep" + SETTINGS);
   }
 
   /**
@@ -82,7 +82,11 @@ public final class H2Engine extends JdbcEngine {
 
   // Nothing may depend on where the process runs. What is in the file is made anew from the
   // replica's log at each start, so it need not be forced to the disk.
-  private static final String SETTINGS = ";TIME ZONE=UTC;WRITE_DELAY=1000;QUERY_TIMEOUT=0";
+  private static final String SETTINGS = ";TIME ZONE=UTC;QUERY_TIMEOUT=0";
+  private static final String SETTINGS_OF_ADMINISTRATOR = ";WRITE_DELAY=1000;DB_CLOSE_DELAY=-1";
+
+  /** Who does what clients send. An administrator could read files and run Java. */
+  private static final String USER = "LOCKSTEP";
 
   @Override
   public Dialect dialect() {
@@ -91,8 +95,16 @@ public final class H2Engine extends JdbcEngine {
 
   @Override
   Connection connect() throws SQLException {
+    return connect(url, USER);
+  }
+
+  private Connection administrate() throws SQLException {
+    return connect(url + SETTINGS_OF_ADMINISTRATOR, "REPLICA");
+  }
+
+  private static Connection connect(String url, String user) throws SQLException {
     Properties properties = new Properties();
-    properties.put("user", "LOCKSTEP");
+    properties.put("user", user);
     properties.put("password", "");
     Connection connection = Driver.load().connect(url, properties);
     connection.setAutoCommit(false);
@@ -238,6 +250,11 @@ public final class H2Engine extends JdbcEngine {
     }
 
     @Override
+    public void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException {
+      connection().forEachRow(table.select(Dialect.H2), H2Values::kept, consumer);
+    }
+
+    @Override
     public void hurry() throws SQLException {
       waitForLocks(SHORT_PATIENCE_MILLIS);
     }
@@ -345,9 +362,11 @@ public final class H2Engine extends JdbcEngine {
   @Override
   public void clear() throws SQLException {
     dropIdle();
-    try (Connection connection = connect();
+    try (Connection connection = administrate();
         Statement statement = connection.createStatement()) {
       statement.execute("DROP ALL OBJECTS");
+      statement.execute("CREATE USER " + USER + " PASSWORD ''");
+      statement.execute("GRANT ALTER ANY SCHEMA TO " + USER);
       for (String definition : BoundedTexts.definitions()) {
         statement.execute(definition);
       }
@@ -431,19 +450,39 @@ public final class H2Engine extends JdbcEngine {
 
   @Override
   public Loader loader() throws SQLException {
+    checkReferences(false);
     Connection connection = connect();
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("SET REFERENTIAL_INTEGRITY FALSE");
+    return new JdbcLoader(connection) {
+      private final H2Values values = new H2Values(connection);
+
+      @Override
+      String marker(TableInfo.Column column) {
+        return "?";
+      }
+
+      @Override
+      Object[] values(TableInfo table, Object[] row) throws SQLException {
+        return values.restored(table, row);
+      }
+
+      @Override
+      public void finish() throws SQLException {
+        super.finish();
+        checkReferences(true);
+      }
+    };
+  }
+
+  private void checkReferences(boolean on) throws SQLException {
+    try (Connection connection = administrate();
+        Statement statement = connection.createStatement()) {
+      statement.execute("SET REFERENTIAL_INTEGRITY " + on);
     }
-    return new JdbcLoader(
-        connection,
-        column -> column.typeName().equals("JSON") ? "? FORMAT JSON" : "?",
-        List.of("SET REFERENTIAL_INTEGRITY TRUE"));
   }
 
   @Override
   public void close() {
-    try (Connection connection = connect();
+    try (Connection connection = administrate();
         Statement statement = connection.createStatement()) {
       statement.execute("SHUTDOWN");
     } catch (SQLException e) {

@@ -185,14 +185,24 @@ final class JdbcConnection {
     statement.setArray(index, jdbc.createArrayOf(type, array));
   }
 
-  void forEachRow(String sql, EngineTransaction.RowConsumer consumer) throws SQLException {
+  /** Takes a column of the current row. */
+  interface Reader {
+    Object read(ResultSet row, int column) throws SQLException;
+  }
+
+  void forEachRow(String sql, Reader reader, EngineTransaction.RowConsumer consumer)
+      throws SQLException {
     try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
       running = statement;
       statement.setFetchSize(1000);
       try (ResultSet results = statement.executeQuery()) {
-        List<SqlColumn> columns = JdbcRows.columns(results.getMetaData());
+        int columns = results.getMetaData().getColumnCount();
         while (results.next()) {
-          consumer.accept(JdbcRows.row(results, columns));
+          Object[] row = new Object[columns];
+          for (int i = 0; i < columns; i++) {
+            row[i] = reader.read(results, i + 1);
+          }
+          consumer.accept(row);
         }
       }
     } finally {

@@ -3,37 +3,36 @@ package dev.lockstep.sql.server.engine;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.sql.Types;
-import java.util.List;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes rows in by batches of INSERT. */
-final class JdbcLoader implements Engine.Loader {
+abstract class JdbcLoader implements Engine.Loader {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcLoader.class);
   private static final int BATCH_ROWS = 500;
 
   private final Connection connection;
-  private final Function<TableInfo.Column, String> marker;
-  private final List<String> after;
+
   private TableInfo table;
   private PreparedStatement insert;
   private int waiting;
 
-  /**
-   * @param marker how the value of a column is written in a statement
-   * @param after what is executed when all rows are there
-   */
-  JdbcLoader(Connection connection, Function<TableInfo.Column, String> marker, List<String> after) {
+  JdbcLoader(Connection connection) {
     this.connection = connection;
-    this.marker = marker;
-    this.after = after;
+  }
+
+  /** How the value of a column is written in a statement. */
+  abstract String marker(TableInfo.Column column);
+
+  /** What the driver is given for a row that was kept. */
+  Object[] values(TableInfo of, Object[] row) throws SQLException {
+    return row;
   }
 
   @Override
-  public void add(TableInfo to, Object[] row) throws SQLException {
+  public void add(TableInfo to, Object[] kept) throws SQLException {
+    Object[] row = values(to, kept);
     if (to != table) {
       flush();
       table = to;
@@ -49,7 +48,7 @@ final class JdbcLoader implements Engine.Loader {
                       ? " OVERRIDING SYSTEM VALUE"
                       : "")
                   + " VALUES ("
-                  + String.join(", ", to.stored().stream().map(marker).toList())
+                  + String.join(", ", to.stored().stream().map(this::marker).toList())
                   + ")");
     }
     for (int i = 0; i < row.length; i++) {
@@ -84,12 +83,6 @@ final class JdbcLoader implements Engine.Loader {
   @Override
   public void finish() throws SQLException {
     flush();
-    connection.commit();
-    try (Statement statement = connection.createStatement()) {
-      for (String sql : after) {
-        statement.execute(sql);
-      }
-    }
     connection.commit();
   }
 

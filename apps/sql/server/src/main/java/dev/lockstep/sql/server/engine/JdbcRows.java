@@ -71,19 +71,20 @@ final class JdbcRows {
     return new SqlRows(columns, rows);
   }
 
-  static Object[] row(ResultSet results, List<SqlColumn> columns) throws SQLException {
+  private static Object[] row(ResultSet results, List<SqlColumn> columns) throws SQLException {
     Object[] row = new Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
-      row[i] = value(results, i + 1, columns.get(i));
+      row[i] = value(results, i + 1, columns.get(i).jdbcType(), columns.get(i).typeName());
     }
     return row;
   }
 
-  private static Object value(ResultSet results, int index, SqlColumn column) throws SQLException {
+  private static Object value(ResultSet results, int index, int type, String typeName)
+      throws SQLException {
     Object value =
-        switch (column.jdbcType()) {
+        switch (type) {
           case Types.BIT, Types.BOOLEAN ->
-              column.typeName().equalsIgnoreCase("bit")
+              typeName.equalsIgnoreCase("bit")
                   ? results.getString(index)
                   : (Object) results.getBoolean(index);
           case Types.TINYINT, Types.SMALLINT, Types.INTEGER -> results.getInt(index);
@@ -91,19 +92,19 @@ final class JdbcRows {
           case Types.NUMERIC, Types.DECIMAL -> decimal(results, index);
           case Types.REAL -> results.getFloat(index);
           case Types.DOUBLE, Types.FLOAT ->
-              column.typeName().equalsIgnoreCase("money")
+              typeName.equalsIgnoreCase("money")
                   ? results.getString(index)
                   : (Object) results.getDouble(index);
           case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB ->
               results.getBytes(index);
           case Types.DATE -> results.getObject(index, LocalDate.class);
-          case Types.TIME -> time(results, index, column);
+          case Types.TIME -> time(results, index, typeName);
           case Types.TIME_WITH_TIMEZONE -> results.getObject(index, OffsetTime.class);
-          case Types.TIMESTAMP -> timestamp(results, index, column);
+          case Types.TIMESTAMP -> timestamp(results, index, typeName);
           case Types.TIMESTAMP_WITH_TIMEZONE -> utc(results, index);
           case Types.ARRAY -> array(results.getArray(index));
           default ->
-              column.typeName().equalsIgnoreCase("uuid")
+              typeName.equalsIgnoreCase("uuid")
                   ? results.getObject(index, UUID.class)
                   : results.getString(index);
         };
@@ -124,52 +125,39 @@ final class JdbcRows {
   }
 
   /** PostgreSQL calls both kinds of times by one number. */
-  private static Object time(ResultSet results, int index, SqlColumn column) throws SQLException {
-    return column.typeName().equalsIgnoreCase("timetz")
+  private static Object time(ResultSet results, int index, String typeName) throws SQLException {
+    return typeName.equalsIgnoreCase("timetz")
         ? results.getObject(index, OffsetTime.class)
         : results.getObject(index, LocalTime.class);
   }
 
-  private static Object timestamp(ResultSet results, int index, SqlColumn column)
+  private static Object timestamp(ResultSet results, int index, String typeName)
       throws SQLException {
-    return column.typeName().equalsIgnoreCase("timestamptz")
+    return typeName.equalsIgnoreCase("timestamptz")
         ? utc(results, index)
         : results.getObject(index, LocalDateTime.class);
   }
 
   private static Object utc(ResultSet results, int index) throws SQLException {
     OffsetDateTime time = results.getObject(index, OffsetDateTime.class);
-    return time == null ? null : time.withOffsetSameInstant(ZoneOffset.UTC);
+    // PostgreSQL's infinities are the ends of Java's time, which no other zone has.
+    boolean stays =
+        time == null || time.equals(OffsetDateTime.MIN) || time.equals(OffsetDateTime.MAX);
+    return stays ? time : time.withOffsetSameInstant(ZoneOffset.UTC);
   }
 
+  /** Not by {@link Array#getArray}, with which H2 would make Java objects of a client's bytes. */
   private static Object array(Array array) throws SQLException {
-    return array == null ? null : element(array.getArray());
-  }
-
-  private static Object element(Object value) {
-    if (value instanceof Object[] elements) {
-      Object[] copy = new Object[elements.length];
-      for (int i = 0; i < copy.length; i++) {
-        copy[i] = element(elements[i]);
-      }
-      return copy;
-    } else if (value instanceof Short || value instanceof Byte) {
-      return ((Number) value).intValue();
-    } else if (value instanceof java.sql.Timestamp timestamp) {
-      return timestamp.toLocalDateTime();
-    } else if (value instanceof java.sql.Date date) {
-      return date.toLocalDate();
-    } else if (value instanceof java.sql.Time time) {
-      return time.toLocalTime();
-    } else if (value == null
-        || value instanceof Boolean
-        || value instanceof Number
-        || value instanceof String
-        || value instanceof byte[]
-        || value instanceof UUID
-        || value instanceof java.time.temporal.Temporal) {
-      return value;
+    if (array == null) {
+      return null;
     }
-    return value.toString();
+    List<Object> elements = new ArrayList<>();
+    try (ResultSet each = array.getResultSet()) {
+      while (each.next()) {
+        ResultSetMetaData of = each.getMetaData();
+        elements.add(value(each, 2, of.getColumnType(2), of.getColumnTypeName(2)));
+      }
+    }
+    return elements.toArray();
   }
 }

@@ -34,11 +34,6 @@ abstract class JdbcTransaction implements EngineTransaction {
   }
 
   @Override
-  public void forEachRow(String sql, RowConsumer consumer) throws SQLException {
-    connection.forEachRow(sql, consumer);
-  }
-
-  @Override
   public SqlDescription describe(String sql) throws SQLException {
     return connection.describe(sql);
   }

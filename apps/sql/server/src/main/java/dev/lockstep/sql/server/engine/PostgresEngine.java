@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
+import org.postgresql.core.QueryExecutor;
 import org.postgresql.core.TransactionState;
 
 /**
@@ -33,8 +34,8 @@ public final class PostgresEngine extends JdbcEngine {
 
   /**
    * @param url {@code jdbc:postgresql:...}
-   * @param user who owns the database; a superuser, since foreign keys are switched off while a
-   *     state is loaded; null if the address names user and password
+   * @param user who owns the database; may set {@code session_replication_role}, since foreign keys
+   *     are switched off while a state is loaded; null if the address names user and password
    */
   public PostgresEngine(String url, String user, String password) {
     this(url, user, password, null);
@@ -64,6 +65,7 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // nothing else lists the types
   Connection connect() throws SQLException {
     Connection connection = new Driver().connect(url, properties);
     if (connection == null) {
@@ -71,6 +73,10 @@ public final class PostgresEngine extends JdbcEngine {
           url + " is no address of a PostgreSQL database; it begins with jdbc:postgresql:",
           "08001");
     }
+    // The driver changes to binary results when a statement comes again, and reads some values
+    // differently then.
+    QueryExecutor wire = connection.unwrap(BaseConnection.class).getQueryExecutor();
+    List.copyOf(wire.getBinaryReceiveOids()).forEach(wire::removeBinaryReceiveOid);
     connection.setAutoCommit(false);
     connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
     return connection;
@@ -159,6 +165,20 @@ public final class PostgresEngine extends JdbcEngine {
       return counts;
     }
 
+    /** As PostgreSQL writes them, which it reads again without loss. */
+    @Override
+    public void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException {
+      List<TableInfo.Column> columns = table.stored();
+      connection()
+          .forEachRow(
+              table.select(dialect()),
+              (row, i) ->
+                  columns.get(i - 1).typeName().equals("bytea")
+                      ? row.getBytes(i)
+                      : row.getString(i),
+              consumer);
+    }
+
     @Override
     public void rewind() throws SQLException {
       connection().run("ROLLBACK TO SAVEPOINT " + START);
@@ -239,7 +259,7 @@ public final class PostgresEngine extends JdbcEngine {
       FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid
           JOIN pg_namespace n ON n.oid = c.relnamespace
           LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-      WHERE c.relkind IN ('r') AND a.attnum > 0 AND NOT a.attisdropped AND"""
+      WHERE c.relkind IN ('r', 'p') AND a.attnum > 0 AND NOT a.attisdropped AND"""
           + OURS
           + "ORDER BY n.nspname COLLATE \"C\", c.relname COLLATE \"C\", a.attnum";
 
@@ -329,7 +349,12 @@ public final class PostgresEngine extends JdbcEngine {
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET session_replication_role = replica");
     }
-    return new JdbcLoader(connection, column -> "CAST(? AS " + column.typeName() + ")", List.of());
+    return new JdbcLoader(connection) {
+      @Override
+      String marker(TableInfo.Column column) {
+        return "CAST(? AS " + column.typeName() + ")";
+      }
+    };
   }
 
   @Override

@@ -41,7 +41,25 @@ public final class PostgresServer implements AutoCloseable {
   /** PostgreSQL refuses to run as root, so root runs it as this user. */
   private static final String SERVICE_USER = "postgres";
 
+  private static final String SUPERUSER = "postgres";
+
+  /** Who does what clients send. A superuser could read files and run programs. */
   private static final String USER = "lockstep";
+
+  /** The first version in which others than superusers may switch foreign keys off. */
+  private static final int GRANTS_SETTINGS = 15;
+
+  /**
+   * Whatever way a statement finds to a function that may answer differently each time, it fails.
+   */
+  private static final String REVOKE_VOLATILE =
+      """
+      DO $$ DECLARE f regprocedure; BEGIN
+        FOR f IN SELECT oid FROM pg_proc WHERE provolatile = 'v'
+            AND prorettype <> 'trigger'::regtype AND 'internal'::regtype <> ALL (proargtypes)
+        LOOP EXECUTE 'REVOKE ALL ON FUNCTION ' || f || ' FROM PUBLIC'; END LOOP;
+      END $$""";
+
   private static final String DATABASE = "lockstep";
   private static final int COMMAND_SECONDS = 60;
 
@@ -217,7 +235,7 @@ public final class PostgresServer implements AutoCloseable {
         "-D",
         data(),
         "-U",
-        USER,
+        SUPERUSER,
         "-A",
         "scram-sha-256",
         "--pwfile=" + secret,
@@ -285,11 +303,17 @@ public final class PostgresServer implements AutoCloseable {
 
   private void createDatabase() throws IOException {
     Properties properties = new Properties();
-    properties.put("user", USER);
+    properties.put("user", SUPERUSER);
     properties.put("password", password);
-    try (Connection connection = new Driver().connect(url("postgres"), properties);
+    try (Connection connection = new Driver().connect(url("template1"), properties);
         Statement statement = connection.createStatement()) {
-      statement.execute("CREATE DATABASE " + DATABASE);
+      statement.execute("CREATE USER " + USER + " PASSWORD '" + password + "'");
+      statement.execute(
+          connection.getMetaData().getDatabaseMajorVersion() >= GRANTS_SETTINGS
+              ? "GRANT SET ON PARAMETER session_replication_role TO " + USER
+              : "ALTER USER " + USER + " SUPERUSER");
+      statement.execute(REVOKE_VOLATILE);
+      statement.execute("CREATE DATABASE " + DATABASE + " OWNER " + USER);
     } catch (SQLException e) {
       throw new IOException("the new PostgreSQL server does not work: " + e.getMessage(), e);
     }
@@ -299,9 +323,11 @@ public final class PostgresServer implements AutoCloseable {
     return "jdbc:postgresql://127.0.0.1:" + port + "/" + database;
   }
 
-  /** The address of its database, with user and password, for whoever is to use it directly. */
+  /**
+   * The address of its database, with superuser and password, for whoever is to use it directly.
+   */
   public String address() {
-    return url(DATABASE) + "?user=" + USER + "&password=" + password;
+    return url(DATABASE) + "?user=" + SUPERUSER + "&password=" + password;
   }
 
   /** An engine on the server's database, which ends the server when it is closed. */

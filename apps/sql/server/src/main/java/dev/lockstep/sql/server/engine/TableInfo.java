@@ -46,12 +46,14 @@ public record TableInfo(String schema, String name, List<Column> columns, List<S
   }
 
   /** Reads all rows of the columns that can be written, in one order. */
-  public String select() {
+  public String select(Dialect dialect) {
     List<String> names = stored().stream().map(column -> Dialect.quoted(column.name)).toList();
     String order =
         primaryKey.isEmpty()
             ? ""
             : " ORDER BY " + String.join(", ", primaryKey.stream().map(Dialect::quoted).toList());
-    return "SELECT " + String.join(", ", names) + " FROM " + qualified() + order;
+    // Rows of partitions and heirs are theirs.
+    String from = dialect == Dialect.POSTGRESQL ? " FROM ONLY " : " FROM ";
+    return "SELECT " + String.join(", ", names) + from + qualified() + order;
   }
 }

@@ -241,7 +241,7 @@ abstract class EngineContract {
     assertThat(tables.get(1).columns().get(0).identity()).isTrue();
     EngineTransaction reader = engine.begin("", Patience.LONG);
     Object[][] kept = new Object[1][];
-    reader.forEachRow(tables.get(1).select(), row -> kept[0] = row);
+    reader.forEachRow(tables.get(1), row -> kept[0] = row);
     reader.rollback();
     change("DELETE FROM u");
     change("DELETE FROM t");
@@ -283,7 +283,6 @@ abstract class EngineContract {
 
   /** For the day that something gets past the planner. */
   @Test
-  @org.junit.jupiter.api.Disabled("fails")
   void statementsHaveNoRightsOutsideTheDatabase() throws SQLException {
     String read =
         engine.dialect() == Dialect.H2 ? "FILE_READ('pom.xml')" : "pg_read_file('PG_VERSION')";
@@ -295,7 +294,6 @@ abstract class EngineContract {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails")
   void elementsOfArraysAreValuesLikeOthers() throws SQLException {
     EngineTransaction transaction = engine.begin("", Patience.SHORT);
     assertThat(value(transaction, "SELECT ARRAY[ARRAY[TIME '10:00:00.000001', NULL]]"))

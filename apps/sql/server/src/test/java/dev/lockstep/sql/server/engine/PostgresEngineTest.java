@@ -62,7 +62,6 @@ class PostgresEngineTest extends EngineContract {
         "ARRAY[0.1::real]",
         "ARRAY['a'::bytea]"
       })
-  @org.junit.jupiter.api.Disabled("fails")
   void aValueIsTheSameHoweverOftenItWasAskedFor(String value) throws SQLException {
     EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
     Object[] first = run(transaction, "SELECT " + value).rowsOrNull().rows().get(0);
