@@ -46,6 +46,14 @@ final class Crowds {
   private static final int SURE = 8;
 
   /**
+   * What it weighs that there was no conflict, and one at the first statement; a later one weighs
+   * 1.
+   */
+  private static final int AGAINST = 2;
+
+  private static final int AT_FIRST = 4;
+
+  /**
    * Who takes turns learns nothing more. So after this many transactions that met nobody, one is a
    * little less sure; where they do conflict, one or two find out again.
    */
@@ -119,6 +127,9 @@ final class Crowds {
 
     private int calm;
 
+    /** Whether the last of them that was committed had to be vouched for. */
+    private volatile boolean needsVouchers;
+
     synchronized Place join(Object[] values) {
       Place place = new Place(this, values);
       places.add(place);
@@ -157,25 +168,31 @@ final class Crowds {
 
     /**
      * A conflict tells for the values that it shares with somebody else, who may not have been the
-     * reason; that there was none tells twice as much against them.
+     * reason; that there was none tells against them.
+     *
+     * @param weight of the conflict; 0 if there was none
      */
-    private void learn(Place from, boolean conflict) {
-      if (from.seen.isEmpty()) {
-        if (!conflict && ++calm % DOUBT == 0) {
+    private void learn(Place from, int weight) {
+      boolean[] shared = new boolean[from.values.length];
+      boolean any = false;
+      for (Object[] other : from.seen) {
+        for (int i = 0; i < shared.length; i++) {
+          shared[i] |= isSame(from.values, other, i);
+          any |= shared[i];
+        }
+      }
+      from.seen.clear();
+      if (!any) {
+        // A conflict then was with another kind of transaction.
+        if (weight == 0 && ++calm % DOUBT == 0) {
           Arrays.setAll(scores, i -> scores[i] > 0 ? scores[i] - 1 : scores[i]);
         }
         return;
       }
-      for (int i = 0; i < from.values.length; i++) {
-        int value = i;
-        boolean shared = from.seen.stream().anyMatch(each -> isSame(from.values, each, value));
-        if (conflict) {
-          scores[i] = shared ? Math.min(SURE, scores[i] + 1) : Math.max(-SURE, scores[i] - 1);
-        } else if (shared) {
-          scores[i] = Math.max(-SURE, scores[i] - 2);
-        }
+      for (int i = 0; i < shared.length; i++) {
+        int change = weight > 0 ? (shared[i] ? weight : -1) : (shared[i] ? -AGAINST : 0);
+        scores[i] = Math.max(-SURE, Math.min(SURE, scores[i] + change));
       }
-      from.seen.clear();
     }
   }
 
@@ -204,7 +221,7 @@ final class Crowds {
       long patience = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
       long until = Math.min(deadline, patience);
       synchronized (crowd) {
-        while (crowd.isInTheWay(this)) {
+        while (!left && crowd.isInTheWay(this)) {
           long millis = TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime());
           if (millis <= 0) {
             return;
@@ -214,19 +231,35 @@ final class Crowds {
       }
     }
 
-    /** The transaction has its snapshot: what is committed from now on it does not see. */
+    /** Its BEGIN is on its way: it will not see commits that are sent from now on. */
     void begun() {
       synchronized (crowd) {
         begun = true;
       }
     }
 
-    /** Another one that changed the same was committed first. */
-    void conflict() {
+    /** Another one that changed the same was committed first, as a step has found. */
+    void conflict(int step) {
       synchronized (crowd) {
-        crowd.learn(this, true);
+        crowd.learn(this, step == 0 ? AT_FIRST : 1);
         begun = false;
       }
+    }
+
+    /**
+     * Its COMMIT is on its way. What the client sends from now on is ordered after it, so the next
+     * one need not wait for the reply; unless that is likely to ask for vouchers.
+     */
+    void committing(boolean vouchedFor) {
+      if (vouchedFor || !crowd.needsVouchers) {
+        leave(true);
+      }
+    }
+
+    /** The group has committed it. */
+    void committed(boolean vouchedFor) {
+      crowd.needsVouchers = vouchedFor;
+      leave(true);
     }
 
     /** The transaction is over. Only the first call counts. */
@@ -238,7 +271,7 @@ final class Crowds {
         left = true;
         crowd.places.remove(this);
         if (committed) {
-          crowd.learn(this, false);
+          crowd.learn(this, 0);
           for (Place each : crowd.places) {
             if (each.begun && each.seen.size() < SEEN_MAX) {
               each.seen.add(values);

@@ -13,7 +13,9 @@ import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -105,13 +107,14 @@ final class WriteTransaction implements SessionLinks.Listener {
     boolean begun = false;
     try {
       place.awaitTurn(deadline);
+      place.begun();
       SqlReply reply = client.group().call(new SqlCommand.Begin(id, schema), deadline);
       if (!(reply instanceof SqlReply.Begun known)) {
         throw Group.unexpected(reply);
       }
       master = known.master();
       epoch = known.epoch();
-      place.begun();
+
       passedOn = 0;
       passedOnNanos = System.nanoTime();
       begun = true;
@@ -134,7 +137,7 @@ final class WriteTransaction implements SessionLinks.Listener {
    */
   private boolean begunAgain(SqlFailure why, long deadline) throws SQLException {
     if (why.isConflict()) {
-      place.conflict();
+      place.conflict(claims.size());
     }
     if (!why.isConflict() && !why.isEndedByGroup() || timesBegunAgain == BEGUN_AGAIN_MAX) {
       return false;
@@ -397,13 +400,12 @@ final class WriteTransaction implements SessionLinks.Listener {
         // There is one more thing to do for it, and that was done.
       }
     } catch (SQLException e) {
-      place.leave(false);
       if ("54000".equals(e.getSQLState())) {
         rollback();
       }
       throw e;
     } finally {
-      place.leave(true);
+      place.leave(false);
       client.links().forget(id);
     }
   }
@@ -414,11 +416,15 @@ final class WriteTransaction implements SessionLinks.Listener {
       passOn();
     }
     try {
-      SqlReply reply =
-          client.group().call(new SqlCommand.Commit(id, claims, vouchers.given()), deadline);
+      Map<Integer, byte[]> given = vouchers.given();
+      CompletableFuture<byte[]> call =
+          client.group().order(new SqlCommand.Commit(id, claims, given));
+      place.committing(!given.isEmpty());
+      SqlReply reply = client.group().await(call, deadline);
       if (!(reply instanceof SqlReply.Committed)) {
         throw Group.unexpected(reply);
       }
+      place.committed(!given.isEmpty());
       return true;
     } catch (SQLTransactionRollbackException e) {
       if (e.getErrorCode() == SqlFailure.UNTRIED) {

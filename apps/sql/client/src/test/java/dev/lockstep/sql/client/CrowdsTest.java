@@ -55,7 +55,7 @@ class CrowdsTest {
     Crowds.Place two = enter(200, 1);
     Crowds.Place three = enter(100, 3);
     one.leave(true);
-    two.conflict();
+    two.conflict(1);
     two.leave(false);
     three.leave(true);
   }
@@ -79,7 +79,7 @@ class CrowdsTest {
     assertWaits(secondBegins);
     first.leave(true);
     secondBegins.get();
-    second.conflict();
+    second.conflict(1);
     begin(second, 99_000);
     assertWaits(thirdBegins);
     second.leave(false);
@@ -121,13 +121,12 @@ class CrowdsTest {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails")
   void conflictsWithOtherKindsOfTransactionsChangeNothing() throws Exception {
     quarrel();
     for (int i = 0; i < 10; i++) {
       Crowds.Place loser = enter(1, 7);
       enter(2, 8).leave(true);
-      loser.conflict();
+      loser.conflict(1);
       loser.leave(false);
     }
     Crowds.Place first = enter(1, 7);
