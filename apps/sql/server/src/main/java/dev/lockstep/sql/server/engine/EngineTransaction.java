@@ -26,7 +26,8 @@ public interface EngineTransaction {
    *
    * @return how many rows each changed; null if nothing was done and they are to be executed one by
    *     one, which also tells which of them fails
-   * @throws SQLException only for what is no fault of the statements: locks, memory, the database
+   * @throws SQLException only for what is no fault of the statements: conflicts, locks, memory, the
+   *     database
    */
   default long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
       throws SQLException {

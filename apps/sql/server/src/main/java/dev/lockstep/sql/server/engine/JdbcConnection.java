@@ -75,6 +75,11 @@ final class JdbcConnection {
     }
   }
 
+  /** The same with what comes in every transaction, and is not to be parsed each time. */
+  void runPrepared(String sql) throws SQLException {
+    prepare(sql, SqlStatement.Keys.NONE).statement.execute();
+  }
+
   private Prepared prepare(String sql, SqlStatement.Keys keys) throws SQLException {
     Key key = new Key(sql, keys);
     Prepared known = prepared.get(key);

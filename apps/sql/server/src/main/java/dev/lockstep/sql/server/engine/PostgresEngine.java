@@ -1,29 +1,23 @@
 package dev.lockstep.sql.server.engine;
 
-import dev.lockstep.sql.message.SqlParameter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutor;
-import org.postgresql.core.TransactionState;
 
 /**
  * A database of a PostgreSQL server that belongs to this replica alone. Traps that it takes care
  * of: after any error nothing more can be done, and a COMMIT rolls back without saying so.
  */
 public final class PostgresEngine extends JdbcEngine {
-  private static final int LONG_PATIENCE_MILLIS = 4_000;
-  private static final int SHORT_PATIENCE_MILLIS = 200;
 
   /** A schema that says that the database may be cleared. */
   private static final String MARK = "lockstep_owns_this_database";
@@ -49,6 +43,7 @@ public final class PostgresEngine extends JdbcEngine {
       properties.put("password", password);
     }
     properties.put("tcpKeepAlive", "true");
+    properties.put("prepareThreshold", "1");
     properties.put("ApplicationName", "lockstep");
     // Nothing may depend on how the server is configured, or on how work is split.
     properties.put(
@@ -106,101 +101,13 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public EngineTransaction begin(String schema, Patience patience) throws SQLException {
-    JdbcConnection connection = take();
-    PostgresTransaction transaction = new PostgresTransaction(connection);
+    PostgresTransaction transaction = new PostgresTransaction(this, take());
     try {
-      transaction.startIn(schema);
-      // Settings are undone with the transaction in which they were made.
-      connection.jdbc().commit();
-      connection.run(lockTimeout(patience) + "; SELECT 1; SAVEPOINT " + PostgresTransaction.START);
+      transaction.start(schema, patience);
       return transaction;
     } catch (SQLException e) {
       transaction.rollback();
       throw e;
-    }
-  }
-
-  private static String lockTimeout(Patience patience) {
-    return "SET LOCAL lock_timeout = "
-        + (patience == Patience.LONG ? LONG_PATIENCE_MILLIS : SHORT_PATIENCE_MILLIS);
-  }
-
-  private final class PostgresTransaction extends JdbcTransaction {
-    private static final String START = "lockstep_start";
-
-    private static final String BATCH = "lockstep_batch";
-
-    /** Together they take three round trips. */
-    private static final int TOGETHER_LEAST = 4;
-
-    /** What certainly returns no rows, of which a batch would say nothing. */
-    private static final Pattern PLAIN_CHANGE =
-        Pattern.compile("(?is)\\s*+(insert|update|delete)\\b(?!.*returning)");
-
-    PostgresTransaction(JdbcConnection connection) {
-      super(PostgresEngine.this, connection);
-    }
-
-    @Override
-    public long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
-        throws SQLException {
-      if (values.size() < TOGETHER_LEAST || !PLAIN_CHANGE.matcher(sql).lookingAt()) {
-        return null;
-      }
-      connection().run("SAVEPOINT " + BATCH);
-      long[] counts = null;
-      try {
-        counts = connection().executeBatch(sql, values);
-      } catch (SQLException e) {
-        if (kindOf(e) != FailureKind.STATEMENT && kindOf(e) != FailureKind.CONFLICT) {
-          throw e;
-        }
-      }
-      // An address may have the driver rewrite batches, which then have no counts.
-      if (counts == null || Arrays.stream(counts).anyMatch(count -> count < 0)) {
-        counts = null;
-        connection().run("ROLLBACK TO SAVEPOINT " + BATCH);
-      }
-      connection().run("RELEASE SAVEPOINT " + BATCH);
-      return counts;
-    }
-
-    /** As PostgreSQL writes them, which it reads again without loss. */
-    @Override
-    public void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException {
-      List<TableInfo.Column> columns = table.stored();
-      connection()
-          .forEachRow(
-              table.select(dialect()),
-              (row, i) ->
-                  columns.get(i - 1).typeName().equals("bytea")
-                      ? row.getBytes(i)
-                      : row.getString(i),
-              consumer);
-    }
-
-    @Override
-    public void rewind() throws SQLException {
-      connection().run("ROLLBACK TO SAVEPOINT " + START);
-      chooseFirstSchema();
-    }
-
-    @Override
-    public EngineTransaction undisturbed() throws SQLException {
-      rewind();
-      hurry();
-      return this;
-    }
-
-    @Override
-    public void hurry() throws SQLException {
-      connection().run(lockTimeout(Patience.SHORT));
-    }
-
-    @Override
-    boolean isIntact() throws SQLException {
-      return connection().jdbc().unwrap(BaseConnection.class).getTransactionState()
-          == TransactionState.OPEN;
     }
   }
 

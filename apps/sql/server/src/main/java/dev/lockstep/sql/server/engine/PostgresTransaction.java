@@ -1,0 +1,174 @@
+package dev.lockstep.sql.server.engine;
+
+import dev.lockstep.sql.message.SqlParameter;
+import dev.lockstep.sql.message.SqlResult;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.server.engine.Engine.FailureKind;
+import dev.lockstep.sql.server.engine.Engine.Patience;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+
+/**
+ * A transaction of {@link PostgresEngine}. A round trip costs more than most statements, so it
+ * makes few.
+ */
+final class PostgresTransaction extends JdbcTransaction {
+  private static final String START = "lockstep_start";
+  private static final String BATCH = "lockstep_batch";
+  private static final String PATIENT = "SET LOCAL lock_timeout = 4000";
+  private static final String IMPATIENT = "SET LOCAL lock_timeout = 200";
+  private static final String SNAPSHOT = "; SELECT; SAVEPOINT " + START;
+
+  /** With a savepoint around it a batch takes three round trips. */
+  private static final int TOGETHER_LEAST = 4;
+
+  /** Beside more round trips than these, those of a savepoint do not matter. */
+  private static final int REMEMBERED_MAX = 32;
+
+  /** What certainly returns no rows, of which a batch would say nothing. */
+  private static final Pattern PLAIN_CHANGE =
+      Pattern.compile("(?is)\\s*+(insert|update|delete)\\b(?!.*returning)");
+
+  private interface Work<T> {
+    T run() throws SQLException;
+  }
+
+  private final PostgresEngine engine;
+
+  /**
+   * All that was done, to get back to where a batch began that fails. Null if that takes a
+   * savepoint: in a long transaction, and in one that may go on after a failure.
+   */
+  private List<Work<?>> doneOrNull = new ArrayList<>();
+
+  private boolean hurried;
+
+  PostgresTransaction(PostgresEngine engine, JdbcConnection connection) {
+    super(engine, connection);
+    this.engine = engine;
+  }
+
+  void start(String schema, Patience patience) throws SQLException {
+    startIn(schema);
+    // Settings are undone with the transaction in which they were made.
+    connection().jdbc().commit();
+    connection().runPrepared(patience == Patience.LONG ? PATIENT + SNAPSHOT : IMPATIENT + SNAPSHOT);
+  }
+
+  @Override
+  public SqlResult execute(
+      String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
+      throws SQLException {
+    Work<SqlResult> work = () -> super.execute(sql, parameters, maxRows, keys);
+    SqlResult result = work.run();
+    remember(work);
+    return result;
+  }
+
+  private void remember(Work<?> work) {
+    if (doneOrNull != null && doneOrNull.size() < REMEMBERED_MAX) {
+      doneOrNull.add(work);
+    } else {
+      doneOrNull = null;
+    }
+  }
+
+  @Override
+  public long[] executeTogetherOrNull(String sql, List<List<SqlParameter>> values)
+      throws SQLException {
+    if (values.size() < TOGETHER_LEAST || !PLAIN_CHANGE.matcher(sql).lookingAt()) {
+      return null;
+    }
+    Work<long[]> batch = () -> connection().executeBatch(sql, values);
+    if (doneOrNull == null) {
+      connection().run("SAVEPOINT " + BATCH);
+      long[] counts = countsOrNull(batch);
+      connection().run((counts == null ? "ROLLBACK TO " + BATCH + "; " : "") + "RELEASE " + BATCH);
+      return counts;
+    }
+    long[] counts = countsOrNull(batch);
+    if (counts == null) {
+      doAgain();
+    } else {
+      remember(batch);
+    }
+    return counts;
+  }
+
+  private long[] countsOrNull(Work<long[]> batch) throws SQLException {
+    try {
+      long[] counts = batch.run();
+      // An address may have the driver rewrite batches, which then have no counts.
+      return Arrays.stream(counts).anyMatch(count -> count < 0) ? null : counts;
+    } catch (SQLException e) {
+      if (engine.kindOf(e) != FailureKind.STATEMENT) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private void doAgain() throws SQLException {
+    List<Work<?>> done = doneOrNull;
+    rewind();
+    doneOrNull = null;
+    for (Work<?> each : done) {
+      each.run();
+    }
+  }
+
+  @Override
+  public void savepoint(String name) throws SQLException {
+    doneOrNull = null;
+    super.savepoint(name);
+  }
+
+  @Override
+  public void useSchema(String wanted) throws SQLException {
+    doneOrNull = null;
+    super.useSchema(wanted);
+  }
+
+  /** As PostgreSQL writes them, which it reads again without loss. */
+  @Override
+  public void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException {
+    List<TableInfo.Column> columns = table.stored();
+    connection()
+        .forEachRow(
+            table.select(Dialect.POSTGRESQL),
+            (row, i) ->
+                columns.get(i - 1).typeName().equals("bytea") ? row.getBytes(i) : row.getString(i),
+            consumer);
+  }
+
+  @Override
+  public void rewind() throws SQLException {
+    connection().run("ROLLBACK TO " + START + (hurried ? "; " + IMPATIENT : ""));
+    doneOrNull = new ArrayList<>();
+    chooseFirstSchema();
+  }
+
+  @Override
+  public EngineTransaction undisturbed() throws SQLException {
+    hurried = true;
+    rewind();
+    return this;
+  }
+
+  @Override
+  public void hurry() throws SQLException {
+    hurried = true;
+    connection().runPrepared(IMPATIENT);
+  }
+
+  @Override
+  boolean isIntact() throws SQLException {
+    return connection().jdbc().unwrap(BaseConnection.class).getTransactionState()
+        == TransactionState.OPEN;
+  }
+}
