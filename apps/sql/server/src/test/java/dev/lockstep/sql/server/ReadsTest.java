@@ -96,4 +96,14 @@ class ReadsTest {
     assertThat(begin(true)).isEqualTo(version + 1);
     assertThat(count(0).version()).isEqualTo(version + 1);
   }
+
+  /** A snapshot that nobody ends keeps the engine from forgetting old rows. */
+  @Test
+  @org.junit.jupiter.api.Disabled("fails")
+  void oneThatIsOverDoesNotBeginAgain() throws Exception {
+    long version = begin(false);
+    service.speculation().end(CLIENT, READ);
+    begin(true);
+    assertThat(service.speculation().reads(new TransactionKey(CLIENT, READ), version)).isFalse();
+  }
 }

@@ -300,4 +300,15 @@ abstract class EngineContract {
         .isEqualTo(new Object[] {new Object[] {LocalTime.of(10, 0, 0, 1000), null}});
     transaction.rollback();
   }
+
+  @Test
+  @org.junit.jupiter.api.Disabled("fails")
+  void aResultDoesNotDependOnEarlierValuesOfItsStatement() throws SQLException {
+    EngineTransaction transaction = engine.begin("", Patience.SHORT);
+    for (Object given : List.of(1, "2", 2.5, 1L << 40)) {
+      assertThat(run(transaction, "SELECT ?", given).rowsOrNull().rows().get(0))
+          .containsExactly(given);
+    }
+    transaction.rollback();
+  }
 }
