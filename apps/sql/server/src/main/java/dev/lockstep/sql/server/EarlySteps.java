@@ -17,7 +17,7 @@ final class EarlySteps {
 
   private static final int PER_CLIENT_MAX = 128;
 
-  /** Transactions that were over before they began here. */
+  /** Transactions that are remembered to be over. */
   private static final int OVER_MAX = 4096;
 
   private final SpeculationBudget budget;
@@ -57,7 +57,7 @@ final class EarlySteps {
     return known == null ? new SpeculativeTransaction(key, budget) : known;
   }
 
-  /** It is over before it has begun here: this replica is slower than those that were enough. */
+  /** It is over, perhaps before it has begun here: other replicas were enough. */
   void end(TransactionKey key) {
     remember(key, over);
     forget(key);
@@ -71,9 +71,9 @@ final class EarlySteps {
     }
   }
 
-  /** Whether it was over before it began here; tells so once. */
+  /** Whether it is over. Its beginning may come twice, asked and ordered, and both late. */
   boolean wasOver(TransactionKey key) {
-    return over.remove(key);
+    return over.contains(key);
   }
 
   /** A client has no connection any more. */

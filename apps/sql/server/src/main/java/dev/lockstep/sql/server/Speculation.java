@@ -39,8 +39,7 @@ final class Speculation implements AutoCloseable {
 
   static final int READS_PER_CLIENT_MAX = 150;
 
-  /** How long a transaction that only reads may hold its snapshot. */
-  private static final long READ_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+  private static final int SWEEP_SECONDS = 5;
 
   /** What a step takes beside its bytes. */
   private static final int STEP_OVERHEAD_BYTES = 256;
@@ -88,6 +87,8 @@ final class Speculation implements AutoCloseable {
     ThreadFactory factory =
         task -> daemon(task, "lockstep-" + self + "-sql-" + number.incrementAndGet());
     threads = FewThreads.upTo(THREADS_MAX, factory);
+    timer.scheduleWithFixedDelay(
+        () -> sweep(System.nanoTime()), SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
   }
 
   private static Thread daemon(Runnable task, String name) {
@@ -169,12 +170,8 @@ final class Speculation implements AutoCloseable {
   /** A transaction that only reads is over. */
   void end(UUID client, long number) {
     synchronized (this) {
-      SpeculativeTransaction transaction = begun.get(key(client, number));
-      if (transaction != null && transaction.isReadOnly()) {
-        endSoon(transaction);
-      } else if (transaction == null) {
-        early.end(key(client, number));
-      }
+      endRead(key(client, number));
+      early.end(key(client, number));
     }
   }
 
@@ -182,11 +179,7 @@ final class Speculation implements AutoCloseable {
   void gone(UUID client) {
     synchronized (this) {
       early.gone(client);
-      for (SpeculativeTransaction transaction : List.copyOf(begun.values())) {
-        if (transaction.isReadOnly() && transaction.key().client().equals(client)) {
-          endSoon(transaction);
-        }
-      }
+      reads().stream().filter(each -> each.key().client().equals(client)).forEach(this::endSoon);
     }
   }
 
@@ -280,25 +273,23 @@ final class Speculation implements AutoCloseable {
    * in all.
    */
   synchronized boolean hasRoomForRead(UUID client) {
-    long now = System.nanoTime();
-    for (SpeculativeTransaction each : List.copyOf(begun.values())) {
-      if (each.isReadOnly() && each.ageNanos(now) > READ_NANOS_MAX) {
-        endSoon(each);
-      }
-    }
-    long reads = 0;
-    long ofClient = 0;
-    for (SpeculativeTransaction each : begun.values()) {
-      if (each.isReadOnly()) {
-        reads++;
-        ofClient += each.key().client().equals(client) ? 1 : 0;
-      }
-    }
-    return reads < READS_MAX && ofClient < READS_PER_CLIENT_MAX;
+    List<SpeculativeTransaction> reads = reads();
+    return reads.size() < READS_MAX
+        && reads.stream().filter(each -> each.key().client().equals(client)).count()
+            < READS_PER_CLIENT_MAX;
   }
 
-  /** Whether a transaction that only reads was over before it began here; tells so once. */
-  synchronized boolean wasOverEarly(TransactionKey key) {
+  private List<SpeculativeTransaction> reads() {
+    return begun.values().stream().filter(SpeculativeTransaction::isReadOnly).toList();
+  }
+
+  /** Ends those that only read and whose time is over. Any thread. */
+  synchronized void sweep(long nanos) {
+    reads().stream().filter(each -> each.isStale(nanos)).forEach(this::endSoon);
+  }
+
+  /** Whether a transaction that only reads is over, whether or not it has begun here. */
+  synchronized boolean wasOver(TransactionKey key) {
     return early.wasOver(key);
   }
 

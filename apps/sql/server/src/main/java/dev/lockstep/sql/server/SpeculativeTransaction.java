@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,11 @@ final class SpeculativeTransaction {
               SqlFailure.ENDED_BY_GROUP,
               "the transaction was rolled back, because a definition or a checkpoint came between,"
                   + " or because it was open for too long; run it again"));
+
+  private static final long READ_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
+  /** A first step comes with the beginning, unless that was found in a log long afterwards. */
+  private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   /** A step that waits, and how much of the budget it takes. */
   private record Waiting(SessionMessage.Operation operation, int cost) {}
@@ -132,8 +138,9 @@ final class SpeculativeTransaction {
     return beginning != null && beginning.readOnly;
   }
 
-  long ageNanos(long now) {
-    return now - begunNanos;
+  /** Whether one that only reads has had its snapshot for long enough. */
+  boolean isStale(long now) {
+    return now - begunNanos > (answers == null ? UNUSED_NANOS_MAX : READ_NANOS_MAX);
   }
 
   boolean isRunning() {

@@ -265,7 +265,7 @@ public final class SqlService implements Service, AutoCloseable {
     if (!database.hasSchema(schema)) {
       return noSchema(schema);
     }
-    if (speculation.wasOverEarly(key) || speculation.reads(key, state.version)) {
+    if (speculation.wasOver(key) || speculation.reads(key, state.version)) {
       return new SqlReply.ReadBegun(state.version);
     }
     speculation.endRead(key);

@@ -99,11 +99,25 @@ class ReadsTest {
 
   /** A snapshot that nobody ends keeps the engine from forgetting old rows. */
   @Test
-  @org.junit.jupiter.api.Disabled("fails")
   void oneThatIsOverDoesNotBeginAgain() throws Exception {
     long version = begin(false);
     service.speculation().end(CLIENT, READ);
     begin(true);
     assertThat(service.speculation().reads(new TransactionKey(CLIENT, READ), version)).isFalse();
+  }
+
+  @Test
+  void oneOfWhichNoStepComesEndsSooner() throws Exception {
+    TransactionKey key = new TransactionKey(CLIENT, READ);
+    long version = begin(true);
+    service.speculation().sweep(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+    assertThat(service.speculation().reads(key, version)).isFalse();
+
+    begin(true);
+    count(0);
+    service.speculation().sweep(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+    assertThat(service.speculation().reads(key, version)).isTrue();
+    service.speculation().sweep(System.nanoTime() + TimeUnit.MINUTES.toNanos(6));
+    assertThat(service.speculation().reads(key, version)).isFalse();
   }
 }

@@ -113,7 +113,7 @@ final class JdbcConnection {
       if (isQuery) {
         try (ResultSet results = statement.getResultSet()) {
           List<SqlColumn> columns = known.columnsOrNull;
-          if (columns == null) {
+          if (columns == null || !JdbcRows.haveTypes(results.getMetaData(), columns)) {
             columns = JdbcRows.columns(results.getMetaData());
             prepared.put(new Key(sql, keys), new Prepared(statement, columns));
           }

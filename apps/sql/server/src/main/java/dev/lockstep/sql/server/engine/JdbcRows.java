@@ -49,6 +49,16 @@ final class JdbcRows {
     return columns;
   }
 
+  /** Whether the columns of an earlier result fit: types may follow those of the parameters. */
+  static boolean haveTypes(ResultSetMetaData metadata, List<SqlColumn> columns)
+      throws SQLException {
+    boolean same = metadata.getColumnCount() == columns.size();
+    for (int i = 0; same && i < columns.size(); i++) {
+      same = columns.get(i).typeName().equals(metadata.getColumnTypeName(i + 1));
+    }
+    return same;
+  }
+
   private static String orEmpty(String text) {
     return text == null ? "" : text;
   }

@@ -302,7 +302,6 @@ abstract class EngineContract {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails")
   void aResultDoesNotDependOnEarlierValuesOfItsStatement() throws SQLException {
     EngineTransaction transaction = engine.begin("", Patience.SHORT);
     for (Object given : List.of(1, "2", 2.5, 1L << 40)) {
