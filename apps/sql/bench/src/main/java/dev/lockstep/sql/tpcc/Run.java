@@ -42,7 +42,13 @@ public final class Run {
     watch.join();
     progress.accept("the consistency conditions are checked");
     return Result.of(
-        label, database.url(), engine, options, all, time.seconds(), Conditions.violated(database));
+        label,
+        database.url().replaceAll("(?i)(password=)[^&;]*", "$1..."),
+        engine,
+        options,
+        all,
+        time.seconds(),
+        Conditions.violated(database));
   }
 
   private static String engine(Database database) throws SQLException {
