@@ -135,4 +135,19 @@ class CrowdsTest {
     first.leave(true);
     second.get();
   }
+
+  @Test
+  void aTurnEndsWhenItsCommitIsSentUnlessVouchersWillBeAskedFor() throws Exception {
+    quarrel();
+    Crowds.Place first = enter(1, 7);
+    first.committing(false);
+    Crowds.Place second = enter(2, 7);
+    first.committed(true);
+
+    CompletableFuture<Void> third = beginning(join(3, 7));
+    second.committing(false);
+    assertWaits(third);
+    second.committing(true);
+    third.get();
+  }
 }

@@ -21,6 +21,8 @@ final class Commit {
     FALSE(failure("40001", "what the master showed is not what the group found; run it again")),
     /** Rolled back: another transaction was committed first that changes the same. */
     CONFLICT(SqlFailure.conflict()),
+    /** Rolled back: a constraint does not hold that is checked at the end. */
+    VIOLATED(failure("23000", "the transaction violates a deferred constraint")),
     /** Rolled back: a step has failed, as the client knows. */
     FAILED(failure("25P02", "a transaction that has failed cannot be committed"));
 
@@ -58,17 +60,41 @@ final class Commit {
 
   Verdict carryOut() {
     TransactionRun run = transaction.continuedOrNull(claims);
-    if (run != null && goOn(run)) {
-      try {
-        run.transaction().commit();
-        return run.hasChanged() ? Verdict.CHANGED : Verdict.UNCHANGED;
-      } catch (SQLException e) {
-        // Deferred constraints are checked by the commit; what follows from it is found out below,
-        // if the engine still has the snapshot. It has, unless it does not work.
-        return afterFailedCommit(e);
-      }
+    if (run != null && run.isUnguarded()) {
+      run = rewoundOrNull(run);
     }
-    return again();
+    if (run == null || !goOn(run)) {
+      return again();
+    }
+    try {
+      return run.finish() == null ? committed(run) : again();
+    } catch (TransactionRun.Disturbed e) {
+      return again();
+    }
+  }
+
+  /** Other replicas may do its steps only now, so that is what counts. */
+  private TransactionRun rewoundOrNull(TransactionRun run) {
+    try {
+      run.transaction().rewind();
+      return newRun(run.transaction());
+    } catch (SQLException e) {
+      return null; // the engine has ended it, and holds the snapshot elsewhere
+    }
+  }
+
+  private TransactionRun newRun(EngineTransaction in) {
+    SpeculativeTransaction.Beginning beginning = transaction.beginning();
+    return new TransactionRun(database, in, beginning.schema(), beginning.circumstances(), false);
+  }
+
+  private Verdict committed(TransactionRun run) {
+    try {
+      run.transaction().commit();
+      return run.hasChanged() ? Verdict.CHANGED : Verdict.UNCHANGED;
+    } catch (SQLException e) {
+      return afterFailedCommit(e);
+    }
   }
 
   /** Does the rest; whether all of it came to what was claimed. */
@@ -111,8 +137,7 @@ final class Commit {
       // First its own locks: others that wait for them could not be stopped on every engine.
       fresh = beginning.transaction().undisturbed();
       speculation.exclusive();
-      TransactionRun run =
-          new TransactionRun(database, fresh, beginning.schema(), beginning.circumstances(), false);
+      TransactionRun run = newRun(fresh);
       for (SqlCommand.Claim claim : claims) {
         StepResult result = next(run, claim);
         if (!matches(result, claim)) {
@@ -124,9 +149,11 @@ final class Commit {
       if (run.isFailed()) {
         return Verdict.FAILED;
       }
-      fresh.commit();
-      fresh = null;
-      return run.hasChanged() ? Verdict.CHANGED : Verdict.UNCHANGED;
+      SqlFailure late = run.finish();
+      if (late != null) {
+        return late.isConflict() ? Verdict.CONFLICT : Verdict.VIOLATED;
+      }
+      return committed(run);
     } catch (TransactionRun.Disturbed e) {
       throw new DatabaseBroken(
           "a statement has no locks or memory, though nothing of Lockstep is in its way", e);

@@ -2,6 +2,7 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.Ordering;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -76,6 +77,8 @@ final class Immediate {
     try {
       TransactionRun run = new TransactionRun(database, transaction, schema, circumstances, false);
       StepResult result = run.next(step, this::draw);
+      SqlFailure late = result.failureOrNull() == null ? run.finish() : null;
+      result = late == null ? result : new StepResult.Failed(late);
       if (result.failureOrNull() != null) {
         if (result.failureOrNull().sqlState().equals("40001") && !alone) {
           // Its snapshot is the newest: it can only have met somebody ahead of the order.

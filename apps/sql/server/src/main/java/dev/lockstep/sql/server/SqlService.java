@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * Speculation}, and again with its COMMIT. A replica that has done just these steps with just these
  * results commits what it has; any other does them now, on the same snapshot, with nothing in the
  * way. Both come to the same: what a transaction reads follows from its snapshot, and what it
- * writes nobody else has written since, or the engine would have refused it.
+ * writes nobody else has written since, or the engine would have refused it. Steps whose results no
+ * lock guards are done again by all.
  */
 public final class SqlService implements Service, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);

@@ -61,6 +61,7 @@ final class TransactionRun {
   private boolean failed;
   private boolean everFailed;
   private boolean changed;
+  private boolean unguarded;
   private int steps;
 
   TransactionRun(
@@ -93,6 +94,14 @@ final class TransactionRun {
   /** Whether a step may have changed something. */
   boolean hasChanged() {
     return changed;
+  }
+
+  /**
+   * Whether a result rests on rows that are not locked and not read from the snapshot: done later,
+   * the step may come to something else.
+   */
+  boolean isUnguarded() {
+    return unguarded;
   }
 
   /** Steps done. */
@@ -140,6 +149,20 @@ final class TransactionRun {
       // A value that cannot be sent, or a driver that stumbles: the same on all replicas.
       steps++;
       return fail(stumbled(e));
+    }
+  }
+
+  /**
+   * After the last step: checks constraints that were deferred.
+   *
+   * @return why it cannot be committed; null if it can
+   */
+  SqlFailure finish() throws Disturbed {
+    try {
+      transaction.checkDeferred();
+      return null;
+    } catch (SQLException e) {
+      return failed(e).failureOrNull();
     }
   }
 
@@ -235,6 +258,7 @@ final class TransactionRun {
       throw Refusals.of("25006", "the transaction may only read");
     }
     database.checkValues(statement);
+    unguarded |= plan.skips();
     return plan;
   }
 
@@ -344,6 +368,8 @@ final class TransactionRun {
       case RELEASE -> transaction.release(savepoint.name());
       default -> {
         transaction.rollbackTo(savepoint.name());
+        unguarded = true; // its locks are free
+
         failed = false;
       }
     }

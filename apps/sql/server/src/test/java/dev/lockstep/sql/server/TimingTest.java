@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * it, and one at its own commit. All must come to the same, for every pair of transactions.
  */
 @Timeout(600)
-@org.junit.jupiter.api.Disabled("fails")
 class TimingTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final String UNDONE = "savepoint; UPDATE p SET v = 9 WHERE id = 1; back";

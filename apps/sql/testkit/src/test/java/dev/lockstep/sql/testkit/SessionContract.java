@@ -403,6 +403,18 @@ abstract class SessionContract {
     assertThat(value(two, "SELECT COUNT(*) FROM t WHERE id > 5")).isEqualTo(0L);
   }
 
+  @Test
+  void aBatchThatFailsHasSeenWhatCameBeforeIt() throws SQLException {
+    one.setAutoCommit(false);
+    run(one, "INSERT INTO t VALUES (9, 0)");
+    one.executeBatch(each("DELETE FROM t WHERE id = ?", 1, 2, 3, 4));
+    assertThatThrownBy(() -> one.executeBatch(each("INSERT INTO t VALUES (?, 0)", 1, 2, 9, 8)))
+        .isInstanceOfSatisfying(
+            java.sql.BatchUpdateException.class,
+            e -> assertThat(e.getLargeUpdateCounts()).containsExactly(1, 1));
+    one.rollback();
+  }
+
   private static List<SqlStatement> each(String sql, Integer... values) {
     return Stream.of(values)
         .map(

@@ -128,7 +128,9 @@ public final class Definitions {
       if (found == null) {
         continue;
       }
-      boolean isDefault = isDefault(tokens, i);
+      // Only defaults of tables' columns are given their values by an INSERT.
+      boolean isDefault =
+          isDefault(tokens, i) && !second.equals("DOMAIN") && !second.equals("VIEW");
       Action action = found.policy().action();
       boolean drawn =
           action != Action.REFUSE

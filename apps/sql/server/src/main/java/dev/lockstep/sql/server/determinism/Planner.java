@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /**
  * Makes plans of statements: the same statement gives the same plan on every replica with the same
@@ -104,6 +105,11 @@ public final class Planner {
       // expression, as Flyway does.
       return make(schema, "SELECT" + sql.substring(tokens.get(0).end()));
     }
+    if (says(tokens, "SKIP", "LOCKED")) {
+      throw new RefusedSql(
+          "0A000",
+          "SKIP LOCKED is not possible in a replicated database, where each replica has other rows locked; leave it out, and run the transaction again after a conflict");
+    }
     Kind kind = kind(tokens);
     if (kind == Kind.DEFINE) {
       return define(sql, tokens, schema);
@@ -133,7 +139,8 @@ public final class Planner {
     if (query == tokens.size()) {
       Rewriter rewriter = new Rewriter(sql);
       rewriter.copyTo(end(tokens));
-      return new Plan(Kind.DEFINE, rewriter.text(), List.of(), Plan.Order.NONE, List.of(), true);
+      return new Plan(
+          Kind.DEFINE, rewriter.text(), List.of(), Plan.Order.NONE, List.of(), true, false);
     }
     int begin = tokens.get(query).begin();
     int data = Definitions.dataAt(tokens);
@@ -273,7 +280,13 @@ public final class Planner {
         rewriter.sources(),
         order,
         rewriter.ids(),
-        Extent.isLimited(sql, tokens, dialect, schema, tables));
+        Extent.isLimited(sql, tokens, dialect, schema, tables),
+        says(tokens, "DO", "NOTHING"));
+  }
+
+  private static boolean says(List<Token> tokens, String word, String next) {
+    return IntStream.range(1, tokens.size())
+        .anyMatch(i -> tokens.get(i - 1).is(word) && tokens.get(i).is(next));
   }
 
   private static void checkOrdered(List<Token> tokens, int at, Rewriter.Found found)

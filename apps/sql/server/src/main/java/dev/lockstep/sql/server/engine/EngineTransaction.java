@@ -77,6 +77,12 @@ public interface EngineTransaction {
   EngineTransaction undisturbed() throws SQLException;
 
   /**
+   * Checks now what the commit would: that may wait and fail as a statement does, and the snapshot
+   * stays.
+   */
+  default void checkDeferred() throws SQLException {}
+
+  /**
    * Commits, and frees what belongs to it.
    *
    * @throws SQLException if it is not committed

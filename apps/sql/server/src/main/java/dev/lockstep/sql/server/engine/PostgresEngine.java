@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.Set;
 import org.postgresql.Driver;
@@ -25,6 +26,7 @@ public final class PostgresEngine extends JdbcEngine {
   private final String url;
   private final PostgresServer serverOrNull;
   private final Properties properties = new Properties();
+  private volatile boolean defers;
 
   /**
    * @param url {@code jdbc:postgresql:...}
@@ -109,6 +111,17 @@ public final class PostgresEngine extends JdbcEngine {
       transaction.rollback();
       throw e;
     }
+  }
+
+  @Override
+  public void define(String schema, String sql) throws SQLException {
+    defers |= sql.toUpperCase(Locale.ROOT).contains("DEFERRED");
+    super.define(schema, sql);
+  }
+
+  /** Whether there may be constraints that are checked at the commit. */
+  boolean defers() {
+    return defers;
   }
 
   @Override

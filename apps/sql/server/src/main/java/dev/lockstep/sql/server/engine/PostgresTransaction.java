@@ -167,6 +167,13 @@ final class PostgresTransaction extends JdbcTransaction {
   }
 
   @Override
+  public void checkDeferred() throws SQLException {
+    if (engine.defers()) {
+      connection().runPrepared(IMPATIENT + "; SET CONSTRAINTS ALL IMMEDIATE");
+    }
+  }
+
+  @Override
   boolean isIntact() throws SQLException {
     return connection().jdbc().unwrap(BaseConnection.class).getTransactionState()
         == TransactionState.OPEN;

@@ -224,6 +224,8 @@ class PlannerTest {
         "CREATE TABLE x (a INT) ENGINE \"evil\"",
         "CREATE LINKED TABLE x ('', '', '', '', 't')",
         "DROP USER x",
+        "CREATE DOMAIN d AS TIMESTAMP DEFAULT NOW()",
+        "SELECT * FROM t FOR UPDATE SKIP LOCKED",
         "WITH a AS (SELECT 1) INSERT INTO n (a) VALUES (1)",
         "SELECT * FROM FINAL TABLE (INSERT INTO n (a) VALUES (1))",
         "SELECT $a$, RAND() $a$ FROM t",
