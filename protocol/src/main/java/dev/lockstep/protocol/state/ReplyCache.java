@@ -218,6 +218,9 @@ public final class ReplyCache implements ReplicatedPart {
 
   /** The same without the body, for requests in sessions. */
   public Message.Reply answer(int viewId, Reference reference) {
+    if (reference.sequence() < 1) {
+      return empty(viewId, reference, Outcome.REFUSED);
+    }
     Session session = sessions.get(reference.session());
     if (session == null || !session.client.equals(reference.client())) {
       boolean toCome = session == null && SessionId.instance(reference.session()) > lastInstance;

@@ -67,6 +67,13 @@ class ReplyCacheTest {
     assertThat(cache.answer(VIEW + 1, one).instance()).isEqualTo(2);
   }
 
+  /** Once it was said to be executed and forgotten. */
+  @Test
+  void aPlaceThatNoSessionHasIsRefusedByItsNameToo() {
+    Request none = ordered(ALICE, script.session(ALICE, 1), 0, "x");
+    assertThat(cache.answer(VIEW, none.reference()).outcome()).isEqualTo(Outcome.REFUSED);
+  }
+
   @Test
   void everythingButOutOfTurnIsAnswered() {
     long s = script.session(ALICE, 1);
