@@ -18,7 +18,7 @@ public final class MessageContext {
   /**
    * Made by replicas, and by tests of services.
    *
-   * @param position of the command among the references of its batch, or -1 for an unordered one
+   * @param position of the command in its batch, or -1 for an unordered one
    */
   public MessageContext(
       BatchContext batch, UUID client, long session, long sequence, int position) {
@@ -48,12 +48,18 @@ public final class MessageContext {
     return client;
   }
 
-  /** The caller's session; 0 for unordered commands. */
+  /**
+   * The session that the caller's proxy has with the group, which the sessions of its application
+   * usually share; 0 for unordered commands.
+   */
   public long session() {
     return session;
   }
 
-  /** Number of the command in its session, from 1. */
+  /**
+   * Number of the command's request in that session, from 1. Commands that were sent together have
+   * the same; {@link #instance} and {@link #position} tell any two apart.
+   */
   public long sequence() {
     return sequence;
   }

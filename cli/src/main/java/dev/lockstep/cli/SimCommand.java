@@ -100,6 +100,9 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--changes", description = "Replicas come and go while the group works.")
   private boolean changes;
 
+  @Option(names = "--bundles", description = "Clients send several calls as one request.")
+  private boolean bundles;
+
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
   private Integer replicas;
 
@@ -191,7 +194,8 @@ final class SimCommand implements Callable<Integer> {
           };
     }
     try {
-      return new Restrictions(replicas, tolerate, drawn, window, adversary, fault, small, changes);
+      return new Restrictions(
+          replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles);
     } catch (IllegalArgumentException e) {
       throw bad(e.getMessage() + "; 'lockstep sim --list' names all");
     }

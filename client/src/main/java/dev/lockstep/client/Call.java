@@ -7,8 +7,8 @@ import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientResult;
+import dev.lockstep.protocol.client.Invocation;
 import dev.lockstep.protocol.message.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,18 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One call of the application on its way through the loop. */
-final class Call {
+final class Call extends Invocation {
   private static final Logger LOG = LoggerFactory.getLogger(Call.class);
 
   final Caller session;
-  final long timeoutMicros;
-  final byte[] operation;
-  final Request.Kind kind;
-  final ReplyComparator comparator;
-  final ReplyExtractor extractor;
   final ReplyListener listener;
   final CompletableFuture<byte[]> future = new CompletableFuture<>();
-  final long startedNanos = System.nanoTime();
+
+  /** What became of it, from its end in the core until its caller is told. */
+  private ClientResult.Status status;
+
+  private byte[] result;
+  private String causeOrNull;
 
   Call(
       Caller session,
@@ -38,39 +38,20 @@ final class Call {
       ReplyComparator comparator,
       ReplyExtractor extractor,
       ReplyListener listener) {
+    super(
+        session.lane(),
+        kind,
+        Objects.requireNonNull(operation, "operation"),
+        ofBytes(comparator, listener),
+        ofBytes(extractor),
+        System.nanoTime() / 1000 + Math.min(session.timeoutMicros(), Long.MAX_VALUE / 2));
     this.session = session;
-    timeoutMicros = session.timeoutMicros();
-    this.operation = Objects.requireNonNull(operation, "operation");
-    this.kind = kind;
-    this.comparator = comparator;
-    this.extractor = extractor;
     this.listener = listener;
   }
 
-  boolean isRead() {
-    return kind == Request.Kind.UNORDERED;
-  }
-
-  /** Has the core make it, in what is left of its time; returns false if nothing is. */
-  boolean giveTo(Client core, long id, long nowNanos) {
-    long left = timeoutMicros - Math.max(0, nowNanos - startedNanos) / 1000;
-    if (left <= 0) {
-      return false;
-    }
-    long handle = session.handle();
-    Bytes bytes = new Bytes(operation);
-    if (kind == Request.Kind.RECONFIGURE) {
-      core.reconfigure(handle, id, bytes, left);
-    } else if (isRead()) {
-      core.invokeUnordered(handle, id, bytes, comparatorOfBytes(), extractorOfBytes(), left);
-    } else {
-      core.invoke(handle, id, bytes, comparatorOfBytes(), extractorOfBytes(), left);
-    }
-    return true;
-  }
-
   /** For the core; null to compare digests. */
-  dev.lockstep.protocol.client.ReplyComparator comparatorOfBytes() {
+  private static dev.lockstep.protocol.client.ReplyComparator ofBytes(
+      ReplyComparator comparator, ReplyListener listener) {
     if (comparator == null) {
       // A listener wants every reply whole, and that is what replicas send when asked for custom
       // comparison.
@@ -88,7 +69,7 @@ final class Call {
   }
 
   /** For the core; null to take any reply of the quorum. */
-  dev.lockstep.protocol.client.ReplyExtractor extractorOfBytes() {
+  private static dev.lockstep.protocol.client.ReplyExtractor ofBytes(ReplyExtractor extractor) {
     if (extractor == null) {
       return null;
     }
@@ -105,16 +86,22 @@ final class Call {
     };
   }
 
+  @Override
+  protected void onEnded(ClientResult.Status how, byte[] resultOrNull) {
+    status = how;
+    result = resultOrNull;
+    causeOrNull = session.proxy().loop().onEnded(this);
+  }
+
   /** Tells the caller, with application code on this thread. */
-  void complete(ClientResult result, boolean sessionRefused) {
-    if (result.status() == ClientResult.Status.EXECUTED) {
-      byte[] value = result.value().array();
-      future.complete(value);
+  void complete() {
+    if (status == ClientResult.Status.EXECUTED) {
+      future.complete(result);
       if (listener != null) {
-        listener.onCompleted(value);
+        listener.onCompleted(result);
       }
     } else {
-      fail(failure(result.status(), sessionRefused));
+      fail(failure());
     }
   }
 
@@ -125,25 +112,15 @@ final class Call {
     }
   }
 
-  private InvocationException failure(ClientResult.Status status, boolean sessionRefused) {
-    boolean late = (System.nanoTime() - startedNanos) / 1000 >= timeoutMicros;
+  private InvocationException failure() {
+    boolean late = System.nanoTime() / 1000 >= deadlineMicros();
+    String why = late ? "no quorum of replicas answered in time" : causeOrNull;
     return switch (status) {
       case MAY_EXECUTE ->
-          new InvocationTimeoutException(
-              Outcome.MAY_EXECUTE,
-              "no quorum of replicas answered in time; the operation may still be executed");
+          failure(late, Outcome.MAY_EXECUTE, why, "the operation may still be executed");
       case NOT_EXECUTED ->
-          late
-              ? new InvocationTimeoutException(
-                  Outcome.NOT_EXECUTED,
-                  "no quorum of replicas answered in time; the operation was not executed and will"
-                      + " not be")
-              : new InvocationException(
-                  Outcome.NOT_EXECUTED,
-                  sessionRefused
-                      ? "the group has no room for another session of this client; the operation"
-                          + " was not executed"
-                      : "the operation was not executed and will not be");
+          failure(
+              late, Outcome.NOT_EXECUTED, why, "the operation was not executed and will not be");
       case FORGOTTEN ->
           new InvocationException(
               Outcome.EXECUTED,
@@ -167,5 +144,13 @@ final class Call {
               "the operation is larger than the group allows, or its replicas refuse it");
       case EXECUTED -> throw new IllegalArgumentException("an executed call has not failed");
     };
+  }
+
+  private static InvocationException failure(
+      boolean late, Outcome outcome, String whyOrNull, String known) {
+    String sentence = whyOrNull == null ? known : whyOrNull + "; " + known;
+    return late
+        ? new InvocationTimeoutException(outcome, sentence)
+        : new InvocationException(outcome, sentence);
   }
 }

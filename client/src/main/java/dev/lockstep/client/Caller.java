@@ -4,6 +4,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
+import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,8 @@ public abstract sealed class Caller implements Invoker
   /** The client that the session belongs to. */
   abstract ServiceProxy proxy();
 
-  /** What the proxy calls the session. */
-  abstract long handle();
+  /** What keeps the session's calls in order. */
+  abstract Lane lane();
 
   /** Whether the session takes no more calls. */
   abstract boolean isOver();

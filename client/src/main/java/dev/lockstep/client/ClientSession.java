@@ -1,18 +1,22 @@
 package dev.lockstep.client;
 
+import dev.lockstep.protocol.client.Lane;
+
 /**
- * A session of its own within a proxy: its calls are executed in their order, independently of
- * those of other sessions. Cheap; as many as the group's limits allow. Safe for any number of
+ * A session of its own within a proxy: its calls are executed in their order, and do not wait
+ * behind those that other sessions have queued. It costs the group nothing: calls of all sessions
+ * of a proxy travel together. Only one that uses comparators, extractors or listeners, or had a
+ * call refused, takes one of the sessions that the group's limits allow. Safe for any number of
  * threads.
  */
 public final class ClientSession extends Caller implements AutoCloseable {
   private final ServiceProxy proxy;
-  private final long handle;
+  private final Lane lane;
   private volatile boolean closed;
 
   ClientSession(ServiceProxy proxy, long handle) {
     this.proxy = proxy;
-    this.handle = handle;
+    lane = new Lane(handle);
   }
 
   @Override
@@ -21,8 +25,8 @@ public final class ClientSession extends Caller implements AutoCloseable {
   }
 
   @Override
-  long handle() {
-    return handle;
+  Lane lane() {
+    return lane;
   }
 
   @Override
@@ -42,6 +46,6 @@ public final class ClientSession extends Caller implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    proxy.closeSession(handle);
+    proxy.loop().closeSession(lane);
   }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.client;
 
+import dev.lockstep.protocol.client.Lane;
+
 /** A session whose calls have another timeout. */
 final class Hurried extends Caller {
   private final Caller session;
@@ -16,8 +18,8 @@ final class Hurried extends Caller {
   }
 
   @Override
-  long handle() {
-    return session.handle();
+  Lane lane() {
+    return session.lane();
   }
 
   @Override

@@ -7,9 +7,11 @@ import dev.lockstep.network.ReplicaLinks;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.client.Bundler;
 import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientActions;
 import dev.lockstep.protocol.client.ClientResult;
+import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
@@ -17,10 +19,8 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.view.View;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +29,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,31 +44,39 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   /** A timer fires no sooner than this after it is set, in microseconds. */
   private static final long TIMER_GRAIN = 1_000;
 
-  private static final ClientResult NOT_EXECUTED =
-      ClientResult.of(ClientResult.Status.NOT_EXECUTED);
+  private static final String CLOSED = "the proxy is closed";
+
+  /** Of the session with the group that the proxy's sessions share. */
+  static final long SHARED_HANDLE = 0;
 
   private final EventLoop loop;
   private final CodecLimits limits;
-  private final Consumer<Call> onDone;
+  private final IntConsumer onDone;
   private final LongAdder badMessages = new LongAdder();
 
   private final Queue<Call> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
   private final KnownGroup group;
-  private final Backlog backlog;
   private Client client;
+  private Bundler bundler;
   private ReplicaLinks links;
   private PushListener pushListener;
 
-  private final Map<Long, Call> calls = new HashMap<>();
   private final Set<Long> handles = new HashSet<>();
   private final Set<Long> lost = new HashSet<>();
   private final Set<Long> refused = new HashSet<>();
-  private final List<Runnable> told = new ArrayList<>();
-  private long nextCall;
   private boolean inBundle;
-  private long turnNanos;
+
+  /**
+   * For the application, at the end of the turn: replies and pushes, then calls that have ended.
+   */
+  private final List<Runnable> told = new ArrayList<>();
+
+  private final List<Call> ended = new ArrayList<>();
+
+  /** Why the calls end that end now, if their callers cannot know. */
+  private String causeOrNull;
 
   /** No new calls are taken. */
   private boolean closing;
@@ -76,7 +84,6 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   /** Nothing happens any more. */
   private boolean closed;
 
-  private int toClose;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private long timerAt = Long.MAX_VALUE;
 
@@ -86,13 +93,12 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private byte[] encoded;
 
   /**
-   * @param onDone told of each call when its caller has been, on the loop
+   * @param onDone told how many calls have ended, before their callers are
    */
-  ProxyLoop(EventLoop loop, KnownGroup group, Consumer<Call> onDone) {
+  ProxyLoop(EventLoop loop, KnownGroup group, IntConsumer onDone) {
     this.loop = loop;
     this.group = group;
     limits = group.view().codecLimits();
-    backlog = new Backlog(group.view().limits().clientInFlight(), this::invoke);
     this.onDone = onDone;
   }
 
@@ -101,6 +107,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     loop.execute(
         () -> {
           client = core.apply(this);
+          bundler = new Bundler(client, SHARED_HANDLE, this::open);
           links.start();
           // Behind the first endpoints, which it may replace.
           executes(
@@ -131,15 +138,16 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     executes(() -> pushListener = listener);
   }
 
-  void closeSession(long handle) {
+  void closeSession(Lane lane) {
     executes(
         () ->
             guarded(
                 () -> {
-                  if (!closing && handles.contains(handle)) {
-                    enter();
-                    client.closeSession(handle);
-                    endWaiting(handle);
+                  if (!closing) {
+                    take();
+                    because("the session is closed", () -> bundler.close(lane));
+                    client.closeSession(lane.handle());
+                    refused.remove(lane.handle());
                   }
                 }));
   }
@@ -158,8 +166,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     if (!inBundle) {
       inBundle = true;
       executes(() -> guarded(this::endOfBundle));
-      turnNanos = System.nanoTime();
-      client.onTime(turnNanos / 1000, System.currentTimeMillis() * 1000);
+      client.onTime(System.nanoTime() / 1000, System.currentTimeMillis() * 1000);
     }
   }
 
@@ -204,7 +211,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       }
     }
     lost.clear();
-    backlog.refill();
+    bundler.endTurn();
     client.endTurn();
     inBundle = false;
     links.flush();
@@ -215,23 +222,32 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   /** Application code runs here: it may throw, and it may submit calls. */
   private void tell() {
-    if (told.isEmpty()) {
-      return;
+    if (!told.isEmpty()) {
+      List<Runnable> now = List.copyOf(told);
+      told.clear();
+      now.forEach(ProxyLoop::callBack);
     }
-    List<Runnable> now = List.copyOf(told);
-    told.clear();
-    for (Runnable each : now) {
-      try {
-        each.run();
-      } catch (Throwable e) {
-        // An Error of one callback must not cost the others their results.
-        LOG.warn("a callback of the application threw", e);
+    if (!ended.isEmpty()) {
+      Call[] now = ended.toArray(new Call[0]);
+      ended.clear();
+      onDone.accept(now.length);
+      for (Call call : now) {
+        callBack(call::complete);
       }
     }
   }
 
+  private static void callBack(Runnable application) {
+    try {
+      application.run();
+    } catch (Throwable e) {
+      // An Error of one callback must not cost the others their results.
+      LOG.warn("a callback of the application threw", e);
+    }
+  }
+
   private void arm() {
-    long deadline = client.nextDeadline();
+    long deadline = Math.min(client.nextDeadline(), bundler.nextDeadline());
     if (deadline < timerAt) {
       timerAt = deadline;
       long delay = Math.max(TIMER_GRAIN, deadline - System.nanoTime() / 1000);
@@ -252,30 +268,21 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       failSubmitted();
       return;
     }
-    guarded(
-        () -> {
-          enter();
-          for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
-            if (call.isRead()) {
-              invoke(call);
-            } else {
-              backlog.add(call);
-            }
-          }
-        });
+    guarded(this::take);
   }
 
-  private void invoke(Call call) {
-    long id = nextCall++;
-    calls.put(id, call);
-    long handle = call.session.handle();
+  private void take() {
+    enter();
+    for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
+      bundler.add(call);
+    }
+  }
+
+  private void open(long handle) {
     if (handles.add(handle)) {
       client.openSession(handle);
     } else if (refused.remove(handle)) {
       client.reopenSession(handle);
-    }
-    if (!call.giveTo(client, id, turnNanos)) {
-      completed(id, NOT_EXECUTED);
     }
   }
 
@@ -352,25 +359,19 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   @Override
   public void completed(long id, ClientResult result) {
-    Call call = calls.remove(id);
-    if (!call.isRead()) {
-      backlog.onEnded(call);
-    }
-    complete(call, result);
+    bundler.onCompleted(id, result);
   }
 
-  /** What waited behind calls that ended with their session must not be executed without them. */
-  private void endWaiting(long handle) {
-    backlog.remove(handle).forEach(call -> complete(call, NOT_EXECUTED));
+  /** The caller is to be told; returns why the call has ended, or null. */
+  String onEnded(Call call) {
+    ended.add(call);
+    return causeOrNull;
   }
 
-  private void complete(Call call, ClientResult result) {
-    boolean sessionRefused = refused.contains(call.session.handle());
-    told.add(
-        () -> {
-          onDone.accept(call);
-          call.complete(result, sessionRefused);
-        });
+  private void because(String cause, Runnable ending) {
+    causeOrNull = cause;
+    ending.run();
+    causeOrNull = null;
   }
 
   @Override
@@ -381,7 +382,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   @Override
   public void sessionLost(long handle) {
     lost.add(handle);
-    endWaiting(handle);
+    because("the session is over", () -> bundler.onSessionOver(handle));
   }
 
   @Override
@@ -389,14 +390,19 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     LOG.warn("the group has no room for another session of this client");
     if (client.sessionOf(handle) == 0) {
       refused.add(handle);
-      endWaiting(handle);
+      because(
+          "the group has no room for another session of this client",
+          () -> bundler.onSessionOver(handle));
     }
   }
 
   @Override
   public void replied(long id, int replica, Outcome outcome, Bytes result) {
-    Call call = calls.get(id);
-    if (call.listener != null && outcome == Outcome.EXECUTED && result != null) {
+    Call call = (Call) bundler.firstOf(id);
+    if (call.listener != null
+        && !call.future.isDone()
+        && outcome == Outcome.EXECUTED
+        && result != null) {
       told.add(() -> call.listener.onReply(replica, result.array()));
     }
   }
@@ -432,24 +438,18 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     closing = true;
     loop.schedule(this::end, patienceMillis, TimeUnit.MILLISECONDS);
     enter();
-    toClose = handles.size();
-    for (long handle : List.copyOf(handles)) {
-      client.closeSession(handle);
-      endWaiting(handle);
-    }
+    because(CLOSED, bundler::close);
+    List.copyOf(handles).forEach(client::closeSession);
     maybeEnd();
   }
 
   @Override
   public void sessionClosed(long handle) {
     handles.remove(handle);
-    if (closing) {
-      toClose--;
-    }
   }
 
   private void maybeEnd() {
-    if (closing && toClose <= 0) {
+    if (closing && handles.isEmpty()) {
       // Not within an event of the core.
       executes(this::end);
     }
@@ -461,16 +461,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     }
     closed = true;
     links.close();
-    for (Call call : calls.values()) {
-      told.add(
-          () ->
-              failed(
-                  call,
-                  InvocationException.Outcome.MAY_EXECUTE,
-                  "the proxy is closed; the operation may still be executed"));
-    }
-    calls.clear();
-    handles.forEach(this::endWaiting);
+    because(CLOSED, bundler::close);
     tell();
     failSubmitted();
     over.complete(null);
@@ -478,19 +469,14 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   private void failSubmitted() {
     for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
-      failed(
-          call,
-          InvocationException.Outcome.NOT_EXECUTED,
-          "the proxy is closed; the operation was not executed");
-    }
-  }
-
-  private void failed(Call call, InvocationException.Outcome outcome, String sentence) {
-    onDone.accept(call);
-    try {
-      call.fail(new InvocationException(outcome, sentence));
-    } catch (Throwable e) {
-      LOG.warn("a callback of the application threw", e);
+      Call failed = call;
+      onDone.accept(1);
+      callBack(
+          () ->
+              failed.fail(
+                  new InvocationException(
+                      InvocationException.Outcome.NOT_EXECUTED,
+                      CLOSED + "; the operation was not executed")));
     }
   }
 }

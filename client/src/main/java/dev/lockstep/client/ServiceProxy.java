@@ -22,6 +22,7 @@ import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientConfig;
+import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.rules.Rules;
@@ -54,8 +55,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * }</pre>
  */
 public final class ServiceProxy extends Caller implements AutoCloseable {
-  private static final long DEFAULT_SESSION = 0;
-
   /** How long replicas have to confirm that sessions are closed. */
   private static final long CLOSE_MILLIS = 1000;
 
@@ -65,7 +64,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   private final long callTimeoutMicros;
   private final UUID id;
   private final NetworkCounters networkCounters;
-  private final AtomicLong nextHandle = new AtomicLong(DEFAULT_SESSION + 1);
+  private final AtomicLong nextHandle = new AtomicLong(ProxyLoop.SHARED_HANDLE + 1);
+  private final Lane lane = new Lane(nextHandle.getAndIncrement());
 
   private ServiceProxy(Builder builder) {
     ClusterConfig cluster = builder.cluster;
@@ -81,8 +81,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     ClusterVerifier verifier = cluster.verifier();
     Contacts contacts = new Contacts(cluster, known, verifier);
     proxyLoop =
-        new ProxyLoop(
-            loop, new KnownGroup(view, contacts, builder.views), call -> inFlight.release());
+        new ProxyLoop(loop, new KnownGroup(view, contacts, builder.views), inFlight::release);
     ReplicaLinks links =
         new ReplicaLinks(
             loop,
@@ -200,7 +199,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     return networkCounters;
   }
 
-  /** A session of its own within this proxy, opened by its first call. */
+  /** A session of its own within this proxy. */
   public ClientSession openSession() {
     return new ClientSession(this, nextHandle.getAndIncrement());
   }
@@ -216,8 +215,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   }
 
   @Override
-  long handle() {
-    return DEFAULT_SESSION;
+  Lane lane() {
+    return lane;
   }
 
   /** The loop knows. */
@@ -270,7 +269,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     if (call.session.isOver()) {
       throw sessionIsOver();
     }
-    awaitRoom(call.timeoutMicros);
+    awaitRoom(call.session.timeoutMicros());
     proxyLoop.submit(call);
     try {
       return call.future.get();
@@ -298,10 +297,6 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
       throw new InvocationException(
           Outcome.NOT_EXECUTED, "interrupted before the operation was sent");
     }
-  }
-
-  void closeSession(long handle) {
-    proxyLoop.closeSession(handle);
   }
 
   /**

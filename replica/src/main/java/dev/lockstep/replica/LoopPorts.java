@@ -231,7 +231,7 @@ final class LoopPorts implements Actions {
 
   @Override
   public void deliver(Delivery delivery) {
-    counters.delivered(delivery.commands().size());
+    counters.delivered(delivery.size());
     toExecute.add(new ServiceExecutor.Batch(delivery));
   }
 

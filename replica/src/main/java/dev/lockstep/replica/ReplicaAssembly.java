@@ -134,6 +134,7 @@ final class ReplicaAssembly {
               given.service,
               given.state,
               given.replier,
+              view.limits().replyCacheBytes(),
               counters,
               threads.named("service"),
               results -> loop.execute(() -> protocol.onResults(results)),

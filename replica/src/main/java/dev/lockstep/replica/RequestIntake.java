@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
@@ -14,6 +15,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.View;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -112,8 +114,13 @@ final class RequestIntake {
 
   private boolean isWanted(Request request) {
     try {
-      return requestVerifierOrNull.isValid(
-          ServiceExecutor.uuid(request.client()), request.operation().array());
+      UUID client = ServiceExecutor.uuid(request.client());
+      for (byte[] command : Bundle.commands(request)) {
+        if (!requestVerifierOrNull.isValid(client, command)) {
+          return false;
+        }
+      }
+      return true;
     } catch (Throwable e) {
       // The application's code, on bytes that a client chose: what it cannot judge is refused, also
       // if it takes more stack than there is.

@@ -7,6 +7,7 @@ import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
@@ -16,6 +17,7 @@ import dev.lockstep.storage.CheckpointReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,7 @@ final class ServiceExecutor {
   private final Executable service;
   private final Recoverable state;
   private final Replier replier;
+  private final int resultBytes;
   private final ReplicaCounters counters;
   private final Consumer<List<Result>> done;
   private final Consumer<String> onFatal;
@@ -92,6 +95,7 @@ final class ServiceExecutor {
   /**
    * @param state of the service
    * @param replier may be null
+   * @param resultBytes of the longest result that can be sent
    * @param threads makes the one thread
    * @param done called on the executor's thread with the results of each bundle
    * @param onFatal called when the service failed in a way that may differ between replicas
@@ -101,6 +105,7 @@ final class ServiceExecutor {
       Executable service,
       Recoverable state,
       Replier replier,
+      int resultBytes,
       ReplicaCounters counters,
       ThreadFactory threads,
       Consumer<List<Result>> done,
@@ -109,6 +114,7 @@ final class ServiceExecutor {
     this.service = service;
     this.state = state;
     this.replier = replier;
+    this.resultBytes = resultBytes;
     this.counters = counters;
     this.done = done;
     this.onFatal = onFatal;
@@ -245,17 +251,19 @@ final class ServiceExecutor {
     MessageContext context =
         new MessageContext(
             last, uuid(query.client()), query.request().session(), query.request().sequence(), -1);
-    byte[] command = query.request().operation().array();
-    byte[] result = null;
+    Bytes result = Bundle.execute(query.request(), command -> read(command, context), resultBytes);
+    return new Read(query.client(), query.request(), query.replier(), hashed(result));
+  }
+
+  private byte[] read(byte[] command, MessageContext context) {
     try {
-      result =
-          service instanceof SingleExecutable single
-              ? single.executeUnordered(command, context)
-              : ((BatchExecutable) service).executeUnordered(command, context);
+      return service instanceof SingleExecutable single
+          ? single.executeUnordered(command, context)
+          : ((BatchExecutable) service).executeUnordered(command, context);
     } catch (Throwable e) {
       onException(context, e);
+      return null;
     }
-    return new Read(query.client(), query.request(), query.replier(), hashed(result));
   }
 
   private Executed executeBatch(Delivery delivery) {
@@ -266,70 +274,78 @@ final class ServiceExecutor {
             delivery.leader(),
             delivery.timestampMicros(),
             delivery.nonceSeed().a());
-    List<Delivery.Command> commands = delivery.commands();
-    if (commands.isEmpty()) {
+    if (delivery.commands().isEmpty()) {
       return new Executed(delivery.instance(), List.of(), List.of());
     }
+    byte[][] commands = new byte[delivery.size()][];
+    List<MessageContext> contexts = unpack(delivery, commands);
     Outbox outbox = replier == null ? null : new Outbox();
-    List<ServiceResult> results = new ArrayList<>(commands.size());
-    if (service instanceof SingleExecutable single) {
-      for (Delivery.Command command : commands) {
-        MessageContext context = context(command);
-        byte[] result = null;
-        try {
-          result = single.executeOrdered(command.request().operation().array(), context);
-        } catch (Throwable e) {
-          onException(context, e);
-        }
-        results.add(replied(command, context, result, outbox));
+    byte[][] together =
+        service instanceof BatchExecutable all ? executeTogether(all, commands, contexts) : null;
+    byte[][] replies = new byte[commands.length][];
+    List<ServiceResult> results = new ArrayList<>(delivery.commands().size());
+    int next = 0;
+    for (Delivery.Command each : delivery.commands()) {
+      int first = next;
+      for (; next < first + each.request().commands(); next++) {
+        MessageContext context = contexts.get(next);
+        byte[] result = together == null ? execute(commands[next], context) : together[next];
+        replies[next] = replied(commands[next], context, result, outbox);
       }
-    } else {
-      executeTogether((BatchExecutable) service, commands, results, outbox);
+      results.add(hashed(Bundle.result(each.request(), replies, first, resultBytes)));
+      Arrays.fill(replies, first, next, null); // long results are not to be held twice
     }
     return new Executed(delivery.instance(), results, outbox == null ? List.of() : outbox.pushes);
   }
 
-  private void executeTogether(
-      BatchExecutable together,
-      List<Delivery.Command> commands,
-      List<ServiceResult> results,
-      Outbox outbox) {
-    byte[][] operations = new byte[commands.size()][];
-    List<MessageContext> contexts = new ArrayList<>(commands.size());
-    for (int i = 0; i < operations.length; i++) {
-      operations[i] = commands.get(i).request().operation().array();
-      contexts.add(context(commands.get(i)));
+  /** Fills in the commands of all requests, and returns their contexts. */
+  private List<MessageContext> unpack(Delivery delivery, byte[][] commands) {
+    List<MessageContext> contexts = new ArrayList<>(commands.length);
+    int bundled = 0;
+    for (Delivery.Command each : delivery.commands()) {
+      UUID client = uuid(each.client());
+      int position = each.index() + bundled;
+      for (byte[] command : Bundle.commands(each.request())) {
+        commands[contexts.size()] = command;
+        contexts.add(new MessageContext(last, client, each.session(), each.sequence(), position++));
+      }
+      bundled += each.request().commands() - 1;
     }
-    byte[][] replies = new byte[0][];
+    return contexts;
+  }
+
+  private byte[] execute(byte[] command, MessageContext context) {
     try {
-      replies = together.executeOrdered(operations, contexts);
+      return ((SingleExecutable) service).executeOrdered(command, context);
+    } catch (Throwable e) {
+      onException(context, e);
+      return null;
+    }
+  }
+
+  /** Returns as many results as there are commands, whatever the service does. */
+  private byte[][] executeTogether(
+      BatchExecutable together, byte[][] commands, List<MessageContext> contexts) {
+    byte[][] results = null;
+    try {
+      results = together.executeOrdered(commands.clone(), List.copyOf(contexts));
     } catch (Throwable e) {
       onException(contexts.get(0), e);
     }
-    for (int i = 0; i < operations.length; i++) {
-      byte[] result = replies != null && i < replies.length ? replies[i] : null;
-      results.add(replied(commands.get(i), contexts.get(i), result, outbox));
-    }
+    return results == null ? new byte[commands.length][] : Arrays.copyOf(results, commands.length);
   }
 
-  private MessageContext context(Delivery.Command command) {
-    return new MessageContext(
-        last, uuid(command.client()), command.session(), command.sequence(), command.index());
-  }
-
-  private ServiceResult replied(
-      Delivery.Command command, MessageContext context, byte[] result, Outbox outbox) {
+  private byte[] replied(byte[] command, MessageContext context, byte[] result, Outbox outbox) {
     if (outbox == null) {
-      return hashed(result);
+      return result;
     }
     outbox.begin(context);
-    byte[] reply = result;
     try {
-      reply = replier.reply(context, command.request().operation().array(), result, outbox);
+      return replier.reply(context, command, result, outbox);
     } catch (Throwable e) {
       onException(context, e);
+      return result;
     }
-    return hashed(reply);
   }
 
   /**
@@ -351,10 +367,8 @@ final class ServiceExecutor {
   }
 
   /** Hashed here, so that a large result costs the service's thread and not the protocol. */
-  private static ServiceResult hashed(byte[] result) {
-    return result == null || result.length == 0
-        ? ServiceResult.EMPTY
-        : ServiceResult.of(new Bytes(result));
+  private static ServiceResult hashed(Bytes result) {
+    return result.length() == 0 ? ServiceResult.EMPTY : ServiceResult.of(result);
   }
 
   private static Bytes bytes(byte[] array) {

@@ -408,6 +408,7 @@ class CheckpointHostTest {
             service,
             new Reader(1, ""),
             null,
+            1 << 20,
             new ReplicaCounters(0),
             Thread::new,
             results -> {},

@@ -168,6 +168,7 @@ class ProtocolLoopTest {
             service,
             service,
             null,
+            1 << 20,
             counters,
             Thread::new,
             results -> turns.loop().execute(() -> protocol.onResults(results)),

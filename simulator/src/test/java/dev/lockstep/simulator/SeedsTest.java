@@ -33,6 +33,12 @@ class SeedsTest {
   }
 
   @Test
+  void soAreRunsWithBundles() {
+    assertThat(run(1, 10, Restrictions.free().withBundles()).failures()).isEmpty();
+    assertThat(run(1, 30, Restrictions.smallRuns().withBundles()).failures()).isEmpty();
+  }
+
+  @Test
   @Tag("slow")
   void soAreManyMore() {
     assertThat(run(31, 400, Restrictions.free()).failures()).isEmpty();

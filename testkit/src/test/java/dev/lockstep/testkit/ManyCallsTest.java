@@ -9,8 +9,11 @@ import dev.lockstep.client.Caller;
 import dev.lockstep.client.ClientSession;
 import dev.lockstep.client.ServiceProxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,40 @@ class ManyCallsTest {
     List<CompletableFuture<byte[]>> calls = call(proxy, 2 * CALLS);
     assertThat(position(call(proxy.openSession(), 1).get(0))).isLessThan(CALLS);
     assertThat(calls.stream().map(ManyCallsTest::position).toList()).isSorted();
+  }
+
+  @Test
+  void callsOfManySessionsTravelTogetherAndOneThatIsRefusedCostsNoOther() {
+    Set<String> places = ConcurrentHashMap.newKeySet();
+    Set<String> requests = ConcurrentHashMap.newKeySet();
+    try (LocalCluster<InvocationTest.Journal> strict =
+        LocalCluster.builder(4, 1, InvocationTest.Journal::new)
+            .requestVerifier((client, command) -> command.length > 0)
+            .replier(
+                (context, command, result, outbox) -> {
+                  places.add(context.instance() + " " + context.position());
+                  requests.add(context.session() + " " + context.sequence());
+                  return result;
+                })
+            .start()) {
+      List<List<CompletableFuture<byte[]>>> calls = new ArrayList<>();
+      CompletableFuture<byte[]> refused = null;
+      for (int i = 0; i < 30; i++) {
+        ClientSession session = strict.client().openSession();
+        calls.add(new ArrayList<>(call(session, 50)));
+        refused = i == 20 ? session.invokeOrderedAsync(new byte[0]) : refused;
+        calls.get(i).addAll(call(session, 50));
+      }
+      List<List<Integer>> positions =
+          calls.stream().map(own -> own.stream().map(ManyCallsTest::position).toList()).toList();
+      assertThat(positions).allSatisfy(own -> assertThat(own).isSorted());
+      assertThat(positions.stream().flatMap(List::stream).sorted().toList())
+          .isEqualTo(IntStream.rangeClosed(1, 3000).boxed().toList());
+      assertThat(refused.handle((result, e) -> ((InvocationException) e).outcome()).join())
+          .isEqualTo(Outcome.REFUSED);
+      assertThat(places).hasSize(3000);
+      assertThat(requests).hasSizeLessThan(1500);
+    }
   }
 
   @Test

@@ -20,7 +20,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class GreetingTest {
-  private static final Path GOLDEN = Path.of("src/test/resources/golden/greetings-v4.txt");
+  private static final Path GOLDEN = Path.of("src/test/resources/golden/greetings-v5.txt");
   private static final GroupId CLUSTER =
       new GroupId(new Digest(0x0102030405060708L, 2, 3, -1), new Digest(4, 5, 6, 7));
 
@@ -37,11 +37,11 @@ class GreetingTest {
   }
 
   /**
-   * The bytes of version 2. Other processes send them, so a difference needs a new version. Written
-   * only with {@code -Dlockstep.writeGolden}.
+   * The bytes of this version. Other processes send them, so a difference needs a new version.
+   * Written only with {@code -Dlockstep.writeGolden}.
    */
   @Test
-  void theBytesAreThoseOfVersionTwo() throws IOException {
+  void theBytesAreThoseOfThisVersion() throws IOException {
     List<String> lines =
         greetings().stream()
             .map(greeting -> greeting + " " + HexFormat.of().formatHex(greeting.encode()))

@@ -46,30 +46,49 @@ final class Calls {
       ReplyComparator comparator,
       ReplyExtractor extractor,
       long timeoutMicros) {
+    order(session, single(call, operation, comparator, extractor, timeoutMicros));
+  }
+
+  private Pending.Call single(
+      long call,
+      Bytes operation,
+      ReplyComparator comparator,
+      ReplyExtractor extractor,
+      long timeoutMicros) {
     long deadline = sender.after(timeoutMicros);
-    order(
-        session,
-        new Pending.Call(call, Request.Kind.ORDERED, operation, comparator, extractor, deadline));
+    return new Pending.Call(
+        call, Request.Kind.ORDERED, operation, 1, comparator, extractor, deadline);
   }
 
   /** Asks for another view. */
   void reconfigure(Session session, long call, Bytes operation, long timeoutMicros) {
     long deadline = sender.after(timeoutMicros);
     order(
-        session, new Pending.Call(call, Request.Kind.RECONFIGURE, operation, null, null, deadline));
+        session,
+        new Pending.Call(call, Request.Kind.RECONFIGURE, operation, 1, null, null, deadline));
   }
 
-  private void order(Session session, Pending.Call made) {
-    boolean sendable = session != null && session.queue.isEmpty() && hasWindow(session);
+  void order(Session session, Pending.Call made) {
+    boolean sendable = isSendable(session);
     if (!isTaken(session, made, sendable)) {
       return;
     }
-    if (sendable && waiting.isEmpty() && waitingReads.isEmpty() && sender.hasRoom(made)) {
+    if (sendable && !isAnyWaiting() && sender.hasRoom(made)) {
       launch(sender.make(session, Request.Kind.ORDERED, made));
     } else {
       enqueue(session, made);
       sendQueued(session);
     }
+  }
+
+  /** Whether the session's next call needs nothing but room. */
+  boolean isSendable(Session sessionOrNull) {
+    return sessionOrNull != null && sessionOrNull.queue.isEmpty() && hasWindow(sessionOrNull);
+  }
+
+  /** Whether calls wait for room, which come before any new one. */
+  boolean isAnyWaiting() {
+    return !waiting.isEmpty() || !waitingReads.isEmpty();
   }
 
   /** A read, for which a session that is not open yet will do. */
@@ -80,14 +99,10 @@ final class Calls {
       ReplyComparator comparator,
       ReplyExtractor extractor,
       long timeoutMicros) {
-    Pending.Call made =
-        new Pending.Call(
-            call,
-            Request.Kind.ORDERED,
-            operation,
-            comparator,
-            extractor,
-            sender.after(timeoutMicros));
+    read(session, single(call, operation, comparator, extractor, timeoutMicros));
+  }
+
+  void read(Session session, Pending.Call made) {
     if (!isTaken(session, made, false)) {
       return;
     }
@@ -108,6 +123,7 @@ final class Calls {
             0,
             nextRead++,
             read.call.operation(),
+            read.call.commands(),
             Bytes.EMPTY));
   }
 
@@ -150,7 +166,7 @@ final class Calls {
 
   /** Sends what waits for room under the limits of the client: reads and sessions in turn. */
   void sendWaiting() {
-    boolean any = !waiting.isEmpty() || !waitingReads.isEmpty();
+    boolean any = isAnyWaiting();
     while (any) {
       any = sendWaitingRead() | sendOfFirstSession();
     }
@@ -210,6 +226,7 @@ final class Calls {
             session.id,
             sequence,
             next.call.operation(),
+            next.call.commands(),
             Bytes.EMPTY));
   }
 
@@ -256,9 +273,14 @@ final class Calls {
     }
   }
 
-  /** A quorum will not let this operation be ordered. Its sequence is used all the same. */
+  /**
+   * A quorum will not let this operation be ordered. Its sequence is used all the same. The
+   * commands of a bundle are sent again, so it ends only with the fence: a faulty leader may have
+   * it ordered until then.
+   */
   void onRefused(Pending pending) {
-    if (pending.call != null) {
+    pending.refused = true;
+    if (pending.call != null && !pending.request.isBundle()) {
       complete(pending, ClientResult.of(Status.REFUSED));
       sender.schedule(pending);
     }
@@ -310,7 +332,7 @@ final class Calls {
       return ClientResult.of(Status.LOST);
     }
     if (sequence > opened.closedLastExecuted()) {
-      return ClientResult.of(Status.NOT_EXECUTED);
+      return ClientResult.of(pending.refused ? Status.REFUSED : Status.NOT_EXECUTED);
     }
     OpenedResult.Held held = opened.heldOrNull(sequence);
     if (held != null && !held.request().equals(pending.request.digest())) {

@@ -241,6 +241,40 @@ public final class Client {
         sessions.getOrNull(handle), call, operation, comparator, extractor, timeoutMicros);
   }
 
+  // ---- for a bundler
+
+  void call(long handle, boolean unordered, Pending.Call call) {
+    if (unordered) {
+      calls.read(sessions.getOrNull(handle), call);
+    } else {
+      calls.order(sessions.getOrNull(handle), call);
+    }
+  }
+
+  RequestSender sender() {
+    return sender;
+  }
+
+  /** Whether an ordered call of the handle needs nothing but {@link #hasRoom} to leave at once. */
+  boolean hasWindow(long handle) {
+    return calls.isSendable(sessions.getOrNull(handle));
+  }
+
+  /** Whether the limits of the view let one more command of so many bytes be under way. */
+  boolean hasRoom(int bytes) {
+    return !calls.isAnyWaiting() && sender.hasRoom(1, bytes);
+  }
+
+  /** The first call of the handle that was sent and may still be executed; else the highest id. */
+  long oldestCall(long handle) {
+    Session session = sessions.getOrNull(handle);
+    return session == null || session.outstanding.isEmpty()
+        ? Long.MAX_VALUE
+        : session.outstanding.firstEntry().getValue().callId;
+  }
+
+  // ---- replicas
+
   /** The channel to the replica was made anew; what was sent on the old one may be lost. */
   public void onReconnect(int replica) {
     sender.resendTo(replica);

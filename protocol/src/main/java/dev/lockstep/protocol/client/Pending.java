@@ -10,6 +10,7 @@ final class Pending {
    * What a caller wants.
    *
    * @param kind ORDERED, or RECONFIGURE, which has its place among the others
+   * @param commands 1, or how many there are in the operation, which is a bundle then
    * @param comparator null to compare digests
    * @param extractor null to take any result of the quorum
    * @param deadlineMicros when the caller gets an answer in any case
@@ -18,6 +19,7 @@ final class Pending {
       long id,
       Request.Kind kind,
       Bytes operation,
+      int commands,
       ReplyComparator comparator,
       ReplyExtractor extractor,
       long deadlineMicros) {
@@ -36,6 +38,9 @@ final class Pending {
 
   /** Null for an OPEN, and when its caller has been answered. */
   Call call;
+
+  /** What the host calls it, also when its caller has been answered; -1 for what is no call. */
+  final long callId;
 
   /** Null while it is queued, or an OPEN that waits before it is sent anew. */
   Request request;
@@ -71,6 +76,9 @@ final class Pending {
   /** A quorum has answered, if only with digests. */
   boolean answered;
 
+  /** A quorum has refused it. */
+  boolean refused;
+
   /** A BUSY has delayed the next retry already. */
   boolean delayed;
 
@@ -87,6 +95,7 @@ final class Pending {
     this.session = session;
     this.kind = kind;
     this.call = call;
+    callId = call == null ? -1 : call.id();
   }
 
   boolean isCustom() {

@@ -6,7 +6,6 @@ import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
-import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
@@ -48,7 +47,7 @@ final class RequestSender {
   /** Everything with a request, by its digest, in the order in which it was sent first. */
   private final Map<Digest, Pending> underWay = new LinkedHashMap<>();
 
-  /** Operations among them, in all sessions, and what they weigh. */
+  /** Commands in them, in all sessions, and what they weigh. */
   private int calls;
 
   private long callBytes;
@@ -162,10 +161,22 @@ final class RequestSender {
    * for several times as much, so they never refuse what keeps to this.
    */
   boolean hasRoom(Pending.Call call) {
-    Limits limits = view.limits();
-    return calls == 0
-        || (calls < limits.clientInFlight()
-            && callBytes + weight(call.operation()) <= limits.clientInFlightBytes());
+    return hasRoom(call.commands(), call.operation().length());
+  }
+
+  /** The same for a request with so many commands, and an operation of so many bytes. */
+  boolean hasRoom(int commands, int bytes) {
+    return calls == 0 || (commands <= commandsRoom() && bytes <= bytesRoom());
+  }
+
+  /** How many more commands the client may have under way. */
+  int commandsRoom() {
+    return view.limits().clientInFlight() - calls;
+  }
+
+  /** How long the operation of one more request may be. */
+  long bytesRoom() {
+    return view.limits().clientInFlightBytes() - callBytes - Request.HOLDING_BYTES;
   }
 
   /** What a replica counts for it, but for a signature. */
@@ -178,7 +189,7 @@ final class RequestSender {
     pending.request = request;
     underWay.put(request.digest(), pending);
     if (pending.kind.isCall()) {
-      calls++;
+      calls += request.commands();
       callBytes += weight(request.operation());
     }
     start(pending);
@@ -378,7 +389,7 @@ final class RequestSender {
     }
     pending.ballot.discard();
     if (pending.kind.isCall()) {
-      calls--;
+      calls -= pending.request.commands();
       callBytes -= weight(pending.request.operation());
     }
   }

@@ -56,7 +56,7 @@ public final class Elements {
   // ---- requests -----------------------------------------------------------------------------
 
   static void putRequest(Encoder out, Request request) {
-    out.u8(request.kind().ordinal())
+    out.u8(request.kindByte())
         .i64(request.client().high())
         .i64(request.client().low())
         .i64(request.session())
@@ -66,12 +66,21 @@ public final class Elements {
   }
 
   static Request request(Decoder in) throws DecodeException {
-    Request.Kind kind = in.oneOf(KINDS, "kind of request");
+    int kindByte = in.u8();
+    int ordinal = kindByte & ~Request.BUNDLE_BIT;
+    if (ordinal >= KINDS.length) {
+      throw in.refuse("unknown kind of request " + kindByte);
+    }
     ClientId client = client(in);
     long session = in.i64();
     long sequence = in.i64();
     Bytes operation = in.bytes(in.limits().operationBytes(), "operation");
-    return new Request(kind, client, session, sequence, operation, signature(in));
+    int commands = kindByte == ordinal ? 1 : Bundle.count(KINDS[ordinal], operation);
+    if (commands == 0) {
+      throw in.refuse("a malformed bundle");
+    }
+    return new Request(
+        KINDS[ordinal], client, session, sequence, operation, commands, signature(in));
   }
 
   private static ClientId client(Decoder in) throws DecodeException {

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.message;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import java.util.List;
 
 /**
  * A client's request. Its digest covers everything but the signature, and the signature covers the
@@ -11,6 +12,8 @@ import dev.lockstep.protocol.bytes.Encoder;
  * <p>An {@code OPEN} has session 0 and sequence 0; its operation is an encoded {@link OpenSession}.
  * The digest is computed when somebody first asks for it: of the bodies that peers send along, a
  * replica has most already.
+ *
+ * <p>The operation of a call is one command for the service, or a {@link Bundle} of them.
  */
 public final class Request {
   /** What is asked for. {@code UNORDERED} requests never take part in the order. */
@@ -32,8 +35,12 @@ public final class Request {
   /** What it costs to hold a request, besides its body. */
   public static final int HOLDING_BYTES = 128;
 
+  /** Added to the number of its kind where a bundle is written or hashed. */
+  static final int BUNDLE_BIT = 0x80;
+
   private final Kind kind;
   private final Bytes operation;
+  private final int commands;
   private final Bytes signature;
   private final ClientId client;
   private final long session;
@@ -44,7 +51,22 @@ public final class Request {
 
   public Request(
       Kind kind, ClientId client, long session, long sequence, Bytes operation, Bytes signature) {
+    this(kind, client, session, sequence, operation, 1, signature);
+  }
+
+  /**
+   * @param commands 1, or how many there are in the operation, which is a {@link Bundle} then
+   */
+  public Request(
+      Kind kind,
+      ClientId client,
+      long session,
+      long sequence,
+      Bytes operation,
+      int commands,
+      Bytes signature) {
     this.kind = kind;
+    this.commands = commands;
     this.operation = operation;
     this.signature = signature;
     this.client = client;
@@ -55,7 +77,7 @@ public final class Request {
   private Digest hash() {
     return new Encoder(64)
         .label("LOCKSTEP-REQUEST")
-        .u8(kind.ordinal())
+        .u8(kindByte())
         .i64(client.high())
         .i64(client.low())
         .i64(session)
@@ -63,8 +85,31 @@ public final class Request {
         .hashWith(operation);
   }
 
+  int kindByte() {
+    return kind.ordinal() | (isBundle() ? BUNDLE_BIT : 0);
+  }
+
   public Kind kind() {
     return kind;
+  }
+
+  /** For how many it counts in batches and budgets: 1, but for a bundle. */
+  public int commands() {
+    return commands;
+  }
+
+  /** The same of several. */
+  public static int commands(List<Request> requests) {
+    int commands = 0;
+    for (Request request : requests) {
+      commands += request.commands;
+    }
+    return commands;
+  }
+
+  /** Whether its operation is a {@link Bundle}. */
+  public boolean isBundle() {
+    return commands > 1;
   }
 
   public ClientId client() {
@@ -112,7 +157,8 @@ public final class Request {
   }
 
   public Request withSignature(Bytes newSignature) {
-    Request signed = new Request(kind, client, session, sequence, operation, newSignature);
+    Request signed =
+        new Request(kind, client, session, sequence, operation, commands, newSignature);
     signed.reference = reference;
     return signed;
   }

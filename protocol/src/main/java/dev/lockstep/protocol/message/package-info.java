@@ -26,6 +26,7 @@
  * <pre>
  * client        i64 high, i64 low
  * request       enum kind, client, i64 session, i64 sequence, bytes operation, bytes signature
+ *               (128 is added to the kind where the operation is a bundle)
  * reference     client, i64 session, i64 sequence, digest
  * batch         i32 view, i64 instance, i64 timestampMicros, digest nonceSeed,
  *               i64 proposedInRegency, digest ancestor, reference*

@@ -24,6 +24,15 @@ public record Delivery(
     commands = List.copyOf(commands);
   }
 
+  /** How many commands the service gets: each of a bundle counts. */
+  public int size() {
+    int size = 0;
+    for (Command command : commands) {
+      size += command.request.commands();
+    }
+    return size;
+  }
+
   /**
    * One request to execute.
    *

@@ -9,11 +9,11 @@ import dev.lockstep.protocol.view.View.RequestAuthentication;
 /**
  * Cluster-wide limits.
  *
- * @param batchRequests most requests in a batch
+ * @param batchRequests most commands in a batch; a request has one, or is a bundle of them
  * @param batchBytes most bytes of bodies in a batch
  * @param requestBytes most bytes of one operation
  * @param sessionWindow requests that a session may have outstanding
- * @param clientInFlight requests that one identity may have under way, in all of its sessions
+ * @param clientInFlight commands that one identity may have under way, in all of its sessions
  * @param sessionsPerClient live sessions of one identity
  * @param sessions live sessions in total
  * @param replyCacheBytes bytes of held replies in total, and so of the longest single one

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** A client under test, what it did, and replies in the words of the rules. */
 final class ClientHarness implements ClientActions {
@@ -47,6 +48,7 @@ final class ClientHarness implements ClientActions {
   final List<Integer> asked = new ArrayList<>();
 
   final List<View> followed = new ArrayList<>();
+  BiConsumer<Long, ClientResult> onCompleted = (call, result) -> {};
   OpenedResult opened;
   long now;
   long wallOffset = 1_000_000_000L;
@@ -257,6 +259,7 @@ final class ClientHarness implements ClientActions {
 
   @Override
   public void completed(long call, ClientResult result) {
+    onCompleted.accept(call, result);
     if (results.put(call, result) != null) {
       throw new AssertionError("call " + call + " was completed twice");
     }

@@ -55,6 +55,7 @@ final class ClientParts implements ClientActions {
         1,
         Request.Kind.ORDERED,
         ClientHarness.bytes("op"),
+        1,
         comparator,
         extractor,
         1000 * ClientHarness.MILLI);

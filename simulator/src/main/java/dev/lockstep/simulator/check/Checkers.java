@@ -28,7 +28,7 @@ public final class Checkers {
         new RegencyChecker(context),
         new NeedlessChangeChecker(context.settleMicros(), context.changeAllowance()),
         new ResultChecker(context),
-        new ReplyChecker(),
+        new ReplyChecker(context),
         new WorkChecker(),
         new LinearizabilityChecker());
   }

@@ -3,6 +3,7 @@ package dev.lockstep.simulator.check;
 import dev.lockstep.histories.History;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
@@ -75,7 +76,9 @@ public final class LinearizabilityChecker implements Observer {
     delivered++;
     for (Delivery.Command command : delivery.commands()) {
       Request request = command.request();
-      history.decided(request.client(), request.operation());
+      for (byte[] operation : Bundle.commands(request)) {
+        history.decided(request.client(), new Bytes(operation));
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.lockstep.simulator.check;
 import dev.lockstep.histories.KvModel;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Message.Reply;
 import dev.lockstep.protocol.message.OpenedResult;
@@ -59,6 +60,12 @@ public final class ReplyChecker implements Observer {
   /** Of the common log. */
   private long length;
 
+  private final int resultBytes;
+
+  public ReplyChecker(CheckContext context) {
+    resultBytes = context.view().limits().replyCacheBytes();
+  }
+
   @Override
   public void saw(long now, Sighting sighting) {
     if (sighting instanceof Issued seen) {
@@ -84,7 +91,8 @@ public final class ReplyChecker implements Observer {
       if (request.kind() != Request.Kind.ORDERED) {
         continue;
       }
-      Bytes result = service.execute(request.operation());
+      Bytes result =
+          Bundle.execute(request, each -> service.execute(new Bytes(each)).array(), resultBytes);
       executed.put(
           new Place(command.session(), command.sequence()),
           new Executed(request.digest(), length, ResultDigest.of(Outcome.EXECUTED, result)));

@@ -3,6 +3,7 @@ package dev.lockstep.simulator.check;
 import dev.lockstep.histories.KvModel;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
@@ -41,18 +42,24 @@ public final class ResultChecker implements Observer {
 
   private record Executed(long instance, Bytes result) {}
 
+  /** The command at this index of a request. */
+  private record Part(Digest request, int index) {}
+
   private final KvModel service = new KvModel();
   private final Map<Long, Call> calls = new HashMap<>();
-  private final Map<Asked, List<Digest>> requests = new HashMap<>();
+  private final Map<Asked, List<Part>> requests = new HashMap<>();
 
   /** Requests of correct clients; absent until executed. */
-  private final Map<Digest, Executed> results = new HashMap<>();
+  private final Map<Part, Executed> results = new HashMap<>();
 
   /** How often a client asked for the same thing. */
   private final Map<Asked, Integer> invocations = new HashMap<>();
 
+  /** How often it was executed. */
+  private final Map<Asked, Integer> executions = new HashMap<>();
+
   /** Requests of which a client was told that they are never executed, with their calls. */
-  private final Map<Digest, Long> denied = new HashMap<>();
+  private final Map<Part, Long> denied = new HashMap<>();
 
   private final long[] delivered;
   private long length;
@@ -95,9 +102,12 @@ public final class ResultChecker implements Observer {
 
   private void issued(ClientId client, boolean correct, Request request) {
     if (correct && request.kind() == Request.Kind.ORDERED) {
-      requests
-          .computeIfAbsent(new Asked(client, request.operation()), a -> new ArrayList<>(1))
-          .add(request.digest());
+      byte[][] operations = Bundle.commands(request);
+      for (int i = 0; i < operations.length; i++) {
+        requests
+            .computeIfAbsent(new Asked(client, new Bytes(operations[i])), a -> new ArrayList<>(1))
+            .add(new Part(request.digest(), i));
+      }
     }
   }
 
@@ -110,11 +120,29 @@ public final class ResultChecker implements Observer {
     for (Command command : delivery.commands()) {
       Request request = command.request();
       if (request.kind() == Request.Kind.ORDERED) {
-        Bytes result = service.execute(request.operation());
-        Executed executed = new Executed(length, result);
-        results.put(request.digest(), executed);
-        checkDenied(request.digest(), executed);
+        byte[][] operations = Bundle.commands(request);
+        for (int i = 0; i < operations.length; i++) {
+          execute(request.client(), new Part(request.digest(), i), new Bytes(operations[i]));
+        }
       }
+    }
+  }
+
+  private void execute(ClientId client, Part part, Bytes operation) {
+    Executed executed = new Executed(length, service.execute(operation));
+    results.put(part, executed);
+    checkDenied(part, executed);
+    Asked asked = new Asked(client, operation);
+    // A call may be sent again in another request, which no replica can know to be the same.
+    if (executions.merge(asked, 1, Integer::sum)
+        > invocations.getOrDefault(asked, Integer.MAX_VALUE)) {
+      throw new Violation(
+          "I9",
+          "instance "
+              + length
+              + " executes more often than it was asked for what "
+              + client
+              + " wanted");
     }
   }
 
@@ -133,13 +161,13 @@ public final class ResultChecker implements Observer {
     if (operation == null || asked.read || invocations.get(operation) > 1) {
       return;
     }
-    for (Digest request : requests.getOrDefault(operation, List.of())) {
+    for (Part request : requests.getOrDefault(operation, List.of())) {
       denied.put(request, call);
       checkDenied(request, results.get(request));
     }
   }
 
-  private void checkDenied(Digest request, Executed executed) {
+  private void checkDenied(Part request, Executed executed) {
     if (executed != null && denied.containsKey(request)) {
       throw new Violation(
           "I9",
@@ -161,7 +189,7 @@ public final class ResultChecker implements Observer {
     if (asked == null || asked.read) {
       return;
     }
-    List<Digest> candidates = requests.getOrDefault(new Asked(client, asked.operation), List.of());
+    List<Part> candidates = requests.getOrDefault(new Asked(client, asked.operation), List.of());
     Executed wrong = null;
     for (int i = 0; i < candidates.size(); i++) {
       Executed executed = results.get(candidates.get(i));

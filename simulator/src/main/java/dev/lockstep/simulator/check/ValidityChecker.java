@@ -221,6 +221,10 @@ public final class ValidityChecker implements Observer {
       throw new Violation(
           "I3", "instance " + delivery.instance() + " executes " + bytes + " bytes of operations");
     }
+    if (delivery.commands().size() > 1 && delivery.size() > orders.limits().batchRequests()) {
+      throw new Violation(
+          "I3", "instance " + delivery.instance() + " executes " + delivery.size() + " commands");
+    }
     if (delivery.leader() != orders.leader(delivery.regency())) {
       throw new Violation(
           "I3",

@@ -3,6 +3,7 @@ package dev.lockstep.simulator.client;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.crypto.Signer;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
@@ -18,6 +19,7 @@ import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -184,7 +186,10 @@ public final class ByzantineClient implements SimClient, ClientContext {
 
   @Override
   public Request request(Request.Kind kind, long ofSession, long sequence, Bytes operation) {
-    Request request = new Request(kind, id, ofSession, sequence, operation, Bytes.EMPTY);
+    byte[][] copies = new byte[kind.isCall() ? copies(operation) : 1][];
+    Arrays.fill(copies, operation.array());
+    Bytes body = copies.length == 1 ? operation : Bundle.of(copies);
+    Request request = new Request(kind, id, ofSession, sequence, body, copies.length, Bytes.EMPTY);
     if (signs) {
       request =
           request.withSignature(
@@ -192,6 +197,14 @@ public final class ByzantineClient implements SimClient, ClientContext {
     }
     world.saw(new Sighting.Issued(id, false, request));
     return request;
+  }
+
+  /** Where clients send bundles, it has as many in them as fit: more than some batches take. */
+  private int copies(Bytes operation) {
+    int fit =
+        world.config().view().limits().requestBytes()
+            / (operation.length() + Bundle.OVERHEAD_BYTES);
+    return world.config().workload().bundles() ? Math.max(1, Math.min(Bundle.MOST_READS, fit)) : 1;
   }
 
   /** Not issued by anybody: nothing in the name of another may ever be executed. */

@@ -2,10 +2,13 @@ package dev.lockstep.simulator.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.client.Bundler;
 import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientActions;
 import dev.lockstep.protocol.client.ClientConfig;
 import dev.lockstep.protocol.client.ClientResult;
+import dev.lockstep.protocol.client.Invocation;
+import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
@@ -17,6 +20,7 @@ import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.SimNetwork;
 import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.RunConfig;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -32,6 +36,11 @@ final class ClientHost implements ClientActions {
 
   private static final int QUEUED_CALLS = 64;
 
+  private static final int LANES = 4;
+
+  /** One call in so many has a comparator, where its lane can have a session of its own. */
+  private static final int COMPARED = 32;
+
   private final World world;
   private final SimNetwork network;
   private final int place;
@@ -39,6 +48,12 @@ final class ClientHost implements ClientActions {
   private final ClientNode node;
   private final Client client;
   private final long patience;
+  private final long callTimeout;
+
+  /** Null if each call is a request. Its lanes share the first session. */
+  private final Bundler bundler;
+
+  private final Lane[] lanes = new Lane[LANES];
   private final Set<Digest> issued = new HashSet<>();
 
   /** By handle: the session of an earlier process that is closed with the OPEN, or 0. */
@@ -88,6 +103,9 @@ final class ClientHost implements ClientActions {
             world.crypto().clientSigner(id),
             world.crypto(),
             this);
+    this.callTimeout = callTimeout;
+    bundler = world.config().workload().bundles() ? new Bundler(client, FIRST, any -> {}) : null;
+    Arrays.setAll(lanes, lane -> new Lane(FIRST + 1 + lane));
   }
 
   // ---- events
@@ -103,6 +121,10 @@ final class ClientHost implements ClientActions {
         lost[handle] = false;
         client.reopenSession(handle);
       }
+    }
+    if (bundler != null) {
+      bundler.endTurn();
+      node.arm(bundler.nextDeadline());
     }
     client.endTurn();
     node.arm(client.nextDeadline());
@@ -146,6 +168,11 @@ final class ClientHost implements ClientActions {
   }
 
   void invoke(long call, Bytes operation, boolean unordered) {
+    if (bundler != null) {
+      bundler.add(invocation(call, operation, unordered));
+      node.arm(world.now()); // others of its burst come before that
+      return;
+    }
     long handle = FIRST + call % (closes.length - FIRST);
     before();
     if (unordered) {
@@ -154,6 +181,24 @@ final class ClientHost implements ClientActions {
       client.invoke(handle, call, operation);
     }
     after();
+  }
+
+  private Invocation invocation(long call, Bytes operation, boolean unordered) {
+    Lane lane = lanes[(int) (call % LANES)];
+    boolean compared = lane.handle() < closes.length && call / LANES % COMPARED == COMPARED / 4;
+    return new Invocation(
+        lane,
+        unordered ? Request.Kind.UNORDERED : Request.Kind.ORDERED,
+        operation.array(),
+        compared ? Bytes::equals : null,
+        null,
+        callTimeout == Long.MAX_VALUE ? callTimeout : world.now() + callTimeout) {
+      @Override
+      protected void onEnded(ClientResult.Status status, byte[] resultOrNull) {
+        ended(
+            call, new ClientResult(status, resultOrNull == null ? null : new Bytes(resultOrNull)));
+      }
+    };
   }
 
   void receive(int replica, Message.ToClient message) {
@@ -217,6 +262,14 @@ final class ClientHost implements ClientActions {
 
   @Override
   public void completed(long call, ClientResult result) {
+    if (bundler == null) {
+      ended(call, result);
+    } else {
+      bundler.onCompleted(call, result);
+    }
+  }
+
+  private void ended(long call, ClientResult result) {
     switch (result.status()) {
       case EXECUTED -> node.onResult(call, result.value());
       case CONFLICT ->
@@ -240,6 +293,9 @@ final class ClientHost implements ClientActions {
   @Override
   public void sessionLost(long handle) {
     lost[(int) handle] = true;
+    if (bundler != null) {
+      bundler.onSessionOver(handle);
+    }
     if (handle == FIRST) {
       node.onOpening();
     }

@@ -156,7 +156,9 @@ public final class ClientNode implements SimClient {
                 ? Math.min(workload.thinkMicros(), 20_000)
                 : world.config().cappedTimeout() / 4;
     long pause = (long) (-Math.log(1 - random.nextDouble()) * mean);
-    world.schedule(world.now() + Math.min(pause, 10 * mean) + 1, this::ready);
+    long at = world.now() + Math.min(pause, 10 * mean) + 1;
+    long burst = workload.bundles() ? 2 * mean + 1 : 1;
+    world.schedule((at + burst - 1) / burst * burst, this::ready);
   }
 
   /** One of the slots for outstanding operations is free and rested. */

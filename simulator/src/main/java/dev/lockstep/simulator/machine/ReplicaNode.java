@@ -74,7 +74,10 @@ public final class ReplicaNode {
     machine.powerUp();
     StartState state = withGiven(machine.disk().open());
     SimDisk.Stored newest = machine.disk().newestOrNull();
-    SimService service = new SimService(world.config().network().stateBytes());
+    SimService service =
+        new SimService(
+            world.config().network().stateBytes(),
+            world.config().view().limits().replyCacheBytes());
     if (newest != null && !service.restore(newest.content())) {
       throw new IllegalStateException("a checkpoint of replica " + id + " cannot be read");
     }

@@ -65,7 +65,7 @@ final class SimExecution {
               + " "
               + delivery.commands().stream().map(Delivery.Command::request).toList());
     }
-    process.at(slot(delivery.commands().size()), () -> executed(delivery));
+    process.at(slot(delivery.size()), () -> executed(delivery));
   }
 
   private void executed(Delivery delivery) {
@@ -82,12 +82,11 @@ final class SimExecution {
 
   void read(ClientId client, Request request, int replier) {
     process.at(
-        slot(1),
+        slot(request.commands()),
         () ->
             process
                 .replica()
-                .onRead(
-                    client, request, replier, ServiceResult.of(service.read(request.operation()))));
+                .onRead(client, request, replier, ServiceResult.of(service.read(request))));
   }
 
   void snapshot(long instance) {

@@ -4,6 +4,8 @@ import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.message.Bundle;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Delivery.Command;
 import dev.lockstep.simulator.SimCrypto;
@@ -28,7 +30,11 @@ final class SimService {
   /** What a state has beside its registers: it makes transfers long. */
   private final int ballast;
 
-  SimService(int ballast) {
+  /** Of the longest result that can be sent. */
+  private final int resultBytes;
+
+  SimService(int ballast, int resultBytes) {
+    this.resultBytes = resultBytes;
     this.ballast = ballast;
   }
 
@@ -45,7 +51,8 @@ final class SimService {
       note(command.session());
       note(command.sequence());
       note(command.index());
-      results.add(apply(command.request().operation()));
+      results.add(
+          Bundle.execute(command.request(), each -> apply(new Bytes(each)).array(), resultBytes));
     }
     executed = delivery.instance();
     return results;
@@ -90,7 +97,11 @@ final class SimService {
   }
 
   /** Answers a read; changes nothing, whatever is asked. */
-  Bytes read(Bytes encoded) {
+  Bytes read(Request request) {
+    return Bundle.execute(request, each -> read(new Bytes(each)).array(), resultBytes);
+  }
+
+  private Bytes read(Bytes encoded) {
     KvOperation operation = KvOperation.decodeOrNull(encoded);
     if (operation == null || !operation.isRead()) {
       return Bytes.EMPTY;

@@ -14,6 +14,7 @@ import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
  *     adversary} there are no Byzantine replicas then
  * @param small draw small, fast runs
  * @param changes a manager changes the group
+ * @param bundles clients make many calls at a time, and send them together
  */
 public record Restrictions(
     Integer replicas,
@@ -23,13 +24,14 @@ public record Restrictions(
     String adversary,
     String fault,
     boolean small,
-    boolean changes) {
+    boolean changes,
+    boolean bundles) {
 
   /** In {@link #adversary} and {@link #fault}: none at all. */
   public static final String NONE = "none";
 
   private static final Restrictions FREE =
-      new Restrictions(null, null, null, null, null, null, false, false);
+      new Restrictions(null, null, null, null, null, null, false, false, false);
 
   public Restrictions {
     if (fault != null && !fault.equals(NONE) && Fault.byLabelOrNull(fault) == null) {
@@ -50,31 +52,41 @@ public record Restrictions(
   }
 
   public static Restrictions smallRuns() {
-    return new Restrictions(null, null, null, null, null, null, true, false);
+    return new Restrictions(null, null, null, null, null, null, true, false, false);
   }
 
   public Restrictions withAdversary(String name) {
-    return new Restrictions(replicas, tolerate, mode, window, name, fault, small, changes);
+    return new Restrictions(replicas, tolerate, mode, window, name, fault, small, changes, bundles);
   }
 
   public Restrictions withFault(String name) {
-    return new Restrictions(replicas, tolerate, mode, window, adversary, name, small, changes);
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, name, small, changes, bundles);
   }
 
   public Restrictions withMode(View.Mode newMode) {
-    return new Restrictions(replicas, tolerate, newMode, window, adversary, fault, small, changes);
+    return new Restrictions(
+        replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles);
   }
 
   public Restrictions withWindow(int newWindow) {
-    return new Restrictions(replicas, tolerate, mode, newWindow, adversary, fault, small, changes);
+    return new Restrictions(
+        replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles);
   }
 
   public Restrictions withReplicas(int number, int faults) {
-    return new Restrictions(number, faults, mode, window, adversary, fault, small, changes);
+    return new Restrictions(
+        number, faults, mode, window, adversary, fault, small, changes, bundles);
   }
 
   public Restrictions withChanges() {
-    return new Restrictions(replicas, tolerate, mode, window, adversary, fault, small, true);
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, fault, small, true, bundles);
+  }
+
+  public Restrictions withBundles() {
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, fault, small, changes, true);
   }
 
   /** As options of {@code ./lockstep sim}, with a leading space if there are any. */
@@ -85,6 +97,9 @@ public record Restrictions(
     }
     if (changes) {
       out.append(" --changes");
+    }
+    if (bundles) {
+      out.append(" --bundles");
     }
     if (replicas != null) {
       out.append(" --replicas ").append(replicas);

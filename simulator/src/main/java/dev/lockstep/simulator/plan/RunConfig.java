@@ -108,6 +108,7 @@ public record RunConfig(
    * @param largePercent operations with large requests and large replies
    * @param reopenPermille operations before which the client opens a new session
    * @param calm whether the group is watched for long after the network has healed
+   * @param bundles whether operations come in bursts, and are sent together
    */
   public record Workload(
       int clients,
@@ -121,7 +122,8 @@ public record RunConfig(
       int unorderedPercent,
       int largePercent,
       int reopenPermille,
-      boolean calm) {}
+      boolean calm,
+      boolean bundles) {}
 
   public RunConfig {
     TreeMap<Integer, List<String>> copy = new TreeMap<>();

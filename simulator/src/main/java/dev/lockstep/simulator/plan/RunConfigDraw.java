@@ -320,6 +320,13 @@ public final class RunConfigDraw {
         small ? between(random, 10, 30) / clients + 1 : between(random, 140, 240) / clients + 1;
     int afterHeal = small ? between(random, 1, 2) : between(random, 3, 12);
     int outstanding = chance(random, 50) ? 1 : between(random, 1, view.limits().sessionWindow());
+    if (restrictions.bundles()) {
+      // No more than can be under way: else a slow link looks like a stall.
+      Limits limits = view.limits();
+      int inWindow = limits.sessionWindow() * Math.max(1, limits.batchRequests() / 2);
+      outstanding = Math.min(between(random, 4, 12), Math.min(limits.clientInFlight(), inWindow));
+      operations *= 2;
+    }
     // Spread over the whole fault phase: a fault in an idle group shows little.
     long think = healAt * outstanding / operations;
     int most = view.limits().sessionsPerClient() - 1;
@@ -338,7 +345,8 @@ public final class RunConfigDraw {
         any(random, List.of(0, 10, 50)),
         // Operations that a restart leaves unknown make judging just as hard.
         any(random, small ? List.of(0, 0, 20, 100) : List.of(0, 0, 10, 30)),
-        chance(random, small ? 10 : 25));
+        chance(random, small ? 10 : 25),
+        restrictions.bundles());
   }
 
   // ---- Byzantine replicas and clients

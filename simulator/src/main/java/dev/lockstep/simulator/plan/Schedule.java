@@ -69,6 +69,7 @@ public final class Schedule {
         work.unorderedPercent(),
         work.largePercent(),
         work.reopenPermille(),
-        work.calm());
+        work.calm(),
+        work.bundles());
   }
 }

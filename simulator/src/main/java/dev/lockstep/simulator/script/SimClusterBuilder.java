@@ -232,7 +232,8 @@ public final class SimClusterBuilder {
         .checkpointing(checkpointing)
         .network(new RunConfig.Network(RunConfig.Distance.LAN, codec, fsync, 5, 2, 0, 0, 20))
         .workload(
-            new RunConfig.Workload(SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false))
+            new RunConfig.Workload(
+                SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false))
         .adversaries(named)
         .faults(faultPlan)
         .healAt(Long.MAX_VALUE / 2)

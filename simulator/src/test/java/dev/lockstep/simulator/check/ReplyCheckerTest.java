@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReplyCheckerTest {
-  private final ReplyChecker checker = new ReplyChecker();
+  private final ReplyChecker checker = new ReplyChecker(CheckFixture.four(1));
   private final Request add = request(ALICE, 7, 1, KvOperation.add(1, 5));
   private final Request late = request(ALICE, 7, 2, KvOperation.add(1, 5));
 

@@ -46,9 +46,9 @@ final class Reads {
       client = new OfClient();
       waiting.put(read.client(), client);
     }
-    client.count++;
+    client.count += read.commands();
     client.bytes += weight;
-    count++;
+    count += read.commands();
     bytes += weight;
     return true;
   }
@@ -56,9 +56,9 @@ final class Reads {
   /** The service answered it. */
   void end(Request read) {
     OfClient client = waiting.get(read.client());
-    client.count--;
+    client.count -= read.commands();
     client.bytes -= read.weight();
-    count--;
+    count -= read.commands();
     bytes -= read.weight();
     if (client.count == 0) {
       waiting.remove(read.client());

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.catchup;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Early;
@@ -209,7 +210,7 @@ public final class DecisionFetcher implements DeliveryListener {
   /** How far what is pending here without gaps reaches, if batches are like the last one. */
   private long pendingUpTo() {
     DecisionLog.Entry last = log.entryOrNull(log.last());
-    int each = last == null ? 1 : Math.max(1, last.bodies().size());
+    int each = last == null ? 1 : Math.max(1, Request.commands(last.bodies()));
     return log.last() + (pool.proposableCount() + each - 1) / each;
   }
 

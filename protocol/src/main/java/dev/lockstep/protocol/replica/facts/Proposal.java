@@ -18,7 +18,11 @@ public final class Proposal {
   /** Whether it was looked at and cannot be voted for yet. */
   public boolean waits;
 
+  /** Commands in it, where this replica made it; else requests. */
+  public int commands;
+
   public Proposal(Message.Propose message, long since) {
+    commands = message.batch().references().size();
     this.message = message;
     this.since = since;
   }

@@ -6,7 +6,8 @@ import dev.lockstep.protocol.view.Limits;
  * How long a leader lets a batch fill. An instance costs all replicas about the same whatever is in
  * it, so on busy machines many small ones at a time only stand in each other's way; where the time
  * of an instance is that of long wires, they do not. The two are told apart by how much longer
- * instances take than the quickest did. Times are in microseconds.
+ * instances take than the quickest did. A bundle counts as so many requests as it has commands.
+ * Times are in microseconds.
  */
 final class BatchPace {
   /** Many requests are enough for this part of a batch. */

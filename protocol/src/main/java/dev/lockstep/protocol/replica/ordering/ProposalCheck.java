@@ -10,6 +10,7 @@ import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.rules.ValidityRule;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
+import dev.lockstep.protocol.view.Limits;
 
 /** What this replica knows of a value, for {@link ValidityRule} to judge. Made for one look. */
 final class ProposalCheck implements ValidityRule.Circumstances {
@@ -47,19 +48,22 @@ final class ProposalCheck implements ValidityRule.Circumstances {
   @Override
   public Boolean bodiesFit() {
     long bytes = 0;
+    int commands = 0;
     for (int i = 0; i < named.length; i++) {
       Request body = named[i].requestOrNull();
       if (body == null) {
         return null;
       }
       bytes += body.operation().length();
+      commands += body.commands();
       if (!body.reference().equals(batch.references().get(i))
           || !body.isWellFormed(slot.view.limits().requestBytes())) {
         return false;
       }
     }
     // One request may be larger than a batch is meant to be; it then travels alone.
-    return bytes <= slot.view.limits().batchBytes() || named.length == 1;
+    Limits limits = slot.view.limits();
+    return bytes <= limits.batchBytes() && commands <= limits.batchRequests() || named.length == 1;
   }
 
   @Override

@@ -172,11 +172,11 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     return clock.now() >= nextFiller && peers.somebodyWaits();
   }
 
-  /** Requests that this leader could propose and has not. */
+  /** Commands that this leader could propose and has not. */
   private int freshRequests() {
     int fresh = pool.proposableCount();
     for (Slot slot : window.slots()) {
-      fresh -= slot.proposal == null ? 0 : slot.proposal.batch().references().size();
+      fresh -= slot.proposal == null ? 0 : slot.proposal.commands;
     }
     return fresh;
   }
@@ -200,9 +200,11 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     List<Reference> references = new ArrayList<>(chosen.size());
     List<Request> inlined = new ArrayList<>();
     long bytes = 0;
+    int commands = 0;
     for (PooledRequest each : chosen) {
       Request request = each.requestOrNull();
       bytes += request.operation().length();
+      commands += request.commands();
       references.add(request.reference());
       if (request.isShort()) {
         inlined.add(request);
@@ -210,13 +212,15 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     }
     Batch batch = new Batch(header(instance), references);
     lastProposed = instance;
-    pace.onProposed(instance, chosen.size(), bytes, clock.now());
+    pace.onProposed(instance, commands, bytes, clock.now());
     nextFiller = clock.now() + fetchMicros;
     Propose propose = new Propose(instance, regency.installed(), batch, inlined);
     out.trace("propose", batch);
     out.broadcast(propose);
     Slot slot = window.open(instance);
-    voter.open(slot, new Proposal(propose, clock.now()));
+    Proposal proposal = new Proposal(propose, clock.now());
+    proposal.commands = commands;
+    voter.open(slot, proposal);
   }
 
   private Batch.Header header(long instance) {
@@ -263,8 +267,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   public void onInstance(long instance) {
     pace.onDelivered(instance, clock.now());
     if (instance == lastProposed) {
-      Batch delivered = log.entryOrNull(instance).batch();
-      pace.await(delivered.references().size() + freshRequests());
+      pace.await(Request.commands(log.entryOrNull(instance).bodies()) + freshRequests());
     }
   }
 

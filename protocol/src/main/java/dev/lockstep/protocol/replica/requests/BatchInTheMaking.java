@@ -10,6 +10,7 @@ final class BatchInTheMaking {
   private final Limits limits;
   private final int perClient;
   private long bytes;
+  private int commands;
   private int ofClient;
 
   /**
@@ -33,7 +34,7 @@ final class BatchInTheMaking {
   }
 
   boolean isFull() {
-    return requests.size() >= limits.batchRequests() || bytes >= limits.batchBytes();
+    return commands >= limits.batchRequests() || bytes >= limits.batchBytes();
   }
 
   /**
@@ -42,13 +43,14 @@ final class BatchInTheMaking {
    */
   boolean add(PooledRequest request) {
     int size = request.request.operation().length();
-    if (isFull()
-        || ofClient >= perClient
-        || (!requests.isEmpty() && bytes + size > limits.batchBytes())) {
+    int more = request.request.commands();
+    boolean fits = bytes + size <= limits.batchBytes() && commands + more <= limits.batchRequests();
+    if (isFull() || ofClient >= perClient || (!requests.isEmpty() && !fits)) {
       return false;
     }
     bytes += size;
-    ofClient++;
+    commands += more;
+    ofClient += more;
     request.inFlight = true;
     requests.add(request);
     return true;

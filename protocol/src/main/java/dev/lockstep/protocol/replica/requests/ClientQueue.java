@@ -29,7 +29,9 @@ final class ClientQueue {
   /** Among the clients that a leader serves in turn. */
   final Line.Place<ClientQueue> turn = new Line.Place<>(this);
 
+  /** Commands of all that is pending. */
   private int count;
+
   private long bytes;
 
   /** Requests of the client that were executed while the one with the deadline waited. */
@@ -74,7 +76,7 @@ final class ClientQueue {
     }
     request.queue = this;
     request.lane = laneOrNull;
-    count++;
+    count += request.request.commands();
     bytes += request.request.weight();
     return true;
   }
@@ -91,7 +93,7 @@ final class ClientQueue {
     request.inFlight = false;
     ready.remove(request.readyPlace);
     available.remove(request.availablePlace);
-    count--;
+    count -= request.request.commands();
     bytes -= request.request.weight();
   }
 
@@ -101,7 +103,7 @@ final class ClientQueue {
 
   /** All that is pending: OPENs first, then session by session. */
   List<PooledRequest> all() {
-    List<PooledRequest> all = new ArrayList<>(count);
+    List<PooledRequest> all = new ArrayList<>();
     if (opens != null) {
       all.addAll(opens);
     }

@@ -82,8 +82,8 @@ final class PendingRequests {
   }
 
   /**
-   * Those that are their session's next or follow it without a gap, proposed or not. What else is
-   * pending a leader cannot propose, and should not wait for.
+   * Commands of those that are their session's next or follow it without a gap, proposed or not.
+   * What else is pending a leader cannot propose, and should not wait for.
    */
   int proposable() {
     return proposable;

@@ -139,7 +139,7 @@ public final class RequestPool implements ViewListener {
     return pending.count();
   }
 
-  /** Pending requests that a leader could propose, or has. */
+  /** Commands of pending requests that a leader could propose, or has. */
   public int proposableCount() {
     return pending.proposable();
   }

@@ -48,6 +48,9 @@ final class SessionLane {
    */
   private long reach;
 
+  /** How many more commands than requests are pending. */
+  private int bundled;
+
   /** Whether the session is open and its client's: before that nothing in it can be proposed. */
   boolean open;
 
@@ -100,9 +103,13 @@ final class SessionLane {
     return taken == 0 ? null : ring[index(lowestTaken())];
   }
 
-  /** How many places can be proposed one after the other, from the session's next on. */
+  /**
+   * How many commands can be proposed one after the other, from the session's next on. As long as
+   * there is a gap, a bundle counts as one.
+   */
   int run() {
-    return open && at(floor + 1) != null ? (int) (reach - floor) : 0;
+    int places = open && at(floor + 1) != null ? (int) (reach - floor) : 0;
+    return places == taken && further == null ? places + bundled : places;
   }
 
   private void extendReach() {
@@ -122,6 +129,7 @@ final class SessionLane {
     } else {
       return false;
     }
+    bundled += request.request.commands() - 1;
     extendReach();
     return true;
   }
@@ -130,6 +138,7 @@ final class SessionLane {
   void remove(PooledRequest request) {
     long sequence = request.request.sequence();
     PooledRequest first = at(sequence);
+    bundled -= request.request.commands() - 1;
     if (first != request) {
       first.variant = null;
     } else if (request.variant != null) {

@@ -2,7 +2,10 @@ package dev.lockstep.protocol.replica.ordering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.Bundle;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message.Propose;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
@@ -12,6 +15,7 @@ import dev.lockstep.protocol.rules.SelectionRule.Choice;
 import dev.lockstep.protocol.rules.SelectionRule.Kind;
 import dev.lockstep.protocol.rules.SelectionRule.Outcome;
 import dev.lockstep.protocol.view.Views;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,6 +59,25 @@ class VoterTest {
     voter.advance();
     assertThat(slot.consensus.votedIn()).isZero();
     assertThat(slot.questions.next).isZero();
+  }
+
+  @Test
+  void bundlesBringNoMoreCommandsIntoABatchThanItMayHave() {
+    int fit = facts.views.newest().limits().batchRequests() / Bundle.MOST;
+    Bytes operation = Bundle.of(new byte[Bundle.MOST][0]);
+    Request[] bundles = new Request[2 * fit + 1];
+    for (int i = 0; i < bundles.length; i++) {
+      ClientId client = new ClientId(0, i);
+      bundles[i] =
+          new Request(
+              Request.Kind.ORDERED, client, 1L << 40, 1, operation, Bundle.MOST, Bytes.EMPTY);
+      parts.offer(bundles[i]);
+    }
+    Slot full = propose(batch(1, 0, PartFixture.WALL, Arrays.copyOf(bundles, fit)));
+    assertThat(full.consensus.votedIn()).isZero();
+    Slot overfull =
+        propose(batch(2, 0, PartFixture.WALL, Arrays.copyOfRange(bundles, fit, bundles.length)));
+    assertThat(overfull.consensus.votedIn()).isNegative();
   }
 
   @Test

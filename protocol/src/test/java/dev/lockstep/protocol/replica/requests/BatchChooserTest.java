@@ -92,6 +92,35 @@ class BatchChooserTest {
     assertThat(fixture.propose()).hasSize(4);
   }
 
+  @Test
+  void aBundleCountsAsItsCommands() {
+    choosing(8, 1000);
+    long s = fixture.session(ALICE);
+    Request first = PoolFixture.bundle(ALICE, s, 1, 5);
+    Request second = PoolFixture.bundle(ALICE, s, 2, 4);
+    Request tooLarge = PoolFixture.bundle(ALICE, s, 3, 9);
+    fixture.offer(first, 0);
+    fixture.offer(tooLarge, 0);
+    assertThat(pool.proposableCount()).as("nothing behind a gap").isLessThanOrEqualTo(5);
+    fixture.offer(second, 0);
+    assertThat(pool.proposableCount()).isEqualTo(18);
+    assertThat(fixture.propose()).containsExactly(first);
+    assertThat(fixture.propose()).containsExactly(second);
+    assertThat(fixture.propose()).containsExactly(tooLarge);
+    fixture.deliver(0, first);
+    assertThat(pool.proposableCount()).isEqualTo(13);
+  }
+
+  @Test
+  void aBundleTakesAsMuchOfItsClientsRoom() {
+    long s = fixture.session(ALICE);
+    Request full = PoolFixture.bundle(ALICE, s, 1, PoolFixture.BUDGETS.clientRequests());
+    fixture.offer(full, 0);
+    assertThat(pool.offerDirect(request(ALICE, s, 2), -1, 0)).isEqualTo(RequestPool.Admitted.BUSY);
+    fixture.deliver(0, full);
+    assertThat(pool.offerDirect(request(ALICE, s, 2), -1, 0)).isEqualTo(RequestPool.Admitted.TAKEN);
+  }
+
   /** One busy client leaves room for the others, and was served when the next batch is made. */
   @Test
   void clientsTakeTurns() {

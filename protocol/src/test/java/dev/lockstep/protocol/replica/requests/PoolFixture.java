@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.requests;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.Reference;
@@ -109,6 +110,12 @@ final class PoolFixture {
 
   static Request request(ClientId client, long session, long sequence) {
     return request(client, session, sequence, "op");
+  }
+
+  static Request bundle(ClientId client, long session, long sequence, int commands) {
+    Bytes operation = Bundle.of(new byte[commands][0]);
+    return new Request(
+        Request.Kind.ORDERED, client, session, sequence, operation, commands, Bytes.EMPTY);
   }
 
   Request open(ClientId client, long nonce) {
