@@ -281,6 +281,78 @@ class BundlerTest {
   }
 
   @Test
+  @org.junit.jupiter.api.Disabled("fails until the next commit")
+  void norIsWhatWaitsForASessionOfItsOwn() {
+    warm();
+    call(one, "a");
+    Request first = assertSent("a").get(0);
+    add(one, Request.Kind.ORDERED, "compared", Bytes::equals, PATIENT_MILLIS);
+    read(other, "r");
+    harness.plainFrom(QUORUM, first, Outcome.EXPIRED);
+    bundler.onSessionOver(HANDLE);
+    assertEnded("a LOST", "compared NOT_EXECUTED");
+  }
+
+  /** In one that has expired nobody could say whether the call was executed. */
+  @Test
+  @org.junit.jupiter.api.Disabled("fails until the next commit")
+  void aSessionThatWasNotUsedForLongIsOpenedAnewFirst() {
+    warm();
+    harness.at(limits.sessionTimeoutMicros() / 2 / MILLI);
+    call(other, "x");
+    bundler.endTurn();
+    assertThat(harness.sent).allMatch(sent -> sent.request().kind() == Request.Kind.OPEN);
+    fence(-1);
+    assertThat(assertSent("x").get(0).session()).isEqualTo(SESSION + 1);
+  }
+
+  @Test
+  @org.junit.jupiter.api.Disabled("fails until the next commit")
+  void repliesThatDifferHoldUpNobody() {
+    warm();
+    call(one, "a");
+    Request first = assertSent("a").get(0);
+    call(other, "x");
+    answer(assertSent("x").get(0));
+    call(other, "y");
+    QUORUM.forEach(replica -> harness.executed(replica, first, "of " + replica));
+    assertEnded("x X", "a FORGOTTEN");
+    assertSent("y");
+  }
+
+  @Test
+  @org.junit.jupiter.api.Disabled("fails until the next commit")
+  void resultsThatWereForgottenMakeBundlesSmallAgain() {
+    warm();
+    call(one, "a", "b");
+    harness.plainFrom(QUORUM, assertSent("a,b").get(0), Outcome.FORGOTTEN);
+    call(one, "c", "d");
+    assertSent("c", "d");
+  }
+
+  @Test
+  @org.junit.jupiter.api.Disabled("fails until the next commit")
+  void aSignedCallIsRefusedOnlyWhenNoLeaderCanOrderItAnyMore() {
+    Limits signed = ClientHarness.limits(WINDOW, View.RequestAuthentication.SIGNED);
+    View view = View.genesis(View.Mode.BYZANTINE, 1, List.of(1, 1, 1, 1), 1, signed);
+    for (long lastExecuted : new long[] {0, 1, -2}) {
+      ClientHarness client =
+          ClientHarness.open(
+              new ClientHarness(
+                  view, ClientHarness.TIMING, 4, statement -> ClientHarness.bytes("s")));
+      client.invoke(1);
+      client.plainFrom(QUORUM, client.requests().get(0), Outcome.REFUSED);
+      assertThat(client.status(1)).isNull();
+      if (lastExecuted < 0) {
+        client.plainFrom(QUORUM, client.lastOpen(), Outcome.REFUSED); // it is revoked
+      } else {
+        client.answerOpen(new OpenedResult(SESSION + 1, lastExecuted, List.of()));
+      }
+      assertThat(client.status(1)).isEqualTo(lastExecuted == 1 ? Status.FORGOTTEN : Status.REFUSED);
+    }
+  }
+
+  @Test
   void readsWithoutResultsAreAskedAgainAndOrderedCallsNever() {
     warm();
     read(one, "a", "b", "c", "d");

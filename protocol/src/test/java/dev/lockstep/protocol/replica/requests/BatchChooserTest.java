@@ -93,6 +93,7 @@ class BatchChooserTest {
   }
 
   @Test
+  @org.junit.jupiter.api.Disabled("fails until the next commit")
   void aBundleCountsAsItsCommands() {
     choosing(8, 1000);
     long s = fixture.session(ALICE);
@@ -101,7 +102,7 @@ class BatchChooserTest {
     Request tooLarge = PoolFixture.bundle(ALICE, s, 3, 9);
     fixture.offer(first, 0);
     fixture.offer(tooLarge, 0);
-    assertThat(pool.proposableCount()).as("nothing behind a gap").isLessThanOrEqualTo(5);
+    assertThat(pool.proposableCount()).as("nothing behind a gap").isEqualTo(5);
     fixture.offer(second, 0);
     assertThat(pool.proposableCount()).isEqualTo(18);
     assertThat(fixture.propose()).containsExactly(first);
