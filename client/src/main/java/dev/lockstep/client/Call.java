@@ -124,7 +124,7 @@ final class Call extends Invocation {
       case FORGOTTEN ->
           new InvocationException(
               Outcome.EXECUTED,
-              "the operation was executed, but its result is not held: it is too large, or too old");
+              "the operation was executed, but its result is not held: it is too large, too old, or not the same at all replicas");
       case CONFLICT ->
           new InvocationException(
               Outcome.NOT_EXECUTED,

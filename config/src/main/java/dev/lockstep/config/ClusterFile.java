@@ -236,7 +236,7 @@ final class ClusterFile {
                 "false: nobody is who he says, anybody can listen; for experiments"),
             clients(cluster),
             replicas(cluster.members()),
-            line("  batch-requests", limits.batchRequests(), "most requests in a batch"),
+            line("  batch-requests", limits.batchRequests(), "most commands in a batch"),
             line(
                 "  batch-bytes",
                 Units.SIZE.format(limits.batchBytes()),
@@ -252,7 +252,7 @@ final class ClusterFile {
             line(
                 "  client-in-flight",
                 limits.clientInFlight(),
-                "requests that a client may have outstanding"),
+                "commands that a client may have outstanding"),
             line(
                 "  sessions-per-client", limits.sessionsPerClient(), "live sessions of one client"),
             line("  sessions", limits.sessions(), "live sessions in total"),

@@ -36,10 +36,10 @@ final class ClusterRules {
     Rule.range("limits.client-in-flight", limits.clientInFlight(), 1, MAX_IN_FLIGHT);
     Rule.range("limits.sessions", limits.sessions(), 1, MAX_SESSIONS);
     Rule.require(
-        limits.sessionsPerClient() >= 1 && limits.sessionsPerClient() <= limits.sessions(),
+        limits.sessionsPerClient() >= 2 && limits.sessionsPerClient() <= limits.sessions(),
         "limits.sessions-per-client is "
             + limits.sessionsPerClient()
-            + " but must be 1 to limits.sessions, which is "
+            + " but must be 2 to limits.sessions, which is "
             + limits.sessions());
     Rule.range("limits.reply-cache-bytes", limits.replyCacheBytes(), 1, MAX_BYTES);
     long decision =

@@ -355,7 +355,7 @@ class FilesTest {
         "session-timeout: 10 min",
         "session-timeout: 10 us",
         "limits.session-timeout is 10 us but must be 1 ms to 365 days");
-    wrong(made, "sessions: 100000", "sessions: 7", " but must be 1 to limits.sessions, which is 7");
+    wrong(made, "sessions: 100000", "sessions: 7", " but must be 2 to limits.sessions, which is 7");
     Files.writeString(made.clusterFile(), "just text");
     refused("must hold keys and values", () -> ClusterDirectory.open(path()));
     Files.write(made.clusterFile(), new byte[] {(byte) 0xff, (byte) 0xfe, 0, 1});

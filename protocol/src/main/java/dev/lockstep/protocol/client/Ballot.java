@@ -116,6 +116,11 @@ final class Ballot {
     return quorums.isVoteQuorum(with(Outcome.EXECUTED) | with(Outcome.FORGOTTEN));
   }
 
+  /** Whether a quorum has given a result, the same or not. */
+  boolean hasResults() {
+    return quorums.isVoteQuorum(with(Outcome.EXECUTED));
+  }
+
   /** Whether a quorum says that the sequence was executed, with this request or another. */
   boolean isPast() {
     return quorums.isVoteQuorum(

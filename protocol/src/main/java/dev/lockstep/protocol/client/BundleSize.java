@@ -29,6 +29,11 @@ final class BundleSize {
     return (int) Math.max(1, Math.min(most, resultBytes / bytesEach));
   }
 
+  /** Results were under way for which replicas had no room. */
+  void onForgotten() {
+    bytesEach = resultBytes;
+  }
+
   /** So many calls had results of so many bytes together. */
   void onResults(int calls, int bytes) {
     bytesEach = Math.max(1, Math.max(bytes / calls, bytesEach / 2));

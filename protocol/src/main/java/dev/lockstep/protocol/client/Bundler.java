@@ -159,6 +159,7 @@ public final class Bundler {
       Invocation first = firstOrNull(carrier);
       if (first != null) {
         needsSession.accept(handleOf(first));
+        client.renewIfIdle(handleOf(first));
       }
       if (first == null) {
         line.remove().inLine = false;
@@ -266,12 +267,21 @@ public final class Bundler {
     } else if (status == Status.NOT_EXECUTED && client.sessionOf(done.handle) != 0) {
       again(calls); // fenced with another one that was refused
     } else {
-      if (status == Status.REFUSED) {
-        separate(calls.get(0).lane);
-      }
-      calls.forEach(call -> call.end(status, null));
+      onFailed(calls, status);
     }
     sent.remove(request);
+  }
+
+  private void onFailed(List<Invocation> calls, Status status) {
+    calls.forEach(call -> call.end(status, null));
+    if (status == Status.REFUSED) {
+      separate(calls.get(0).lane);
+    } else if (status == Status.FORGOTTEN) {
+      sizeOf(calls.get(0)).onForgotten();
+    } else if (status == Status.LOST) {
+      // Also what waits for a session of its own must not be executed without them.
+      calls.forEach(call -> end(call.lane.waiting, any -> true));
+    }
   }
 
   private void onExecuted(List<Invocation> calls, Bytes value) {
@@ -318,7 +328,7 @@ public final class Bundler {
    * must not be executed without them.
    */
   public void onSessionOver(long handle) {
-    endWaiting(call -> handleOf(call) == handle);
+    endWaiting(call -> !call.isRead() && handleOf(call) == handle);
   }
 
   /**

@@ -218,6 +218,7 @@ final class Calls {
     Session session = next.session;
     long sequence = session.nextSequence++;
     session.outstanding.put(sequence, next);
+    session.usedMicros = sender.now();
     sender.launch(
         next,
         new Request(
@@ -274,13 +275,24 @@ final class Calls {
   }
 
   /**
-   * A quorum will not let this operation be ordered. Its sequence is used all the same. The
-   * commands of a bundle are sent again, so it ends only with the fence: a faulty leader may have
-   * it ordered until then.
+   * A quorum will not let this operation be ordered. Its sequence is used all the same. Where
+   * requests are signed a faulty leader can have it ordered until its session is closed; so it ends
+   * only with the fence, as does a bundle, whose commands are sent again.
    */
   void onRefused(Pending pending) {
     pending.refused = true;
-    if (pending.call != null && !pending.request.isBundle()) {
+    if (!sender.view().requestsAreSigned()) {
+      endRefused(pending);
+    }
+  }
+
+  /** The group does not close the session either: there will be nothing more to know. */
+  void onNoFence(Session session) {
+    session.outstanding.values().forEach(this::endRefused);
+  }
+
+  private void endRefused(Pending pending) {
+    if (pending.refused && pending.call != null && !pending.request.isBundle()) {
       complete(pending, ClientResult.of(Status.REFUSED));
       sender.schedule(pending);
     }

@@ -251,6 +251,11 @@ public final class Client {
     }
   }
 
+  /** Before calls are sent in a session that was not used for half of its life, it gets another. */
+  void renewIfIdle(long handle) {
+    sessions.renewIfIdle(handle);
+  }
+
   RequestSender sender() {
     return sender;
   }
@@ -350,6 +355,12 @@ public final class Client {
     if (answer == null) {
       if (pending.kind == Request.Kind.UNORDERED && quorum.isHopeless(pending)) {
         calls.order(pending);
+      } else if (pending.kind == Request.Kind.ORDERED
+          && !pending.isCustom()
+          && pending.ballot.hasResults()
+          && quorum.isHopeless(pending)) {
+        // The service is not deterministic. To wait would hold up all that comes behind it.
+        calls.onPast(pending, ClientResult.of(ClientResult.Status.FORGOTTEN));
       }
       return;
     }

@@ -89,6 +89,17 @@ final class ClientSessions {
     }
   }
 
+  /** Reopens a session that may soon expire, or has: of a call in it nobody could say anything. */
+  void renewIfIdle(long handle) {
+    Session session = sessions.get(handle);
+    if (session != null
+        && session.state == Session.State.OPEN
+        && session.outstanding.isEmpty()
+        && sender.now() - session.usedMicros >= sender.view().limits().sessionTimeoutMicros() / 2) {
+      reopen(handle);
+    }
+  }
+
   void close(long handle) {
     Session session = sessions.remove(handle);
     if (session == null) {
@@ -160,6 +171,7 @@ final class ClientSessions {
   private void open(Session session, long closes) {
     session.closes = closes != 0 || unclosed.isEmpty() ? closes : unclosed.remove();
     session.lateOpens = 0;
+    session.usedMicros = sender.now();
     makeOpen(session, sender.now());
   }
 
@@ -291,6 +303,7 @@ final class ClientSessions {
       // The OPEN may still be bound a second time and then find room; the session it closes would
       // turn out to be lost, like one that expired.
       session.state = Session.State.OPEN;
+      calls.onNoFence(session);
       calls.sendQueued(session);
     } else {
       session.state = Session.State.OVER;

@@ -36,6 +36,9 @@ final class Session {
   /** The older session that the OPEN under way closes, or 0. */
   long closes;
 
+  /** When it was last asked for, or something was sent in it. */
+  long usedMicros;
+
   /** How many OPENs in a row came too late. */
   int lateOpens;
 

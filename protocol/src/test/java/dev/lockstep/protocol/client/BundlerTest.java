@@ -281,7 +281,6 @@ class BundlerTest {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails until the next commit")
   void norIsWhatWaitsForASessionOfItsOwn() {
     warm();
     call(one, "a");
@@ -295,7 +294,6 @@ class BundlerTest {
 
   /** In one that has expired nobody could say whether the call was executed. */
   @Test
-  @org.junit.jupiter.api.Disabled("fails until the next commit")
   void aSessionThatWasNotUsedForLongIsOpenedAnewFirst() {
     warm();
     harness.at(limits.sessionTimeoutMicros() / 2 / MILLI);
@@ -307,7 +305,6 @@ class BundlerTest {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails until the next commit")
   void repliesThatDifferHoldUpNobody() {
     warm();
     call(one, "a");
@@ -321,7 +318,6 @@ class BundlerTest {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails until the next commit")
   void resultsThatWereForgottenMakeBundlesSmallAgain() {
     warm();
     call(one, "a", "b");
@@ -331,7 +327,6 @@ class BundlerTest {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails until the next commit")
   void aSignedCallIsRefusedOnlyWhenNoLeaderCanOrderItAnyMore() {
     Limits signed = ClientHarness.limits(WINDOW, View.RequestAuthentication.SIGNED);
     View view = View.genesis(View.Mode.BYZANTINE, 1, List.of(1, 1, 1, 1), 1, signed);

@@ -104,12 +104,19 @@ final class SessionLane {
   }
 
   /**
-   * How many commands can be proposed one after the other, from the session's next on. As long as
-   * there is a gap, a bundle counts as one.
+   * How many commands can be proposed one after the other, from the session's next on. Beyond a
+   * window of places before a gap, a bundle counts as one.
    */
   int run() {
     int places = open && at(floor + 1) != null ? (int) (reach - floor) : 0;
-    return places == taken && further == null ? places + bundled : places;
+    if (bundled == 0 || places == taken && further == null) {
+      return places + bundled;
+    }
+    int commands = places;
+    for (int i = 1; i <= Math.min(places, most); i++) {
+      commands += at(floor + i).request.commands() - 1;
+    }
+    return commands;
   }
 
   private void extendReach() {

@@ -93,7 +93,6 @@ class BatchChooserTest {
   }
 
   @Test
-  @org.junit.jupiter.api.Disabled("fails until the next commit")
   void aBundleCountsAsItsCommands() {
     choosing(8, 1000);
     long s = fixture.session(ALICE);
