@@ -252,6 +252,7 @@ public final class SqlService implements Service, AutoCloseable {
               + settings.transactionsPerClientMax()
               + " of one client");
     }
+    speculation.endRead(key); // nobody could end one whose name is taken
     Plan.Circumstances circumstances = new Plan.Circumstances(now, entry.seed());
     EngineTransaction transaction = database.begin(schema, Engine.Patience.LONG);
     open.put(
@@ -265,6 +266,9 @@ public final class SqlService implements Service, AutoCloseable {
   private SqlReply beginRead(TransactionKey key, String schema) {
     if (!database.hasSchema(schema)) {
       return noSchema(schema);
+    }
+    if (open.containsKey(key)) {
+      return failed("25001", "the transaction has begun already");
     }
     if (speculation.wasOver(key) || speculation.reads(key, state.version)) {
       return new SqlReply.ReadBegun(state.version);

@@ -58,6 +58,10 @@ final class TransactionRun {
   private String schema;
   private final Plan.Circumstances circumstances;
   private final boolean readOnly;
+
+  /** Those that are set, oldest first. An engine may remember others, of steps that were undone. */
+  private final List<String> savepoints = new ArrayList<>();
+
   private boolean failed;
   private boolean everFailed;
   private boolean changed;
@@ -357,22 +361,29 @@ final class TransactionRun {
     return new StepResult.Done(result, ordering);
   }
 
-  private StepResult savepoint(SqlStep.Savepoint savepoint) throws SQLException {
+  private StepResult savepoint(SqlStep.Savepoint savepoint) throws SQLException, RefusedSql {
     boolean back = savepoint.action() == SqlStep.Savepoint.Action.ROLL_BACK_TO;
     if (failed && !back) {
       return new StepResult.Failed(
           "25P02", "the transaction has failed and must be rolled back before anything else");
     }
-    switch (savepoint.action()) {
-      case SET -> transaction.savepoint(savepoint.name());
-      case RELEASE -> transaction.release(savepoint.name());
-      default -> {
-        transaction.rollbackTo(savepoint.name());
-        unguarded = true; // its locks are free
-
-        failed = false;
-      }
+    if (savepoint.action() == SqlStep.Savepoint.Action.SET) {
+      transaction.savepoint(savepoint.name());
+      savepoints.add(savepoint.name());
+      return counted(0);
     }
+    int at = savepoints.lastIndexOf(savepoint.name());
+    if (at < 0) {
+      throw Refusals.of("3B001", "there is no savepoint " + savepoint.name());
+    }
+    if (back) {
+      transaction.rollbackTo(savepoint.name());
+      unguarded = true; // its locks are free
+      failed = false;
+    } else {
+      transaction.release(savepoint.name());
+    }
+    savepoints.subList(back ? at + 1 : at, savepoints.size()).clear();
     return counted(0);
   }
 }

@@ -1,9 +1,11 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.RefusedSql;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -12,6 +14,8 @@ import java.util.List;
  * has done them on the same snapshot. The same on all replicas.
  */
 final class Weights {
+  private static final byte[] DONE = ResultHash.of(Immediate.NOTHING_DONE);
+
   private Weights() {}
 
   /**
@@ -23,7 +27,9 @@ final class Weights {
     String now = schema;
     for (SqlCommand.Claim claim : claims) {
       if (claim.step() instanceof SqlStep.UseSchema use) {
-        now = use.schema();
+        // One that is said to have failed changes nothing; at a false claim the transaction ends.
+        boolean done = Arrays.equals(claim.hash(), DONE) && database.hasSchema(use.schema());
+        now = done ? use.schema() : now;
       } else if (!isLimited(database, now, claim.step())) {
         return false;
       }

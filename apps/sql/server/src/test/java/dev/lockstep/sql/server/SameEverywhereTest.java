@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * different times have the same rows, and their checkpoints give these back.
  */
 @Timeout(120)
-@org.junit.jupiter.api.Disabled("fails until the next commit")
 class SameEverywhereTest {
   private static final UUID CLIENT = new UUID(1, 2);
   private static final String TIMED =

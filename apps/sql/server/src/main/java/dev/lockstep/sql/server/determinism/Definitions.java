@@ -4,6 +4,7 @@ import dev.lockstep.sql.server.determinism.FunctionPolicy.Action;
 import dev.lockstep.sql.server.engine.Dialect;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What may be defined. */
 public final class Definitions {
@@ -41,7 +42,8 @@ public final class Definitions {
       Token next = tokens.get(i + 1);
       if (table
           && token.is("AS")
-          && (next.is("SELECT") || next.is("WITH") || next.is("VALUES") || next.isSymbol("("))) {
+          && (Stream.of("SELECT", "WITH", "VALUES", "TABLE").anyMatch(next::is)
+              || next.isSymbol("("))) {
         return i + 1;
       }
       makes = table || !token.is("VIEW");
@@ -97,6 +99,7 @@ public final class Definitions {
       throw new RefusedSql("0A000", "only a view can be replaced");
     }
     checkAllRowsAreChecked(tokens);
+    checkNothingIsHidden(tokens);
     boolean adds = false;
     boolean query = false;
     for (int i = 1; i < tokens.size(); i++) {
@@ -170,6 +173,32 @@ public final class Definitions {
         throw new RefusedSql(
             "0A000",
             "a CHECK holds for all rows; mend those that break it, and add it without exception");
+      }
+    }
+  }
+
+  /** Refuses what would later happen where no statement says so. */
+  private static void checkNothingIsHidden(List<Token> tokens) throws RefusedSql {
+    boolean isView = tokens.get(1).is("VIEW") || tokens.get(1).is("OR");
+    for (int i = 2; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      if (isView && Planner.locks(tokens, i)) {
+        throw new RefusedSql("0A000", "a view locks no rows; say FOR UPDATE where it is read");
+      }
+      if (!isView && token.depth() > 0 && (token.is("SELECT") || token.is("TABLE"))) {
+        throw new RefusedSql(
+            "0A000", "a condition or a value of a column has no query; use a foreign key");
+      }
+      boolean byKey =
+          tokens.get(i - 1).is("SET")
+              && token.is("DEFAULT")
+              && tokens.get(Math.max(0, i - 3)).is("ON");
+      if (byKey
+          || token.is("NULL") && tokens.get(i - 1).is("ON") && tokens.get(i - 2).is("DEFAULT")) {
+        throw new RefusedSql(
+            "0A000",
+            "a default is taken by an INSERT that leaves its column out, and not ON NULL or by a"
+                + " foreign key; use SET NULL or CASCADE there");
       }
     }
   }

@@ -46,6 +46,12 @@ final class Extent {
   private static final Set<String> SEARCHING =
       Set.of("LIKE", "ILIKE", "REGEXP", "RLIKE", "SIMILAR", "HASH");
 
+  /** Functions that make rows, as many as they are told, also where there is no FROM. */
+  private static final Pattern MAKES_ROWS =
+      Pattern.compile(
+          "(?i)generate_s.*|unnest|string_to_table|aclexplode|ts_.*"
+              + "|jsonb?_(array_elements|each|object_keys|path_query|.*recordset).*");
+
   private static final Pattern EXPONENT = Pattern.compile("^[0-9.]+[eE][+-]?[0-9]{4}");
 
   private Extent() {}
@@ -66,6 +72,10 @@ final class Extent {
       // A number with an exponent has as many digits as it says, once something is added to it.
       boolean isHuge = token.kind() == Token.Kind.NUMBER && EXPONENT.matcher(token.text()).find();
       if (isHuge || SEARCHING.contains(word) || word.startsWith("REGEXP_") || token.isSymbol("~")) {
+        return false;
+      }
+      boolean isCall = token.isName() && i + 1 < tokens.size() && tokens.get(i + 1).isSymbol("(");
+      if (isCall && MAKES_ROWS.matcher(token.bare()).matches()) {
         return false;
       }
       parts += token.isSymbol("|") || collects && token.isSymbol(",") ? 1 : 0;

@@ -32,6 +32,9 @@ final class Inserts {
     private final Map<Integer, TableInfo.Column> replaced = new HashMap<>();
     private final Map<Integer, Integer> positions = new HashMap<>();
 
+    /** Each DEFAULT of which it is known for which column it stands. */
+    private final Set<Integer> understood = new HashSet<>();
+
     private Completion(String schema, String table) {
       this.schema = schema;
       this.table = table;
@@ -64,6 +67,14 @@ final class Inserts {
       }
     }
 
+    boolean isEmpty() {
+      return additions.isEmpty() && replaced.isEmpty();
+    }
+
+    boolean understands(int token) {
+      return understood.contains(token);
+    }
+
     boolean replaces(int token) {
       return replaced.containsKey(token);
     }
@@ -80,6 +91,18 @@ final class Inserts {
         expressions.write(rewriter, column.defaultOrNull(), schema);
       }
     }
+  }
+
+  /** The columns for which the engine would choose a value that may differ. */
+  static List<TableInfo.Column> chosen(TableInfo table, Dialect dialect, String schema)
+      throws RefusedSql {
+    List<TableInfo.Column> chosen = new ArrayList<>();
+    for (TableInfo.Column column : table.columns()) {
+      if (isChosen(column, dialect, schema)) {
+        chosen.add(column);
+      }
+    }
+    return chosen;
   }
 
   /** Whether the engine would choose a value for the column that may differ. */
@@ -102,21 +125,52 @@ final class Inserts {
     return false;
   }
 
-  private record Target(TableInfo tableOrNull, int next) {}
+  /**
+   * @param next the token behind its name
+   */
+  record Target(TableInfo tableOrNull, int next) {}
 
   /** The table whose name begins at this token. */
-  private static Target target(
+  static Target target(
       List<Token> tokens, int at, Dialect dialect, String schema, Planner.Tables tables) {
-    if (at >= tokens.size() || !tokens.get(at).isName()) {
-      return new Target(null, at);
+    List<String> parts = new ArrayList<>();
+    int next = Math.min(at, tokens.size());
+    for (int i = at; i < tokens.size() && tokens.get(i).isName(); i += 2) {
+      parts.add(Rewriter.stored(tokens.get(i), dialect));
+      next = i + 1;
+      if (next == tokens.size() || !tokens.get(next).isSymbol(".")) {
+        break;
+      }
     }
-    String first = Rewriter.stored(tokens.get(at), dialect);
-    if (at + 2 < tokens.size() && tokens.get(at + 1).isSymbol(".") && tokens.get(at + 2).isName()) {
-      String second = Rewriter.stored(tokens.get(at + 2), dialect);
-      return new Target(tables.findOrNull(first, second), at + 3);
+    if (parts.size() == 1) {
+      parts.add(0, schema.isEmpty() ? dialect.defaultSchema() : schema);
     }
-    String where = schema.isEmpty() ? dialect.defaultSchema() : schema;
-    return new Target(tables.findOrNull(where, first), at + 1);
+    return new Target(
+        parts.size() == 2 ? tables.findOrNull(parts.get(0), parts.get(1)) : null, next);
+  }
+
+  /** Where each item begins of the list whose parenthesis opens here. */
+  private static List<Integer> items(List<Token> tokens, int open) {
+    List<Integer> items = new ArrayList<>();
+    int close = Rewriter.closing(tokens, open);
+    int brackets = 0;
+    for (int i = open; i + 1 < close; i++) {
+      Token token = tokens.get(i);
+      brackets += token.isSymbol("[") ? 1 : token.isSymbol("]") ? -1 : 0;
+      boolean ours = brackets == 0 && token.depth() == tokens.get(open).depth() + 1;
+      if (i == open || ours && token.isSymbol(",")) {
+        items.add(i + 1);
+      }
+    }
+    return items;
+  }
+
+  /** The columns of the list whose parenthesis opens here; of a field or an element, its column. */
+  static List<String> names(List<Token> tokens, int open, Dialect dialect) {
+    return items(tokens, open).stream()
+        .map(tokens::get)
+        .map(token -> token.isName() ? Rewriter.stored(token, dialect) : "")
+        .toList();
   }
 
   /** What must be added; null for nothing. */
@@ -128,14 +182,9 @@ final class Inserts {
     Target target = target(tokens, 2, dialect, schema, tables);
     TableInfo table = target.tableOrNull;
     if (table == null) {
-      return null; // a view, or nothing: the engine has its say
+      return null;
     }
-    List<TableInfo.Column> chosen = new ArrayList<>();
-    for (TableInfo.Column column : table.columns()) {
-      if (isChosen(column, dialect, schema)) {
-        chosen.add(column);
-      }
-    }
+    List<TableInfo.Column> chosen = chosen(table, dialect, schema);
     if (chosen.isEmpty()) {
       return null;
     }
@@ -154,11 +203,7 @@ final class Inserts {
             && !tokens.get(at + 1).is("SELECT");
     if (named) {
       int close = Rewriter.closing(tokens, at);
-      for (Token token : tokens.subList(at + 1, close)) {
-        if (token.isName()) {
-          names.add(Rewriter.stored(token, dialect));
-        }
-      }
+      names.addAll(names(tokens, at, dialect));
       Set<String> given = new HashSet<>(names);
       for (TableInfo.Column column : chosen) {
         if (!given.contains(column.name())) {
@@ -169,8 +214,21 @@ final class Inserts {
       at = close + 1;
     } else {
       table.columns().forEach(column -> names.add(column.name()));
+      checkAllAreGiven(tokens, at, dialect, chosen.get(0));
     }
     return values(tokens, at, table, chosen, missing, names, named, completion);
+  }
+
+  /** Without names of columns: PostgreSQL fills up a query's rows, and H2 has forms of its own. */
+  private static void checkAllAreGiven(
+      List<Token> tokens, int from, Dialect dialect, TableInfo.Column chosen) throws RefusedSql {
+    int at = from < tokens.size() && tokens.get(from).is("OVERRIDING") ? from + 3 : from;
+    if (at >= tokens.size() || tokens.get(at).is("VALUES") || tokens.get(at).is("DEFAULT")) {
+      return;
+    }
+    if (dialect != Dialect.H2 || !tokens.get(at).is("SELECT") && !tokens.get(at).is("WITH")) {
+      throw Changes.leftToTheDatabase(chosen);
+    }
   }
 
   private static Completion values(
@@ -223,15 +281,16 @@ final class Inserts {
     int depth = at < tokens.size() ? tokens.get(at).depth() : 0;
     while (at < tokens.size() && tokens.get(at).isSymbol("(") && tokens.get(at).depth() == depth) {
       int close = Rewriter.closing(tokens, at);
-      int position = 0;
-      for (int i = at + 1; i < close; i++) {
-        Token token = tokens.get(i);
-        if (token.isSymbol(",") && token.depth() == depth + 1) {
-          position++;
-        } else if (token.is("DEFAULT") && position < names.size()) {
-          TableInfo.Column column = byName.get(names.get(position));
+      List<Integer> items = items(tokens, at);
+      for (int position = 0; position < names.size(); position++) {
+        TableInfo.Column column = byName.get(names.get(position));
+        if (position >= items.size() && column != null && !named) {
+          throw Changes.leftToTheDatabase(column);
+        }
+        if (position < items.size() && tokens.get(items.get(position)).is("DEFAULT")) {
+          completion.understood.add(items.get(position));
           if (column != null) {
-            completion.replaced.put(i, column);
+            completion.replaced.put(items.get(position), column);
             replaced |= column.generatedAlways();
           }
         }
@@ -249,53 +308,5 @@ final class Inserts {
       completion.text(from, tokens.get(from).begin(), "OVERRIDING SYSTEM VALUE ");
     }
     return completion;
-  }
-
-  /** UPDATE and MERGE do not say DEFAULT where the engine would choose. */
-  static void checkDefaults(
-      List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables) throws RefusedSql {
-    int at = tokens.get(0).is("MERGE") ? 2 : 1;
-    if (at < tokens.size() && tokens.get(at).is("ONLY")) {
-      at++;
-    }
-    TableInfo table = target(tokens, at, dialect, schema, tables).tableOrNull;
-    if (table == null) {
-      return;
-    }
-    for (TableInfo.Column column : table.columns()) {
-      if (!isChosen(column, dialect, schema)) {
-        continue;
-      }
-      boolean merges = tokens.get(0).is("MERGE");
-      boolean mentions =
-          tokens.stream()
-              .anyMatch(
-                  token -> token.isName() && Rewriter.stored(token, dialect).equals(column.name()));
-      if (merges && !mentions || tokens.stream().anyMatch(token -> token.is("DEFAULT"))) {
-        throw new RefusedSql(
-            "0A000",
-            "the statement leaves the value of "
-                + column.name()
-                + " to the database, and each would choose another one; give it a value");
-      }
-    }
-  }
-
-  /** Refuses an INSERT within another statement that leaves a value to the database. */
-  static void checkWithin(List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables)
-      throws RefusedSql {
-    for (int i = 1; i < tokens.size(); i++) {
-      Completion needed =
-          tokens.get(i).is("INSERT")
-              ? complete(tokens.subList(i, tokens.size()), dialect, schema, tables)
-              : null;
-      if (needed != null && !(needed.additions.isEmpty() && needed.replaced.isEmpty())) {
-        throw new RefusedSql(
-            "0A000",
-            "an INSERT within another statement must give the numbers and times of "
-                + needed.table
-                + " itself, since each database would choose others");
-      }
-    }
   }
 }

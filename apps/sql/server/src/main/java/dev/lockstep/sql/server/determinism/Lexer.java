@@ -33,8 +33,9 @@ final class Lexer {
     while (at < sql.length()) {
       char c = sql.charAt(at);
       int begin = at;
-      if (c > '~' && !Character.isLetter(c) || sql.startsWith("//", at)) {
-        // To PostgreSQL the first is part of a name; to H2 the second begins a comment.
+      boolean control = c < ' ' && !Character.isWhitespace(c);
+      if (control || c > '~' && !Character.isLetter(c) || sql.startsWith("//", at)) {
+        // To H2 the first is a space and the last a comment; to PostgreSQL the second is a letter.
         throw unclear(sql.substring(at, Math.min(sql.length(), at + 2)));
       } else if (Character.isWhitespace(c)) {
         at++;

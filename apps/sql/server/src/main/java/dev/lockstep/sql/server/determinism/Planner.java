@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Makes plans of statements: the same statement gives the same plan on every replica with the same
@@ -119,10 +120,10 @@ public final class Planner {
     String ordered = sql;
     if (tokens.get(0).is("INSERT")) {
       completion = Inserts.complete(tokens, dialect, schema, tables);
-    } else if (tokens.get(0).is("UPDATE") || tokens.get(0).is("MERGE")) {
-      Inserts.checkDefaults(tokens, dialect, schema, tables);
     }
-    Inserts.checkWithin(tokens, dialect, schema, tables);
+    if (kind == Kind.CHANGE) {
+      Changes.check(tokens, completion, dialect, schema, tables);
+    }
     Orders.Result result = Orders.check(sql, tokens, kind, dialect, schema, tables);
     order = result.order();
     if (!result.sql().equals(sql)) {
@@ -202,14 +203,7 @@ public final class Planner {
       // H2 reads what a change has done: FINAL TABLE (INSERT ...).
       boolean mayChange = first.equals("WITH") || i > 1 && tokens.get(i - 2).is("TABLE");
       boolean changes = mayChange && CHANGING.contains(token.upper());
-      boolean locks =
-          token.is("FOR")
-              && i + 1 < tokens.size()
-              && (tokens.get(i + 1).is("UPDATE")
-                  || tokens.get(i + 1).is("SHARE")
-                  || tokens.get(i + 1).is("NO")
-                  || tokens.get(i + 1).is("KEY"));
-      if (token.kind() == Token.Kind.WORD && (changes || locks)) {
+      if (token.kind() == Token.Kind.WORD && (changes || locks(tokens, i))) {
         return Kind.CHANGE;
       }
       if (token.is("INTO") && first.equals("SELECT") && token.depth() == 0) {
@@ -217,6 +211,13 @@ public final class Planner {
       }
     }
     return Kind.READ;
+  }
+
+  /** Whether FOR UPDATE, or the like, begins here. */
+  static boolean locks(List<Token> tokens, int at) {
+    return tokens.get(at).is("FOR")
+        && at + 1 < tokens.size()
+        && Stream.of("UPDATE", "SHARE", "NO", "KEY").anyMatch(tokens.get(at + 1)::is);
   }
 
   private Plan rewrite(

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,20 +37,7 @@ abstract class JdbcLoader implements Engine.Loader {
     if (to != table) {
       flush();
       table = to;
-      insert =
-          connection.prepareStatement(
-              "INSERT INTO "
-                  + to.qualified()
-                  + " ("
-                  + String.join(
-                      ", ", to.stored().stream().map(c -> Dialect.quoted(c.name())).toList())
-                  + ")"
-                  + (to.columns().stream().anyMatch(TableInfo.Column::identity)
-                      ? " OVERRIDING SYSTEM VALUE"
-                      : "")
-                  + " VALUES ("
-                  + String.join(", ", to.stored().stream().map(this::marker).toList())
-                  + ")");
+      insert = connection.prepareStatement("INSERT INTO " + to.qualified() + columnsAndValues(to));
     }
     for (int i = 0; i < row.length; i++) {
       if (row[i] == null) {
@@ -67,6 +55,20 @@ abstract class JdbcLoader implements Engine.Loader {
       insert.executeBatch();
       waiting = 0;
     }
+  }
+
+  private String columnsAndValues(TableInfo of) {
+    List<TableInfo.Column> stored = of.stored();
+    if (stored.isEmpty()) {
+      return " DEFAULT VALUES";
+    }
+    return " ("
+        + String.join(", ", stored.stream().map(c -> Dialect.quoted(c.name())).toList())
+        + ")"
+        + (stored.stream().anyMatch(TableInfo.Column::identity) ? " OVERRIDING SYSTEM VALUE" : "")
+        + " VALUES ("
+        + String.join(", ", stored.stream().map(this::marker).toList())
+        + ")";
   }
 
   private void flush() throws SQLException {

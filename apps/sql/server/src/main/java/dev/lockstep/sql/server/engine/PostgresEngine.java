@@ -13,6 +13,7 @@ import java.util.Set;
 import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutor;
+import org.postgresql.util.PSQLException;
 
 /**
  * A database of a PostgreSQL server that belongs to this replica alone. Traps that it takes care
@@ -90,6 +91,9 @@ public final class PostgresEngine extends JdbcEngine {
       return FailureKind.CANCELLED;
     } else if (state.equals("53200")) {
       return FailureKind.EXHAUSTED;
+    } else if ((state.equals("XX000") || state.equals("08P01")) && isSurvived(failure)) {
+      // A client can bring these about, and must not be able to end all databases with them.
+      return FailureKind.STATEMENT;
     }
     boolean fatal =
         state.startsWith("08")
@@ -99,6 +103,16 @@ public final class PostgresEngine extends JdbcEngine {
             || state.startsWith("F0")
             || state.startsWith("XX");
     return fatal ? FailureKind.FATAL : FailureKind.STATEMENT;
+  }
+
+  /** Whether the server itself says so, and goes on. */
+  private static boolean isSurvived(SQLException failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof PSQLException told && told.getServerErrorMessage() != null) {
+        return "ERROR".equals(told.getServerErrorMessage().getSeverity());
+      }
+    }
+    return false;
   }
 
   @Override

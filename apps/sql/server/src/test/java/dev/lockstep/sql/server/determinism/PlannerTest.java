@@ -62,7 +62,10 @@ class PlannerTest {
         }
 
         @Override
-        public int resultColumns(String schema, String sql) {
+        public int resultColumns(String schema, String sql) throws RefusedSql {
+          if (sql.matches("SELECT \\* FROM \\S*")) {
+            throw Refusals.of("42S02", "there is no such view");
+          }
           return 2;
         }
       };
