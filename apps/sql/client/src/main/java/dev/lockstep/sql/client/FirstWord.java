@@ -12,7 +12,7 @@ enum FirstWord {
   MAY_READ,
   /** A transaction of its own. */
   DEFINES,
-  /** A setting. */
+  /** Makes a setting, or asks for one. */
   SETS,
   OTHER;
 
@@ -41,7 +41,7 @@ enum FirstWord {
       end++;
     }
     String word = sql.substring(at, end).toUpperCase(Locale.ROOT);
-    if (word.equals("SET")) {
+    if (word.equals("SET") || word.equals("SHOW")) {
       return SETS;
     }
     return READING.contains(word) ? MAY_READ : DEFINING.contains(word) ? DEFINES : OTHER;

@@ -153,6 +153,10 @@ final class ReplicatedSession implements SqlSession {
         setSchema(schema);
         return SqlResult.ofCount(0);
       }
+      String query = SetSchema.queryOrNull(statement.sql());
+      if (query != null) {
+        return execute(SqlStatement.of(query));
+      }
     }
     SqlStep.Execute step = new SqlStep.Execute(whole(statement), List.of());
     SqlResult result;

@@ -4,24 +4,30 @@ import static dev.lockstep.sql.testkit.SessionContract.assertState;
 import static dev.lockstep.sql.testkit.SessionContract.run;
 import static dev.lockstep.sql.testkit.SessionContract.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.client.SqlVariant;
-import dev.lockstep.sql.client.SqlVerification;
 import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.H2Engine;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One of four replicas is not correct, the master or another one. */
@@ -162,23 +168,52 @@ class HostileTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @EnumSource
-  void aMasterWhoseDatabaseDropsWritesIsFoundOut(SqlVariant variant) throws SQLException {
+  @CsvSource({
+    "0, DROPPED, STANDARD",
+    "0, DROPPED, OPTIMISED",
+    "0, REORDERED, STANDARD",
+    "0, REORDERED, OPTIMISED",
+    "2, DROPPED, OPTIMISED",
+    "2, REORDERED, STANDARD"
+  })
+  void aDatabaseThatDropsOrReordersWritesIsReplaced(
+      int replica, Lies.Updates how, SqlVariant variant) throws SQLException {
+    AtomicBoolean first = new AtomicBoolean(true);
     start(
         variant,
         LocalSqlCluster.builder()
             .engine(
                 id -> {
-                  Engine engine = H2Engine.inMemory("drop" + id + "-" + UUID.randomUUID());
-                  return id == 0 ? Lies.thatDropsUpdates(engine) : engine;
+                  Engine engine = H2Engine.inMemory("wrong" + id + "-" + UUID.randomUUID());
+                  return id == replica && first.getAndSet(false) ? Lies.with(how, engine) : engine;
                 }));
-    run(session, "UPDATE t SET v = 9 WHERE id = 1");
+    run(session, "UPDATE t SET v = 0 WHERE id = 1");
+    run(session, "UPDATE t SET v = v + 9 WHERE id = 1");
     run(session, "UPDATE t SET v = 21 WHERE id = 2");
     session.commit();
     assertTransferred();
-    SqlVerification found = LocalSqlCluster.compareAll(client);
-    assertThat(found.agreeing()).containsExactly(1, 2, 3);
-    assertThat(found.differing().get(0)).containsExactly("PUBLIC.T");
+    assertReplaced(replica);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void aMasterThatAnswersLateIsReplacedAndTheTransactionGoesOn(SqlVariant variant)
+      throws SQLException {
+    start(variant, LocalSqlCluster.builder(), SHORT_PATIENCE_MILLIS);
+    AtomicInteger asked = new AtomicInteger();
+    UnaryOperator<Answer> late = Lies.late(SHORT_PATIENCE_MILLIS + 500);
+    cluster.lie(
+        0,
+        answer -> {
+          asked.incrementAndGet();
+          return late.apply(answer);
+        });
+    assertThat(transfer()).isEqualTo(1);
+    assertThat(asked).as("steps that the late one was asked for").hasValue(1);
+    cluster.lie(0, UnaryOperator.identity());
+    assertTransferred();
+    awaitEqual();
   }
 
   @Tag("slow")
@@ -200,11 +235,17 @@ class HostileTest {
     assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
   }
 
-  private void databaseIsAltered(int replica, String sql) throws SQLException {
-    start(SqlVariant.OPTIMISED, LocalSqlCluster.builder());
+  private void databaseIsAltered(LocalSqlCluster.Builder engines, int replica, String sql)
+      throws SQLException {
+    start(SqlVariant.OPTIMISED, engines);
     cluster.alter(replica, sql);
     transfer();
     assertTransferred();
+    assertReplaced(replica);
+  }
+
+  /** It is found out, an operator is told why, and its copy of the others' database works. */
+  private void assertReplaced(int replica) throws SQLException {
     while (cluster.starts(replica) == 1) {
       client.verify(true);
     }
@@ -213,7 +254,7 @@ class HostileTest {
         .singleElement()
         .asString()
         .contains("the database of replica " + replica + " is not the same")
-        .contains("table PUBLIC.T differs");
+        .containsIgnoringCase("table PUBLIC.T differs");
     session.setAutoCommit(false);
     run(session, "UPDATE t SET v = 11 WHERE id = 1");
     session.commit();
@@ -222,13 +263,23 @@ class HostileTest {
 
   @Test
   void aFollowersDatabaseThatWasAlteredIsReplaced() throws SQLException {
-    databaseIsAltered(2, "UPDATE t SET v = 999 WHERE id = 2");
+    databaseIsAltered(LocalSqlCluster.builder(), 2, "UPDATE t SET v = 999 WHERE id = 2");
   }
 
   @Tag("slow")
   @Test
   void aMastersDatabaseThatWasAlteredIsReplaced() throws SQLException {
-    databaseIsAltered(0, "INSERT INTO t VALUES (7, 7)");
+    databaseIsAltered(LocalSqlCluster.builder(), 0, "INSERT INTO t VALUES (7, 7)");
+  }
+
+  @Tag("slow")
+  @Test
+  void soIsAPostgresThatWasAltered(@TempDir Path folder) throws SQLException {
+    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    databaseIsAltered(
+        LocalSqlCluster.builder().engine(id -> PostgresSessionTest.engine(folder, id)),
+        0,
+        "INSERT INTO t VALUES (7, 7)");
   }
 
   @Tag("slow")

@@ -4,13 +4,18 @@ import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
+import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /** What replicas say and do that are not correct. */
@@ -88,8 +93,25 @@ final class Lies {
     return answer -> null;
   }
 
-  /** A database that says that it updates, and does not. */
-  static Engine thatDropsUpdates(Engine engine) {
+  /** Each answer comes so much later. */
+  static UnaryOperator<Answer> late(long millis) {
+    return answer -> {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+      return answer;
+    };
+  }
+
+  /**
+   * What a database does with the UPDATEs of a transaction, of which it says that they are done.
+   */
+  enum Updates {
+    DROPPED,
+    /** At the commit, the last one first. */
+    REORDERED
+  }
+
+  /** A database that does not update as it says. */
+  static Engine with(Updates how, Engine engine) {
     return (Engine)
         Proxy.newProxyInstance(
             Lies.class.getClassLoader(),
@@ -97,7 +119,7 @@ final class Lies {
             (proxy, method, arguments) -> {
               Object result = invoke(engine, method, arguments);
               return result instanceof EngineTransaction transaction
-                  ? dropping(transaction)
+                  ? with(how, transaction)
                   : result;
             });
   }
@@ -121,7 +143,8 @@ final class Lies {
             });
   }
 
-  private static EngineTransaction dropping(EngineTransaction transaction) {
+  private static EngineTransaction with(Updates how, EngineTransaction transaction) {
+    Deque<String> held = new ArrayDeque<>();
     return (EngineTransaction)
         Proxy.newProxyInstance(
             Lies.class.getClassLoader(),
@@ -129,10 +152,16 @@ final class Lies {
             (proxy, method, arguments) -> {
               if (method.getName().equals("execute")
                   && ((String) arguments[0]).startsWith("UPDATE")) {
+                held.push((String) arguments[0]);
                 return SqlResult.ofCount(1);
               }
+              if (method.getName().equals("commit") && how == Updates.REORDERED) {
+                for (String sql : held) {
+                  transaction.execute(sql, List.of(), 0, SqlStatement.Keys.NONE);
+                }
+              }
               Object result = invoke(transaction, method, arguments);
-              return result instanceof EngineTransaction other ? dropping(other) : result;
+              return result instanceof EngineTransaction other ? with(how, other) : result;
             });
   }
 

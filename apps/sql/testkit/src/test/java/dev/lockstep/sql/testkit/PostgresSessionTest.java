@@ -32,12 +32,12 @@ class PostgresSessionTest extends SessionContract {
     assumeTrue(
         PostgresServer.installed().isPresent(),
         "PostgreSQL is not installed, so replicas on it are not tested");
-    return LocalSqlCluster.builder().engine(PostgresSessionTest::engine).start();
+    return LocalSqlCluster.builder().engine(id -> engine(folder, id)).start();
   }
 
-  static Engine engine(int replica) {
+  static Engine engine(Path in, int replica) {
     try {
-      return PostgresServer.start(folder.resolve("replica-" + replica), 0).engine();
+      return PostgresServer.start(in.resolve("replica-" + replica), 0).engine();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -184,6 +184,11 @@ abstract class SessionContract {
     one.setSchema(dialect().defaultSchema());
     assertThat(value(one, "SELECT v FROM t WHERE id = 1")).isEqualTo(11);
     one.commit();
+    run(one, "SET search_path TO \"$user\", s, public");
+    assertThat(value(one, "SHOW search_path")).isEqualTo(dialect().folded("s"));
+    assertThat(value(one, "SELECT v FROM t")).isEqualTo(77);
+    one.commit();
+    one.setSchema(null);
     assertState("0A000", () -> run(one, "SET LOCK_TIMEOUT 5"));
     one.rollback();
     run(one, "DROP SCHEMA s CASCADE");

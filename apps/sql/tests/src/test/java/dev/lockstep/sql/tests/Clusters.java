@@ -3,7 +3,12 @@ package dev.lockstep.sql.tests;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.jdbc.LockstepDriver;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -15,12 +20,26 @@ public final class Clusters {
 
   private Clusters() {}
 
+  /** Whether the tests were run with {@code -Dengine=postgres}. */
+  public static boolean isOnPostgres() {
+    return "postgres".equals(System.getProperty("engine"));
+  }
+
+  private static Engine postgres(int replica) {
+    try {
+      return PostgresServer.start(Path.of("target", "postgres-" + replica), 0).engine();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /**
    * The URL of the shared database, for clients that use a variant. It lives as long as the JVM.
    */
   public static synchronized String sharedUrl(SqlVariant variant) {
     if (shared == null) {
-      shared = LocalSqlCluster.start();
+      LocalSqlCluster.Builder builder = LocalSqlCluster.builder();
+      shared = (isOnPostgres() ? builder.engine(Clusters::postgres) : builder).start();
       Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
     }
     String name = "shared-" + variant.name().toLowerCase(Locale.ROOT);

@@ -21,6 +21,10 @@ final class Databases {
 
   /** The name of a kind of database, and the URL of an empty one. */
   static Stream<Arguments> urls() throws SQLException {
+    if (Clusters.isOnPostgres()) {
+      return Stream.of(
+          Arguments.of("lockstep on PostgreSQL", Clusters.sharedUrl(SqlVariant.OPTIMISED)));
+    }
     return Stream.of(
         Arguments.of("h2", "jdbc:h2:mem:consumer" + COUNT.incrementAndGet() + ";DB_CLOSE_DELAY=-1"),
         Arguments.of("lockstep, standard", Clusters.sharedUrl(SqlVariant.STANDARD)),
@@ -33,7 +37,9 @@ final class Databases {
         Statement statement = connection.createStatement()) {
       List<String> names = new ArrayList<>();
       try (ResultSet tables =
-          connection.getMetaData().getTables(null, "PUBLIC", "%", new String[] {"BASE TABLE"})) {
+          connection
+              .getMetaData()
+              .getTables(null, connection.getSchema(), "%", new String[] {"BASE TABLE", "TABLE"})) {
         while (tables.next()) {
           names.add(tables.getString("TABLE_NAME"));
         }

@@ -1,7 +1,9 @@
 package dev.lockstep.sql.tests.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.lockstep.sql.tests.Clusters;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import javax.sql.DataSource;
@@ -12,6 +14,7 @@ class FlywayTest {
 
   @ConsumerTest
   void migrationsAreApplied(String name, String url) throws Exception {
+    assumeFalse(Clusters.isOnPostgres(), "there Flyway takes advisory locks, which are refused");
     Databases.empty(url);
     DataSource source = Sources.of(url);
     Flyway flyway = Flyway.configure().dataSource(source).locations("classpath:flyway").load();
