@@ -85,7 +85,7 @@ final class CompareCommand implements Callable<Integer> {
       description =
           "How long a side is loaded before at most, until its compilers are done;"
               + " half as long again for each further fault that it tolerates.")
-  private int warmup = 60;
+  private int warmup = 90;
 
   @Option(
       names = "--against",
