@@ -158,7 +158,7 @@ final class ReplicatedSession implements SqlSession {
         return execute(SqlStatement.of(query));
       }
     }
-    SqlStep.Execute step = new SqlStep.Execute(whole(statement), List.of());
+    SqlStep.Execute step = new SqlStep.Execute(MaxRows.without(statement), List.of());
     SqlResult result;
     if (!autoCommit) {
       result = inTransaction(step, deadline);
@@ -172,20 +172,7 @@ final class ReplicatedSession implements SqlSession {
     } else {
       result = done(now(step, deadline));
     }
-    return cut(result, statement.maxRows());
-  }
-
-  /** Replicas do not cut results: which rows they would leave out could differ. */
-  private static SqlStatement whole(SqlStatement statement) {
-    return new SqlStatement(statement.sql(), statement.parameters(), 0, statement.keys());
-  }
-
-  private static SqlResult cut(SqlResult result, int maxRows) {
-    if (maxRows == 0 || !result.isQuery() || result.rowsOrNull().rows().size() <= maxRows) {
-      return result;
-    }
-    SqlRows rows = result.rowsOrNull();
-    return SqlResult.ofRows(new SqlRows(rows.columns(), rows.rows().subList(0, maxRows)));
+    return MaxRows.cut(result, statement.maxRows());
   }
 
   private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
@@ -284,7 +271,7 @@ final class ReplicatedSession implements SqlSession {
     }
     commit();
     try {
-      SqlStep step = new SqlStep.Execute(whole(statement), List.of());
+      SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
       return done(now(step, deadline));
     } finally {
       client.ids().forget();
@@ -314,7 +301,7 @@ final class ReplicatedSession implements SqlSession {
   }
 
   private static SqlStep batch(List<SqlStatement> statements) {
-    return new SqlStep.Batch(statements.stream().map(ReplicatedSession::whole).toList(), List.of());
+    return new SqlStep.Batch(statements.stream().map(MaxRows::without).toList(), List.of());
   }
 
   private List<SqlResult> batchNow(List<SqlStatement> statements) throws SQLException {
