@@ -5,7 +5,9 @@ import static dev.lockstep.protocol.replica.requests.PoolFixture.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
 import dev.lockstep.protocol.replica.requests.RequestPool.Admitted;
 import dev.lockstep.protocol.view.Views;
 import java.util.List;
@@ -75,6 +77,20 @@ class RoomForClientsTest {
     assertThat(pool.pendingCount()).isEqualTo(SESSIONS * EACH);
     assertThat(pool.proposableCount()).isEqualTo(SESSIONS * EACH);
     assertThat(fixture.propose()).isNotEmpty();
+  }
+
+  /**
+   * Bundles are answered at a million commands a second, and only the next STATUS tells a replica
+   * that it lags: until then it forgets nothing.
+   */
+  @Test
+  void aReplicaThatDoesNotKnowYetThatItLagsRefusesNothing() {
+    long session = fixture.session(ALICE);
+    long commands = 2 * Timing.defaults().statusPeriod();
+    for (int sequence = 1; sequence <= commands / Bundle.MOST; sequence++) {
+      assertThat(fixture.offer(PoolFixture.bundle(ALICE, session, sequence, Bundle.MOST), 0))
+          .isEqualTo(Admitted.TAKEN);
+    }
   }
 
   /** A false complaint can have a correct client greylisted; it costs a round trip, not a flood. */
