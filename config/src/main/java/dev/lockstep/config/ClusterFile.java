@@ -236,7 +236,10 @@ final class ClusterFile {
                 "false: nobody is who he says, anybody can listen; for experiments"),
             clients(cluster),
             replicas(cluster.members()),
-            line("  batch-requests", limits.batchRequests(), "most commands in a batch"),
+            line(
+                "  batch-requests",
+                limits.batchRequests(),
+                "most requests in a batch; in bundles, four times as many commands"),
             line(
                 "  batch-bytes",
                 Units.SIZE.format(limits.batchBytes()),

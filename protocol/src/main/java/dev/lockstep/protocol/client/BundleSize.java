@@ -20,7 +20,7 @@ final class BundleSize {
    */
   BundleSize(int most, Limits limits) {
     // Who has more in a batch than half of it leaves too little to other clients.
-    this.most = Math.min(most, Math.max(1, limits.batchRequests() / 2));
+    this.most = Math.min(most, limits.batchCommands() / 2);
     resultBytes = Math.max(1, limits.replyCacheBytes() / PART / limits.sessionWindow());
     bytesEach = resultBytes;
   }

@@ -9,7 +9,7 @@ import dev.lockstep.protocol.view.View.RequestAuthentication;
 /**
  * Cluster-wide limits.
  *
- * @param batchRequests most commands in a batch; a request has one, or is a bundle of them
+ * @param batchRequests most requests in a batch; see also {@link #batchCommands}
  * @param batchBytes most bytes of bodies in a batch
  * @param requestBytes most bytes of one operation
  * @param sessionWindow requests that a session may have outstanding
@@ -97,6 +97,14 @@ public record Limits(
    */
   public long clientInFlightBytes() {
     return Math.max(4L * batchBytes, requestBytes + 1024L);
+  }
+
+  /**
+   * Most commands in a batch. An instance's votes and signatures cost as much as a thousand empty
+   * commands in bundles, and several times that in a larger group.
+   */
+  public int batchCommands() {
+    return 4 * batchRequests;
   }
 
   /** Limits for a local network. */

@@ -221,7 +221,7 @@ public final class ValidityChecker implements Observer {
       throw new Violation(
           "I3", "instance " + delivery.instance() + " executes " + bytes + " bytes of operations");
     }
-    if (delivery.commands().size() > 1 && delivery.size() > orders.limits().batchRequests()) {
+    if (delivery.commands().size() > 1 && delivery.size() > orders.limits().batchCommands()) {
       throw new Violation(
           "I3", "instance " + delivery.instance() + " executes " + delivery.size() + " commands");
     }

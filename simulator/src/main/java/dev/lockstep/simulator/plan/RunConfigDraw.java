@@ -323,7 +323,7 @@ public final class RunConfigDraw {
     if (restrictions.bundles()) {
       // No more than can be under way: else a slow link looks like a stall.
       Limits limits = view.limits();
-      int inWindow = limits.sessionWindow() * Math.max(1, limits.batchRequests() / 2);
+      int inWindow = limits.sessionWindow() * limits.batchCommands() / 2;
       outstanding = Math.min(between(random, 4, 12), Math.min(limits.clientInFlight(), inWindow));
       operations *= 2;
     }

@@ -6,11 +6,10 @@ import dev.lockstep.protocol.view.Limits;
  * How long a leader lets a batch fill. An instance costs all replicas about the same whatever is in
  * it, so on busy machines many small ones at a time only stand in each other's way; where the time
  * of an instance is that of long wires, they do not. The two are told apart by how much longer
- * instances take than the quickest did. A bundle counts as so many requests as it has commands.
- * Times are in microseconds.
+ * instances take than the quickest did. Times are in microseconds.
  */
 final class BatchPace {
-  /** Many requests are enough for this part of a batch. */
+  /** Many commands are enough for this part of a batch. */
   static final int MANY = 32;
 
   /** A batch fills for so many times as long as instances are held up. */
@@ -50,7 +49,10 @@ final class BatchPace {
   /** Mean size of the operations of the last batch that had any. */
   private long bytesEach;
 
-  /** Requests worth waiting for: as many as were answered last, and waited then. */
+  /** Mean number of commands in its requests. */
+  private long commandsEach = 1;
+
+  /** Commands worth waiting for: as many as were answered last, and waited then. */
   private int awaited;
 
   /**
@@ -60,11 +62,12 @@ final class BatchPace {
     this.pause = pause;
   }
 
-  /** This leader proposed so many requests, whose operations have so many bytes. */
-  void onProposed(long instance, int requests, long bytes, long now) {
+  /** This leader proposed so many requests, with so many commands and bytes together. */
+  void onProposed(long instance, int requests, int commands, long bytes, long now) {
     proposedAt = now;
     if (requests > 0) {
-      bytesEach = bytes / requests;
+      bytesEach = bytes / commands;
+      commandsEach = commands / requests;
     }
     if (timed == 0) {
       timed = instance;
@@ -83,12 +86,12 @@ final class BatchPace {
   }
 
   /**
-   * All that was proposed is delivered, and so many requests are there or were answered last.
+   * All that was proposed is delivered, and so many commands are there or were answered last.
    * Clients that wait for their replies would fall into groups that take turns, each with an
    * instance of its own, if the next batch did not wait for them.
    */
-  void await(int requests) {
-    awaited = requests;
+  void await(int commands) {
+    awaited = commands;
   }
 
   /** What was proposed before says nothing about how long an instance takes. */
@@ -99,12 +102,13 @@ final class BatchPace {
   /**
    * Until when the next batch may fill; a time that has passed if it need not.
    *
-   * @param fresh requests that are there for it
+   * @param fresh commands that are there for it
    * @param isUnderWay whether an earlier one of this leader's is not delivered
    * @param timeout after which a request is overdue
    */
   long fillsUntil(int fresh, boolean isUnderWay, Limits limits, long timeout) {
-    long full = Math.min(limits.batchRequests(), limits.batchBytes() / Math.max(1, bytesEach));
+    long fit = Math.min(limits.batchCommands(), limits.batchBytes() / Math.max(1, bytesEach));
+    long full = Math.min(fit, limits.batchRequests() * commandsEach);
     if (fresh >= full || (!isUnderWay && fresh >= awaited)) {
       return proposedAt;
     }
@@ -112,7 +116,8 @@ final class BatchPace {
     if (isUnderWay) {
       return proposedAt + Math.max(pause, Math.min(most, PER_DELAY * delay));
     }
-    long returning = Math.max(delay, awaited > full / MANY ? RETURN_PAUSES * pause : 0);
+    boolean areMany = awaited > Math.min(fit, limits.batchRequests()) / MANY;
+    long returning = Math.max(delay, areMany ? RETURN_PAUSES * pause : 0);
     return Math.max(proposedAt + pause, deliveredAt + Math.min(most, returning));
   }
 }

@@ -63,7 +63,7 @@ final class ProposalCheck implements ValidityRule.Circumstances {
     }
     // One request may be larger than a batch is meant to be; it then travels alone.
     Limits limits = slot.view.limits();
-    return bytes <= limits.batchBytes() && commands <= limits.batchRequests() || named.length == 1;
+    return bytes <= limits.batchBytes() && commands <= limits.batchCommands() || named.length == 1;
   }
 
   @Override

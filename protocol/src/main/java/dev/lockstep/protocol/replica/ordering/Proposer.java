@@ -212,7 +212,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     }
     Batch batch = new Batch(header(instance), references);
     lastProposed = instance;
-    pace.onProposed(instance, commands, bytes, clock.now());
+    pace.onProposed(instance, chosen.size(), commands, bytes, clock.now());
     nextFiller = clock.now() + fetchMicros;
     Propose propose = new Propose(instance, regency.installed(), batch, inlined);
     out.trace("propose", batch);

@@ -8,17 +8,21 @@ import java.util.List;
 final class BatchInTheMaking {
   private final List<PooledRequest> requests = new ArrayList<>();
   private final Limits limits;
-  private final int perClient;
+  private final int requestsPerClient;
+  private final int commandsPerClient;
   private long bytes;
   private int commands;
-  private int ofClient;
+  private int requestsOfClient;
+  private int commandsOfClient;
 
   /**
    * @param clients that have something for it; one alone has nobody to leave room for
    */
   BatchInTheMaking(Limits limits, int clients) {
     this.limits = limits;
-    perClient = clients == 1 ? limits.batchRequests() : Math.max(1, limits.batchRequests() / 2);
+    int shares = clients == 1 ? 1 : 2;
+    requestsPerClient = Math.max(1, limits.batchRequests() / shares);
+    commandsPerClient = limits.batchCommands() / shares;
   }
 
   List<PooledRequest> requests() {
@@ -26,15 +30,18 @@ final class BatchInTheMaking {
   }
 
   void beginClient() {
-    ofClient = 0;
+    requestsOfClient = 0;
+    commandsOfClient = 0;
   }
 
   boolean hasSomeOfClient() {
-    return ofClient > 0;
+    return requestsOfClient > 0;
   }
 
   boolean isFull() {
-    return commands >= limits.batchRequests() || bytes >= limits.batchBytes();
+    return requests.size() >= limits.batchRequests()
+        || commands >= limits.batchCommands()
+        || bytes >= limits.batchBytes();
   }
 
   /**
@@ -44,13 +51,16 @@ final class BatchInTheMaking {
   boolean add(PooledRequest request) {
     int size = request.request.operation().length();
     int more = request.request.commands();
-    boolean fits = bytes + size <= limits.batchBytes() && commands + more <= limits.batchRequests();
-    if (isFull() || ofClient >= perClient || (!requests.isEmpty() && !fits)) {
+    boolean fits = bytes + size <= limits.batchBytes() && commands + more <= limits.batchCommands();
+    boolean hasItsShare =
+        requestsOfClient >= requestsPerClient || commandsOfClient >= commandsPerClient;
+    if (isFull() || hasItsShare || (!requests.isEmpty() && !fits)) {
       return false;
     }
     bytes += size;
     commands += more;
-    ofClient += more;
+    requestsOfClient++;
+    commandsOfClient += more;
     request.inFlight = true;
     requests.add(request);
     return true;

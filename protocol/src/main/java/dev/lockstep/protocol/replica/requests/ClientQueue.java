@@ -29,9 +29,7 @@ final class ClientQueue {
   /** Among the clients that a leader serves in turn. */
   final Line.Place<ClientQueue> turn = new Line.Place<>(this);
 
-  /** Commands of all that is pending. */
   private int count;
-
   private long bytes;
 
   /** Requests of the client that were executed while the one with the deadline waited. */
@@ -76,7 +74,7 @@ final class ClientQueue {
     }
     request.queue = this;
     request.lane = laneOrNull;
-    count += request.request.commands();
+    count++;
     bytes += request.request.weight();
     return true;
   }
@@ -93,7 +91,7 @@ final class ClientQueue {
     request.inFlight = false;
     ready.remove(request.readyPlace);
     available.remove(request.availablePlace);
-    count -= request.request.commands();
+    count--;
     bytes -= request.request.weight();
   }
 

@@ -5,7 +5,7 @@ import dev.lockstep.protocol.view.Limits;
 /**
  * How many requests one client or one peer can make this replica hold.
  *
- * @param clientRequests commands in pending requests of one client identity
+ * @param clientRequests pending requests of one client identity, and commands in its reads
  * @param clientBytes bytes of pending requests of one client identity
  * @param peerRequests requests held on the word of one peer only
  * @param peerBytes bytes of requests held on the word of one peer only

@@ -18,14 +18,14 @@ class BatchPaceTest {
 
   private void instancesTake(long micros, int count) {
     for (int i = 0; i < count; i++) {
-      pace.onProposed(++instance, 1, 0, now);
+      pace.onProposed(++instance, 1, 1, 0, now);
       now += micros;
       pace.onDelivered(instance, now);
     }
   }
 
   private long fillsBehindAnother(long timeout) {
-    pace.onProposed(++instance, 1, 0, now);
+    pace.onProposed(++instance, 1, 1, 0, now);
     return pace.fillsUntil(1, true, LIMITS, timeout) - now;
   }
 
@@ -85,9 +85,19 @@ class BatchPaceTest {
   }
 
   @Test
+  void bundlesFillABatchWithMoreCommands() {
+    pace.onProposed(++instance, 1, 1, 0, now);
+    assertThat(pace.fillsUntil(LIMITS.batchRequests(), true, LIMITS, TIMEOUT)).isEqualTo(now);
+    pace.onProposed(++instance, 1, 100, 0, now);
+    assertThat(pace.fillsUntil(LIMITS.batchCommands() - 1, true, LIMITS, TIMEOUT))
+        .isGreaterThan(now);
+    assertThat(pace.fillsUntil(LIMITS.batchCommands(), true, LIMITS, TIMEOUT)).isEqualTo(now);
+  }
+
+  @Test
   void aChangeOfLeadersIsNoDelay() {
     instancesTake(2_000, 1);
-    pace.onProposed(++instance, 1, 0, now);
+    pace.onProposed(++instance, 1, 1, 0, now);
     pace.onRegency();
     now += TIMEOUT;
     pace.onDelivered(instance, now);

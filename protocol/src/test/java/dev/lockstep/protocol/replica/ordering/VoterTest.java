@@ -63,7 +63,7 @@ class VoterTest {
 
   @Test
   void bundlesBringNoMoreCommandsIntoABatchThanItMayHave() {
-    int fit = facts.views.newest().limits().batchRequests() / Bundle.MOST;
+    int fit = facts.views.newest().limits().batchCommands() / Bundle.MOST;
     Bytes operation = Bundle.of(new byte[Bundle.MOST][0]);
     Request[] bundles = new Request[2 * fit + 1];
     for (int i = 0; i < bundles.length; i++) {

@@ -94,7 +94,7 @@ class BatchChooserTest {
 
   @Test
   void aBundleCountsAsItsCommands() {
-    choosing(8, 1000);
+    choosing(2, 1000);
     long s = fixture.session(ALICE);
     Request first = PoolFixture.bundle(ALICE, s, 1, 5);
     Request second = PoolFixture.bundle(ALICE, s, 2, 4);
@@ -112,13 +112,15 @@ class BatchChooserTest {
   }
 
   @Test
-  void aBundleTakesAsMuchOfItsClientsRoom() {
+  void bundlesLeaveHalfOfTheCommandsToOthers() {
+    choosing(8, 1000);
     long s = fixture.session(ALICE);
-    Request full = PoolFixture.bundle(ALICE, s, 1, PoolFixture.BUDGETS.clientRequests());
-    fixture.offer(full, 0);
-    assertThat(pool.offerDirect(request(ALICE, s, 2), -1, 0)).isEqualTo(RequestPool.Admitted.BUSY);
-    fixture.deliver(0, full);
-    assertThat(pool.offerDirect(request(ALICE, s, 2), -1, 0)).isEqualTo(RequestPool.Admitted.TAKEN);
+    Request half = PoolFixture.bundle(ALICE, s, 1, 16);
+    Request other = request(BOB, fixture.session(BOB), 1);
+    fixture.offer(half, 0);
+    fixture.offer(PoolFixture.bundle(ALICE, s, 2, 2), 0);
+    fixture.offer(other, 0);
+    assertThat(fixture.propose()).containsExactly(half, other);
   }
 
   /** One busy client leaves room for the others, and was served when the next batch is made. */
