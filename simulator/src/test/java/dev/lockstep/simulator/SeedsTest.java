@@ -117,6 +117,12 @@ class SeedsTest {
     assertThat(run(32001859, 32001859, Restrictions.free()).failures()).isEmpty();
   }
 
+  /** Once failed: reads that had to be ordered took each place in the window that became free. */
+  @Test
+  void orderedCallsAreNotOvertakenByReadsForEver() {
+    assertThat(run(54000069, 54000069, Restrictions.free().withBundles()).failures()).isEmpty();
+  }
+
   /** Once failed: after a further restart it repeated what was left of the votes that it lost. */
   @Test
   void whoLostVotesRepeatsNoneOfThem() {

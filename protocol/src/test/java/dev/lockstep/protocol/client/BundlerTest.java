@@ -14,6 +14,7 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -363,6 +364,29 @@ class BundlerTest {
     answer(calls, Bundle.result(calls, new byte[][] {new byte[9], {'B'}}, 0, 9));
     assertEnded("a FORGOTTEN", "b B");
     assertSent();
+  }
+
+  @Test
+  void readsThatMustBeOrderedLeaveTheWindowToOthers() {
+    warm();
+    ArrayDeque<Request> ordered = new ArrayDeque<>();
+    for (int round = 0; round < 10 * WINDOW; round++) {
+      if (round == 2 * WINDOW) {
+        call(other, "x");
+      }
+      read(one, "r");
+      List<Request> sent = new ArrayList<>(turn());
+      harness.at(harness.now / MILLI + ClientHarness.TIMING.readTimeoutMicros() / MILLI);
+      sent.addAll(harness.requests());
+      if (round >= WINDOW && !ordered.isEmpty()) {
+        answer(ordered.remove());
+        sent.addAll(harness.requests());
+      }
+      sent.stream()
+          .filter(each -> each.kind() == Request.Kind.ORDERED && !ordered.contains(each))
+          .forEach(ordered::add);
+    }
+    assertThat(ended).contains("x X");
   }
 
   @Test
