@@ -165,7 +165,7 @@ public final class Bundler {
         line.remove().inLine = false;
       } else if (first.ended) {
         continue; // there is no session for it
-      } else if (carrier != reading && !hasWindow(carrier, first.lane)) {
+      } else if (carrier == reading ? readsOvertake() : !hasWindow(carrier, first.lane)) {
         line.add(line.remove());
         blocked++;
       } else if (client.hasRoom(first.command.length)) {
@@ -190,6 +190,18 @@ public final class Bundler {
   private boolean hasWindow(Carrier carrier, Lane lane) {
     return client.hasWindow(carrier.handle)
         && (carrier == shared || client.oldestCall(shared.handle) > lane.lastShared);
+  }
+
+  /**
+   * A read that must be ordered takes the next place in the window that becomes free. So no more
+   * reads leave while one took the last place and ordered calls wait for theirs.
+   */
+  private boolean readsOvertake() {
+    if (shared.firstOrNull() == null || client.hasWindow(shared.handle)) {
+      return false;
+    }
+    Sent newest = sent.get(client.newestCall(shared.handle));
+    return newest != null && newest.calls.get(0).isRead();
   }
 
   private void send(Carrier carrier, Invocation first) {

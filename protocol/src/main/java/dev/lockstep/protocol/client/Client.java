@@ -278,6 +278,14 @@ public final class Client {
         : session.outstanding.firstEntry().getValue().callId;
   }
 
+  /** The last call of the handle that was sent and may still be executed; else -1. */
+  long newestCall(long handle) {
+    Session session = sessions.getOrNull(handle);
+    return session == null || session.outstanding.isEmpty()
+        ? -1
+        : session.outstanding.lastEntry().getValue().callId;
+  }
+
   // ---- replicas
 
   /** The channel to the replica was made anew; what was sent on the old one may be lost. */
