@@ -15,13 +15,14 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,9 @@ class DatabaseKillTest {
   private SqlProcesses shop;
 
   private void start(String engine) throws IOException {
+    assumeTrue(
+        engine.equals("h2") || PostgresServer.installed().isPresent(),
+        "PostgreSQL is not installed");
     shop = new SqlProcesses(folder, engine);
   }
 
@@ -80,7 +84,6 @@ class DatabaseKillTest {
   @ParameterizedTest(name = "all: {0}")
   @ValueSource(booleans = {false, true})
   void killedDatabasesAreMadeAnew(boolean all) throws Exception {
-    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     start("postgres");
     shop.startAll();
     shop.awaitHealth(() -> false);
@@ -98,24 +101,39 @@ class DatabaseKillTest {
   }
 
   /** Its files cannot grow any more; those of the replica are much smaller. */
-  @Test
-  void aFullDiskUnderOneDatabaseIsOutlived() throws Exception {
-    start("h2");
-    for (int id = 0; id < 3; id++) {
-      shop.start(id);
-    }
-    shop.start(3, "prlimit", "--fsize=" + (16 << 20) + ":unlimited");
+  @ParameterizedTest
+  @ValueSource(strings = {"h2", "postgres"})
+  void aFullDiskUnderOneDatabaseIsOutlived(String engine) throws Exception {
+    start(engine);
+    shop.startAll();
     shop.awaitHealth(() -> false);
+    ProcessHandle database =
+        engine.equals("h2") ? shop.process(3).toHandle() : awaitDatabase(3, Optional.empty());
+    limitFiles(database, Integer.toString(16 << 20));
     History history =
         shop.during(
             () -> ListAppend.run(shop.database(), new ConsistencyOptions(4, 500, 1)),
             this::fillDisk);
     assertNothingLostOrDoubled(history);
-    new ProcessBuilder("prlimit", "--pid=" + shop.process(3).pid(), "--fsize=unlimited")
-        .inheritIO()
-        .start()
-        .waitFor();
+    shop.awaitInLog(3, "the replica ended");
+    limitFiles(database, "unlimited");
     shop.assertDatabasesAreEqual();
+  }
+
+  /** Of the process and of those that it has begun, as far as they still run. */
+  private static void limitFiles(ProcessHandle process, String bytes) throws Exception {
+    String self = System.getProperty("user.name");
+    for (ProcessHandle each : Stream.concat(Stream.of(process), process.descendants()).toList()) {
+      // Root runs PostgreSQL as another user.
+      String owner = each.info().user().orElse(self);
+      List<String> command = new ArrayList<>();
+      if (!owner.equals(self)) {
+        command.addAll(List.of("runuser", "-u", owner, "--"));
+      }
+      command.addAll(List.of("prlimit", "--pid=" + each.pid(), "--fsize=" + bytes + ":unlimited"));
+      int exit = new ProcessBuilder(command).start().waitFor();
+      assertThat(exit == 0 || !each.isAlive()).as("%s", command).isTrue();
+    }
   }
 
   private void fillDisk(int round) throws SQLException {
@@ -126,7 +144,9 @@ class DatabaseKillTest {
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(true);
       statement.execute("CREATE TABLE big (id INT PRIMARY KEY, s VARCHAR)");
-      statement.execute("INSERT INTO big SELECT x, REPEAT(x, 200) FROM SYSTEM_RANGE(1, 40000)");
+      statement.execute(
+          "INSERT INTO big SELECT x, REPEAT(CAST(x AS VARCHAR), 200)"
+              + " FROM GENERATE_SERIES(1, 40000) n (x)");
     }
   }
 }

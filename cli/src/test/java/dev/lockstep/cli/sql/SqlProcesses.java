@@ -8,6 +8,7 @@ import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -84,14 +85,9 @@ final class SqlProcesses implements AutoCloseable {
     return replicas[id];
   }
 
-  /**
-   * Starts a replica.
-   *
-   * @param before a program that begins it
-   */
-  void start(int id, String... before) throws IOException {
-    List<String> command = new ArrayList<>(List.of(before));
-    command.addAll(
+  /** Starts a replica. */
+  void start(int id) throws IOException {
+    List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx300m",
@@ -102,11 +98,23 @@ final class SqlProcesses implements AutoCloseable {
             "dev.lockstep.cli.Main",
             "sql",
             "replica",
-            replica(id).toString()));
+            replica(id).toString());
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.redirectOutput(
-        ProcessBuilder.Redirect.appendTo(folder.resolve("replica-" + id + ".log").toFile()));
+    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
     replicas[id] = builder.start();
+  }
+
+  private Path log(int id) {
+    return folder.resolve("replica-" + id + ".log");
+  }
+
+  /** Waits until a replica has said something. */
+  void awaitInLog(int id, String text) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (!Files.readString(log(id)).contains(text)) {
+      assertThat(System.nanoTime()).as("replica %s does not say %s", id, text).isLessThan(deadline);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
   }
 
   /** Starts all that do not run. */

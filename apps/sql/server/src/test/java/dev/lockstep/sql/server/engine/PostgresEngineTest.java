@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -11,7 +12,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 @Tag("slow")
 class PostgresEngineTest extends EngineContract {
@@ -36,6 +40,20 @@ class PostgresEngineTest extends EngineContract {
   @Override
   Engine open() {
     return server.engineThatLeavesItRunning();
+  }
+
+  /** A quota, a limit of files and a disk that became read-only have no state of their own. */
+  @ParameterizedTest
+  @CsvSource({
+    "XX000, md.c, FATAL",
+    "42501, md.c, FATAL",
+    "XX000, buffile.c, FATAL",
+    "XX000, lsyscache.c, STATEMENT",
+    "42501, aclchk.c, STATEMENT"
+  })
+  void whatFailsAtItsFilesIsNotTheStatementsDoing(String state, String source, FailureKind kind) {
+    String told = String.join("\0", "SERROR", "C" + state, "Mit failed", "F" + source, "");
+    assertThat(engine.kindOf(new PSQLException(new ServerErrorMessage(told)))).isEqualTo(kind);
   }
 
   /** Replicas do not use their connections equally often. */
