@@ -14,12 +14,19 @@ import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutor;
 import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /**
  * A database of a PostgreSQL server that belongs to this replica alone. Traps that it takes care
  * of: after any error nothing more can be done, and a COMMIT rolls back without saying so.
  */
 public final class PostgresEngine extends JdbcEngine {
+  /**
+   * The server's sources that read and write its files. What fails there fails on this machine
+   * only, though a quota is reported as an internal error, and a read-only disk as a lack of
+   * rights.
+   */
+  private static final Set<String> FILE_ACCESS = Set.of("md.c", "fd.c", "buffile.c", "slru.c");
 
   /** A schema that says that the database may be cleared. */
   private static final String MARK = "lockstep_owns_this_database";
@@ -83,7 +90,10 @@ public final class PostgresEngine extends JdbcEngine {
   @Override
   public FailureKind kindOf(SQLException failure) {
     String state = failure.getSQLState() == null ? "" : failure.getSQLState();
-    if (state.equals("40001") || state.equals("40P01")) {
+    ServerErrorMessage told = toldOrNull(failure);
+    if (told != null && told.getFile() != null && FILE_ACCESS.contains(told.getFile())) {
+      return FailureKind.FATAL;
+    } else if (state.equals("40001") || state.equals("40P01")) {
       return FailureKind.CONFLICT;
     } else if (state.equals("55P03")) {
       return FailureKind.LOCKED;
@@ -91,7 +101,7 @@ public final class PostgresEngine extends JdbcEngine {
       return FailureKind.CANCELLED;
     } else if (state.equals("53200")) {
       return FailureKind.EXHAUSTED;
-    } else if ((state.equals("XX000") || state.equals("08P01")) && isSurvived(failure)) {
+    } else if ((state.equals("XX000") || state.equals("08P01")) && isSurvived(told)) {
       // A client can bring these about, and must not be able to end all databases with them.
       return FailureKind.STATEMENT;
     }
@@ -106,13 +116,17 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   /** Whether the server itself says so, and goes on. */
-  private static boolean isSurvived(SQLException failure) {
+  private static boolean isSurvived(ServerErrorMessage toldOrNull) {
+    return toldOrNull != null && "ERROR".equals(toldOrNull.getSeverity());
+  }
+
+  private static ServerErrorMessage toldOrNull(SQLException failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
       if (each instanceof PSQLException told && told.getServerErrorMessage() != null) {
-        return "ERROR".equals(told.getServerErrorMessage().getSeverity());
+        return told.getServerErrorMessage();
       }
     }
-    return false;
+    return null;
   }
 
   @Override
