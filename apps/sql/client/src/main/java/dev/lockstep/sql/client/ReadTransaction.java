@@ -9,11 +9,13 @@ import dev.lockstep.sql.message.StepResult;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -140,7 +142,7 @@ final class ReadTransaction implements SessionLinks.Listener {
           same.add(event.replica);
           if (same.size() > client.faults()) {
             if (votes.size() > 1) {
-              client.onDissent();
+              client.onDissent(dissent(votes.values(), same));
             }
             return answer.result();
           }
@@ -151,6 +153,12 @@ final class ReadTransaction implements SessionLinks.Listener {
             "40001", "no " + (client.faults() + 1) + " replicas read the same; run it again");
       }
     }
+  }
+
+  private static String dissent(Collection<Set<Integer>> votes, Set<Integer> same) {
+    List<Integer> others =
+        votes.stream().flatMap(Set::stream).filter(each -> !same.contains(each)).sorted().toList();
+    return "a query had another result at replica " + others + " than at " + new TreeSet<>(same);
   }
 
   private Event poll(long deadline) throws SQLException {

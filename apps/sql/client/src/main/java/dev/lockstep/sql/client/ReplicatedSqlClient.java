@@ -58,7 +58,11 @@ final class ReplicatedSqlClient implements SqlClient {
     this.settings = Objects.requireNonNull(settings, "settings");
     proxy = ServiceProxy.builder(cluster, credentials).settings(clientSettings).build();
     links = new SessionLinks(cluster, credentials, sessionPorts);
-    group = new Group(proxy, cluster.view().limits().requestBytes(), this::onDissent);
+    group =
+        new Group(
+            proxy,
+            cluster.view().limits().requestBytes(),
+            () -> onDissent("replicas contradicted each other"));
     ids = new IdBlocks(group, settings.idBlock());
     replicas = cluster.members().stream().map(ClusterConfig.Member::id).toList();
     faults = cluster.view().faults();
@@ -105,8 +109,12 @@ final class ReplicatedSqlClient implements SqlClient {
     LOG.info("master {} does not answer; asking the group for another one", master);
   }
 
-  /** A replica says something else than others: its database may be another one. Any thread. */
-  void onDissent() {
+  /**
+   * A replica says something else than others: its database may be another one. Any thread.
+   *
+   * @param what happened, for the log
+   */
+  void onDissent(String what) {
     long now = System.nanoTime();
     long last = verifiedNanos.get();
     if (closed || now - last < VERIFY_PAUSE_NANOS || !verifiedNanos.compareAndSet(last, now)) {
@@ -116,10 +124,16 @@ final class ReplicatedSqlClient implements SqlClient {
         () -> {
           try {
             SqlVerification found = verify(true);
-            LOG.warn("replicas contradicted each other, so all were compared: {}", found);
+            LOG.warn(
+                "{}, so all databases were compared: {}",
+                what,
+                found.isEqual()
+                    ? "they are equal. Unless the statement may have several results, a replica"
+                        + " lies; look for who has access to it"
+                    : found);
           } catch (SQLException e) {
             if (!closed) {
-              LOG.warn("replicas contradicted each other, but cannot be compared", e);
+              LOG.warn("{}, but the databases cannot be compared", what, e);
             }
           }
         });

@@ -6,6 +6,9 @@ import static dev.lockstep.sql.testkit.SessionContract.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
@@ -17,6 +20,8 @@ import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** One of four replicas is not correct, the master or another one. */
 @Timeout(180)
@@ -233,6 +239,38 @@ class HostileTest {
     session.rollback();
     cluster.lie(2, Lies.silence());
     assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
+  }
+
+  @Tag("slow")
+  @Test
+  void aFollowerThatLiesAboutReadsIsNamed() throws Exception {
+    start(SqlVariant.OPTIMISED, LocalSqlCluster.builder());
+    BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            warnings.add(event.getFormattedMessage());
+          }
+        };
+    appender.start();
+    Logger log = (Logger) LoggerFactory.getLogger(client.getClass());
+    log.addAppender(appender);
+    try {
+      session.setReadOnly(true);
+      // Who answers after f+1 equal answers is not listened to.
+      for (int id = 0; id < 4; id++) {
+        cluster.lie(id, id == 2 ? Lies.wrongRows() : Lies.late(200));
+      }
+      while (warnings.isEmpty()) {
+        assertThat(value(session, "SELECT v FROM t WHERE id = 1")).isEqualTo(10);
+        session.rollback();
+      }
+      assertThat(warnings.take())
+          .contains("another result at replica [2] than", "they are equal", "a replica lies");
+    } finally {
+      log.detachAppender(appender);
+    }
   }
 
   private void databaseIsAltered(LocalSqlCluster.Builder engines, int replica, String sql)
