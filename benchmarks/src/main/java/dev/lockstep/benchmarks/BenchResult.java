@@ -257,7 +257,7 @@ public record BenchResult(
                 : String.format(
                     Locale.ROOT, " (replicas %.4f, clients %.4f)", replicaCpu(), clientCpu())));
     line(text, "memory, MB", residentMegabytes().toString().replaceAll("[{}]", ""));
-    line(text, "batch", String.format(Locale.ROOT, "%.1f requests per instance", batch()));
+    line(text, "batch", String.format(Locale.ROOT, "%.1f operations per instance", batch()));
     line(text, "refusals", refusals() == 0 ? "none" : refusals() + " requests answered BUSY");
     line(text, "held", held() + " requests at the end, by the replica with most");
     line(text, "regencies", regencyChanges() + " changes");

@@ -31,7 +31,7 @@ public final class SuiteReport {
                 result.persisted()));
         text.append(
             "| request/reply | clients | connections | ops/s | p50 ms | p99 ms | CPU-s per 1000 |"
-                + " requests per instance | MB per replica |\n"
+                + " operations per instance | MB per replica |\n"
                 + "| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n");
       }
       text.append(row(result));
