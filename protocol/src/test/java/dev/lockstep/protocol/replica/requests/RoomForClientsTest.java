@@ -93,6 +93,23 @@ class RoomForClientsTest {
     }
   }
 
+  /** RULES 40: a bundle counts as one request here, so only its bytes stop a flood of them. */
+  @Test
+  void bundlesWithoutEndAreBoundedByTheirBytes() {
+    RequestBudgets budgets = RequestBudgets.of(Views.byzantine(4, 1, 2).limits(), 0, 0);
+    long session = fixture.session(ALICE);
+    long held = 0;
+    for (int sequence = 1; ; sequence++) {
+      Request bundle = PoolFixture.bundle(ALICE, session, sequence, Bundle.MOST);
+      if (pool.offerDirect(bundle, -1, 0) == Admitted.BUSY) {
+        break;
+      }
+      held += bundle.weight();
+      assertThat(held).isLessThanOrEqualTo(budgets.clientBytes());
+    }
+    assertThat(held).isGreaterThan(budgets.clientBytes() / 2);
+  }
+
   /** A false complaint can have a correct client greylisted; it costs a round trip, not a flood. */
   @Test
   void whoIsGreylistedIsVouchedForInBulk() {
