@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.services.map.BftMapList;
@@ -26,6 +27,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
@@ -48,9 +51,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class HostileTest {
   private static final int CLIENTS = 12;
-
-  /** Requests that an attacker sends at a time. */
-  private static final int BUNDLE = 64;
 
   private static final long MEASURED_NANOS =
       TimeUnit.SECONDS.toNanos(Integer.getInteger("hostile.seconds", 2));
@@ -374,35 +374,14 @@ class HostileTest {
         + counted("lockstep_protocol_events_total", "event=\"over_budget\"");
   }
 
-  /**
-   * Requests of one session without end.
-   *
-   * @param answered up to which sequence the client says that it has answers, when it sends one
-   */
-  private static Attack.Round flood(
-      ClientCredentials client, RawClient connections, byte[] command, LongUnaryOperator answered)
-      throws IOException {
-    connections.send(1, () -> new Message.ClientRequest(RawPeer.open(client, 1), 0));
-    long session = connections.peers().get(0).readOpened();
-    long[] sequence = {0};
-    return () ->
-        connections.send(
-            BUNDLE,
-            () -> {
-              long next = ++sequence[0];
-              return new Message.ClientRequest(
-                  RawPeer.ordered(client, session, next, command),
-                  0,
-                  answered.applyAsLong(next),
-                  true);
-            });
+  private static Attackers flood(int commands, LongUnaryOperator answered) {
+    return inSession(session -> session.flood(commands, answered));
   }
 
-  private Attackers flood(LongUnaryOperator answered) throws Exception {
-    byte[] command = RecordedCommand.of(map -> map.putEntry("flood", "x"));
+  private static Attackers inSession(Function<RawSession, Attack.Round> attack) {
     return () -> {
       ClientCredentials client = cluster.newCredentials();
-      return onConnections(client, connections -> flood(client, connections, command, answered))
+      return onConnections(client, connections -> attack.apply(new RawSession(client, connections)))
           .start();
     };
   }
@@ -411,7 +390,7 @@ class HostileTest {
   @Tag("slow")
   void clientThatFloodsBeyondItsWindow() throws Exception {
     double bad = counted("lockstep_client_bad_messages_total", "");
-    withstand("a client that floods beyond its window", flood(sequence -> 0));
+    withstand("a client that floods beyond its window", flood(1, sequence -> 0));
     assertThat(counted("lockstep_client_bad_messages_total", "")).isGreaterThan(bad);
   }
 
@@ -422,8 +401,30 @@ class HostileTest {
     double refused = refusals();
     withstand(
         "a client that floods and claims to have answers",
-        flood(sequence -> sequence - 1),
+        flood(1, sequence -> sequence - 1),
         () -> refusals() > refused);
+  }
+
+  @Test
+  @Tag("slow")
+  void clientThatFloodsWithBundles() throws Exception {
+    double refused = refusals();
+    withstand(
+        "a client that floods with bundles",
+        flood(Bundle.MOST, sequence -> sequence - 1),
+        () -> refusals() > refused);
+  }
+
+  @Test
+  @Tag("slow")
+  void clientThatIsLateAtTheFollowers() throws Exception {
+    DoubleSupplier late = () -> counted("lockstep_protocol_events_total", "event=\"late_client\"");
+    double before = late.getAsDouble();
+    withstand(
+        "a client that is late at the followers",
+        inSession(
+            session -> session.late((int) (Clusters.highestRegency(cluster) % cluster.size()))),
+        () -> late.getAsDouble() > before);
   }
 
   @Test
@@ -460,7 +461,7 @@ class HostileTest {
             connections ->
                 () ->
                     connections.send(
-                        BUNDLE,
+                        RawSession.AT_A_TIME,
                         () -> new Message.ClientRequest(RawPeer.open(client, ++nonce[0]), 0))),
         () -> refusals() > refused);
   }

@@ -20,7 +20,7 @@ public sealed interface Greeting {
   int MAGIC = 0x4c4b5354;
 
   /** The version of everything that goes over a connection: frames, greetings, messages. */
-  int VERSION = 5;
+  int VERSION = 6;
 
   /** Most bytes of a greeting, in any version. */
   int MOST_BYTES = 128;

@@ -20,7 +20,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class GreetingTest {
-  private static final Path GOLDEN = Path.of("src/test/resources/golden/greetings-v5.txt");
+  private static final Path GOLDEN = Path.of("src/test/resources/golden/greetings-v6.txt");
   private static final GroupId CLUSTER =
       new GroupId(new Digest(0x0102030405060708L, 2, 3, -1), new Digest(4, 5, 6, 7));
 

@@ -401,11 +401,11 @@ public final class Codec {
   private static void encode(Encoder out, Missing message) {
     out.i64(message.instance()).i64(message.regency());
     Elements.putDigests(out, message.digests());
-    out.flag(message.overdue());
+    out.u8(message.lack().ordinal());
   }
 
   private static Missing missing(Decoder in) throws DecodeException {
-    return new Missing(in.i64(), in.i64(), Elements.digests(in), in.flag());
+    return new Missing(in.i64(), in.i64(), Elements.digests(in), Elements.lack(in));
   }
 
   // ---- replicas that lost their votes -------------------------------------------------------

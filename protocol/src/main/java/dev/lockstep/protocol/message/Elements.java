@@ -33,6 +33,7 @@ public final class Elements {
   private static final int VIEWS = 64;
 
   private static final Request.Kind[] KINDS = Request.Kind.values();
+  private static final Lack[] LACKS = Lack.values();
 
   private Elements() {}
 
@@ -81,6 +82,14 @@ public final class Elements {
     }
     return new Request(
         KINDS[ordinal], client, session, sequence, operation, commands, signature(in));
+  }
+
+  static Lack lack(Decoder in) throws DecodeException {
+    int ordinal = in.u8();
+    if (ordinal >= LACKS.length) {
+      throw in.refuse("unknown lack " + ordinal);
+    }
+    return LACKS[ordinal];
   }
 
   private static ClientId client(Decoder in) throws DecodeException {

@@ -346,11 +346,8 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * The sender cannot WRITE a proposal for want of these requests (RULES 13). {@code overdue}: for
-   * longer than a request timeout, which is a complaint; else it asks for their bodies.
-   */
-  record Missing(long instance, long regency, List<Digest> digests, boolean overdue)
+  /** The sender cannot WRITE a proposal for want of these requests (RULES 13). */
+  record Missing(long instance, long regency, List<Digest> digests, Lack lack)
       implements ReplicaMessage {
     public Missing {
       digests = List.copyOf(digests);

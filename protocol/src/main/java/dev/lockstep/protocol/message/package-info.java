@@ -70,7 +70,7 @@
  * 12 FETCH_REQUESTS   digest*, flag vouch
  * 13 FORWARDED        request*
  * 14 REQUEST_BODIES   request*
- * 15 MISSING          i64 instance, i64 regency, digest*, flag overdue
+ * 15 MISSING          i64 instance, i64 regency, digest*, u8 lack
  * 16 RECOVER          i64 nonce, i64 incarnation, bytes signature
  * 17 RECOVER_REPLY    i64 nonce, i32 view, i64 incarnation, bytes claimSignature,
  *                     i64 senderIncarnation, i64 promised, i64 lastDelivered, i64 voted,

@@ -28,6 +28,8 @@ public enum Event {
   SYNC_FREE,
   SYNC_DECIDED,
   GREYLISTED_CLIENT,
+  /** A client's requests came late to others so often that this leader now asks them first. */
+  LATE_CLIENT,
   FORWARDED,
   DECISION_PUSHED,
   /** A peer was silent or slow when it was asked for decisions: another one was asked. */

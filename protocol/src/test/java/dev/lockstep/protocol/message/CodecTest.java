@@ -269,7 +269,7 @@ class CodecTest {
             "requests",
             n -> new Message.Forwarded(times(n, request(0, 0)))),
         limit(small, 6, "digests", n -> new Message.FetchRequests(times(n, zero), true)),
-        limit(small, 6, "digests", n -> new Message.Missing(0, 0, times(n, zero), true)),
+        limit(small, 6, "digests", n -> new Message.Missing(0, 0, times(n, zero), Lack.OVERDUE)),
         limit(
             small,
             3,

@@ -115,7 +115,7 @@ class GoldenBytesTest {
           new Message.FetchRequests(List.of(D1, D2), true),
           new Message.Forwarded(List.of(OPEN)),
           new Message.RequestBodies(List.of(ORDERED, OPEN)),
-          new Message.Missing(42, 9, List.of(D2), false),
+          new Message.Missing(42, 9, List.of(D2), Lack.ASKING),
           new Message.Recover(0x0807060504030201L, 3, SIGNATURE),
           new Message.RecoverReply(
               0x0807060504030201L,

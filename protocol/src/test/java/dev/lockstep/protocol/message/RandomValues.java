@@ -59,7 +59,7 @@ public final class RandomValues {
         new Message.FetchRequests(list(4, this::digest), flag()),
         new Message.Forwarded(list(4, this::request)),
         new Message.RequestBodies(list(4, this::request)),
-        new Message.Missing(i64(), i64(), list(4, this::digest), flag()),
+        new Message.Missing(i64(), i64(), list(4, this::digest), oneOf(Lack.values())),
         new Message.Recover(i64(), i64(), bytes()),
         new Message.RecoverReply(
             i64(),

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Claim;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.RandomValues;
@@ -267,7 +268,9 @@ final class HostileMessages {
           random.nextBoolean()
               ? new Message.Forwarded(list(this::request))
               : new Message.RequestBodies(list(this::request));
-      case 16 -> new Message.Missing(instance(), regency(), list(this::digest), values.flag());
+      case 16 ->
+          new Message.Missing(
+              instance(), regency(), list(this::digest), values.oneOf(Lack.values()));
       default -> recovery(sender);
     };
   }

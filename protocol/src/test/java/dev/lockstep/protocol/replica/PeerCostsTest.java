@@ -8,6 +8,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.Outcome;
@@ -290,7 +291,7 @@ class PeerCostsTest {
     List<Digest> same = Collections.nCopies(1_024, digests(1, 100_000).get(0));
     victim.receive(3, new Message.FetchRequests(same, false));
     victim.receive(3, new Message.FetchRequests(same, true));
-    victim.receive(3, new Message.Missing(1, 0, same, false));
+    victim.receive(3, new Message.Missing(1, 0, same, Lack.ASKING));
     assertThat(victim.sent).isEmpty();
   }
 
@@ -303,7 +304,7 @@ class PeerCostsTest {
     assertThat(answers).allMatch(answer -> weight(answer.requests()) <= 1 << 20);
 
     victim = withRequests(200, 8);
-    victim.receive(3, new Message.Missing(1, 0, digests(200, 8), false));
+    victim.receive(3, new Message.Missing(1, 0, digests(200, 8), Lack.ASKING));
     answers = forwarded(victim);
     assertThat(answers.stream().mapToInt(answer -> answer.requests().size()).sum()).isEqualTo(200);
     assertThat(answers)
@@ -316,7 +317,7 @@ class PeerCostsTest {
     ReplicaHarness victim = withRequests(80, 100_000);
     for (int i = 0; i < 100; i++) {
       victim.receive(3, new Message.FetchRequests(digests(80, 100_000), false));
-      victim.receive(3, new Message.Missing(1, 0, digests(80, 100_000), false));
+      victim.receive(3, new Message.Missing(1, 0, digests(80, 100_000), Lack.ASKING));
     }
     long all = forwarded(victim).stream().mapToLong(answer -> weight(answer.requests())).sum();
     assertThat(all).isBetween(1L << 20, (8L << 20) + (1 << 20));

@@ -11,6 +11,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Testimony;
@@ -221,7 +222,7 @@ class AdversariesTest {
       case 19:
         return new Message.RequestBodies(propose.inlined());
       case 20:
-        return new Message.Missing(instance, regency, List.of(digest), false);
+        return new Message.Missing(instance, regency, List.of(digest), Lack.ASKING);
       default:
         return random.nextBoolean()
             ? new Message.Recover(1, 0, Bytes.EMPTY)

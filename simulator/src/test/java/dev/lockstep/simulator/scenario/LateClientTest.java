@@ -3,21 +3,23 @@ package dev.lockstep.simulator.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.protocol.message.Lack;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
+import dev.lockstep.simulator.adversary.follower.FalseMissing;
 import dev.lockstep.simulator.script.Call;
 import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import java.util.Set;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
 /**
- * A client that gives its requests to the leader at once and to the others later, but within a
- * timeout, so that nobody complains. Whatever is ordered after such a request waits for it.
+ * Trace F32: a client that gives its requests to the leader at once and to the others later, but
+ * within a timeout, so that nobody complains. Whatever is ordered after such a request waits for
+ * it.
  */
-@Disabled("fails: one client stops the group nearly all of the time")
 class LateClientTest {
   private static final long MICROS = 5_000_000;
   private static final long STEP_MICROS = 500;
@@ -27,12 +29,18 @@ class LateClientTest {
   private final ScriptedClient alice = cluster.client("alice");
   private final ScriptedClient mallory = cluster.client("mallory");
 
-  /** Lets both call, one call at a time. A call of hers is held up once it is 10 ms old. */
   private double partOfTheTimeThatAliceIsHeldUp(long lateMicros, Set<Integer> lateAt) {
+    long heldUp = holdUp(lateMicros, lateAt, MICROS);
+    cluster.finish();
+    return heldUp / (double) MICROS;
+  }
+
+  /** Lets both call, one call at a time. Returns for how long a call of hers was over 10 ms old. */
+  private long holdUp(long lateMicros, Set<Integer> lateAt, long micros) {
     cluster.runUntil(() -> alice.hasSession() && mallory.hasSession());
     MessageRule late =
         cluster.hold(m -> m.isFrom(mallory.endpoint()) && lateAt.stream().anyMatch(m::isTo));
-    long end = cluster.now() + MICROS;
+    long end = cluster.now() + micros;
     long heldUp = 0;
     int served = 0;
     Call hers = alice.submit(KvOperation.add(1, 1));
@@ -56,11 +64,10 @@ class LateClientTest {
     }
     assertThat(served)
         .as("calls of the late client")
-        .isGreaterThan((int) (MICROS / lateMicros / 2));
+        .isGreaterThan((int) (micros / lateMicros / 2));
     assertThat(cluster.count(Event.INSTALLED_REGENCY)).as("changes of regency").isZero();
     late.release();
-    cluster.finish();
-    return heldUp / (double) MICROS;
+    return heldUp;
   }
 
   @Test
@@ -71,6 +78,53 @@ class LateClientTest {
   @Test
   void lateByLessThanAnybodyWaitsBeforeHeAsks() {
     assertThat(partOfTheTimeThatAliceIsHeldUp(40_000, Set.of(1, 2, 3))).isLessThan(0.1);
+  }
+
+  /** It may be a correct one, on a busy machine. */
+  @Test
+  void onceItIsPunctualItLosesARoundTripOnly() {
+    holdUp(300_000, Set.of(1, 2, 3), 1_000_000);
+    assertThat(cluster.count(Event.LATE_CLIENT)).isOne();
+    int asked = cluster.sent(m -> m.is(Message.FetchRequests.class)).size();
+    for (int i = 0; i < 20; i++) {
+      Call call = mallory.submit(KvOperation.add(2, 1));
+      cluster.runUntil(call::isDone, 10_000);
+    }
+    assertThat(cluster.sent(m -> m.is(Message.FetchRequests.class))).hasSizeGreaterThan(asked + 20);
+    cluster.finish();
+  }
+
+  /** Else the leader would propose it when the client is forgiven, and be deposed for that. */
+  @Test
+  void whatOnlyTheLeaderWasGivenKeepsItsClientGreylisted() {
+    holdUp(300_000, Set.of(1, 2, 3), 1_000_000);
+    mallory.cannotReach(1, 2, 3);
+    mallory.submit(KvOperation.add(2, 1));
+    for (int second = 0; second < 40; second++) {
+      cluster.runFor(1_000_000);
+      cluster.runUntil(alice.submit(KvOperation.add(1, 1))::isDone, 10_000);
+    }
+    assertThat(cluster.count(Event.INSTALLED_REGENCY)).as("changes of regency").isZero();
+  }
+
+  @Test
+  void aMemberCannotBlameAClientThatHoldsUpNothing() {
+    SimCluster lied =
+        SimCluster.withReplicas(4)
+            .unsigned()
+            .inMemory()
+            .timing(Timing.defaults())
+            .behaves(3, new FalseMissing())
+            .start();
+    for (int i = 0; i < 3000; i++) {
+      lied.runUntil(lied.client("alice").submit(KvOperation.add(1, 1))::isDone);
+    }
+    assertThat(
+            lied.sent(
+                m -> m.message() instanceof Message.Missing missing && missing.lack() == Lack.LATE))
+        .hasSizeGreaterThan(500);
+    assertThat(lied.count(Event.LATE_CLIENT)).isZero();
+    lied.finish();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.simulator.script.Call;
@@ -69,7 +70,7 @@ class VouchingTest {
     Digest request = propose.batch().references().get(0).digest();
     cluster
         .puppet(SILENT)
-        .send(List.of(0, 1, 2), new Message.Missing(last + 1, 0, List.of(request), true));
+        .send(List.of(0, 1, 2), new Message.Missing(last + 1, 0, List.of(request), Lack.OVERDUE));
     cluster.runUntil(() -> cluster.replica(0).count(Event.GREYLISTED_CLIENT) > 0);
     slow.release();
     cluster.runUntil(call::isDone, 2_000_000);

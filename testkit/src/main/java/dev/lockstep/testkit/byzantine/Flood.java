@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
@@ -120,7 +121,7 @@ final class Flood extends Passing {
         new Message.Forwarded(requests),
         new Message.Vouched(requests.stream().map(Request::reference).toList()),
         new Message.RequestBodies(requests),
-        new Message.Missing(next, regency, digests, true),
+        new Message.Missing(next, regency, digests, Lack.OVERDUE),
         new Message.Recover(random.nextLong(), 0, Bytes.EMPTY),
         new Message.RecoverReply(
             0, 0, 0, Bytes.EMPTY, 0, regency, next, next, certificate, List.of()));

@@ -284,17 +284,37 @@ public final class Admission implements BodyIntake {
     if (!costs.charge(from, Cost.QUESTION)) {
       return;
     }
-    if (missing.overdue()) {
-      complain(from, missing.instance(), digests);
-      return;
+    switch (missing.lack()) {
+      case ASKING -> giveBodies(from, digests);
+      case OVERDUE -> complain(from, missing.instance(), digests);
+      case LATE -> noteLate(missing, digests);
     }
+  }
+
+  private void giveBodies(int to, Set<Digest> digests) {
     List<Request> known = new ArrayList<>();
     for (Digest digest : digests) {
       if (pool.isKnownAuthentic(digest)) {
         known.add(pool.bodyOrNull(digest));
       }
     }
-    carrier.answer(from, known, Message.Forwarded::new);
+    carrier.answer(to, known, Message.Forwarded::new);
+  }
+
+  /** One member's word is enough: it counts only if the instance turns out to be held up. */
+  private void noteLate(Message.Missing missing, Set<Digest> digests) {
+    Slot slot = window.slotOrNull(missing.instance());
+    if (slot == null
+        || slot.proposal == null
+        || !regency.leads(slot.instance)
+        || !pool.needsVouches()) {
+      return;
+    }
+    for (Reference proposed : slot.proposal.batch().references()) {
+      if (digests.contains(proposed.digest())) {
+        slot.proposal.late.add(proposed.client());
+      }
+    }
   }
 
   private void complain(int from, long instance, Set<Digest> digests) {

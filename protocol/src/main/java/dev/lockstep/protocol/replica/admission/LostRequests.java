@@ -3,13 +3,13 @@ package dev.lockstep.protocol.replica.admission;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.replica.requests.Lost;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
-import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
 
 /** Tells clients of requests of theirs that were held and can have no effect any more. */
-public final class LostRequests implements RequestPool.Lost {
+public final class LostRequests implements Lost {
   private final Outbox out;
   private final Sessions sessions;
   private final Replies replies;

@@ -20,6 +20,7 @@ import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Durable;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.replica.requests.Lost;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.state.CheckpointSchedule;
@@ -45,10 +46,11 @@ public final class Deliverer implements DeliveryListener {
   private final Timeouts timeouts;
   private final Values values;
   private final RequestPool pool;
+  private final LateClients late;
   private final Sessions sessions;
   private final CheckpointSchedule schedule;
   private final ExecutionQueue executing;
-  private final RequestPool.Lost answerLost;
+  private final Lost answerLost;
   private final Lacking lacking;
   private final DeliveryGate gate;
   private final DeliveryListener life;
@@ -72,7 +74,7 @@ public final class Deliverer implements DeliveryListener {
       Sessions sessions,
       CheckpointSchedule schedule,
       ExecutionQueue executing,
-      RequestPool.Lost answerLost,
+      Lost answerLost,
       Lacking lacking,
       DeliveryGate gate,
       DeliveryListener life,
@@ -88,6 +90,7 @@ public final class Deliverer implements DeliveryListener {
     this.timeouts = timeouts;
     this.values = values;
     this.pool = pool;
+    late = new LateClients(pool, out);
     this.sessions = sessions;
     this.schedule = schedule;
     this.executing = executing;
@@ -125,6 +128,7 @@ public final class Deliverer implements DeliveryListener {
       return false;
     }
     durable.persist(new Record.Decided(value, slot.consensus.decision(), pool.bodies(value)));
+    late.onDecided(slot, clock.now());
     if (slot.acceptedSince >= 0) {
       timeouts.onTook(clock.now() - slot.acceptedSince);
     }
@@ -196,6 +200,7 @@ public final class Deliverer implements DeliveryListener {
           progress = true;
           pool.executed(reference, clock.now(), answerLost);
         }
+        case REFUSED -> pool.refused(reference, clock.now());
         case OUT_OF_TURN -> pool.outOfTurn(reference);
         default -> pool.answered(reference, clock.now());
       }

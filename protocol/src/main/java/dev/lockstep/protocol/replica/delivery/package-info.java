@@ -7,6 +7,6 @@
  * </pre>
  *
  * No message comes here. Nothing waits for the record of a decision: the votes of a quorum, which
- * are durable, stand for it.
+ * are durable, stand for it. {@code LateClients} notes whom an instance has waited for.
  */
 package dev.lockstep.protocol.replica.delivery;

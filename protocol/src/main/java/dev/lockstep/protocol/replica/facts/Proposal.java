@@ -1,9 +1,12 @@
 package dev.lockstep.protocol.replica.facts;
 
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /** A leader's PROPOSE, and what this replica made of it. */
 public final class Proposal {
@@ -20,6 +23,9 @@ public final class Proposal {
 
   /** Commands in it, where this replica made it; else requests. */
   public int commands;
+
+  /** Where this replica made it: clients whose requests a member says were late (RULES 13). */
+  public final Set<ClientId> late = new LinkedHashSet<>();
 
   public Proposal(Message.Propose message, long since) {
     commands = message.batch().references().size();

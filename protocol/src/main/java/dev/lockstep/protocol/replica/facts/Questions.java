@@ -5,6 +5,9 @@ public final class Questions {
   /** When to ask (again), in microseconds; 0 while nothing is missing. */
   public long next;
 
+  /** When to tell the leader what is late, in microseconds; 0 if that is done, or not to be. */
+  public long late;
+
   /** Questions in all: whose turn it is to be asked. */
   public int total;
 
@@ -14,5 +17,6 @@ public final class Questions {
   /** Nothing is missing. */
   public void end() {
     next = 0;
+    late = 0;
   }
 }

@@ -26,7 +26,7 @@ public enum Timer {
   VALUE,
   /** A batch has had its time to fill: the batch pause. */
   BATCH,
-  /** The leader asks for vouches again: the fetch period. */
+  /** The leader asks for vouches: soon for what has just come, and again after the fetch period. */
   VOUCHES,
   /** The leader may bring a learner forward by another empty batch: the fetch period. */
   FILLER

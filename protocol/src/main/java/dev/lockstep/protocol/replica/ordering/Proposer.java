@@ -36,6 +36,8 @@ import java.util.Map;
  * learners, whether anything is proposed at all.
  */
 public final class Proposer implements RegencyListener, DeliveryListener {
+  /** Between two questions for the same vouches there may be so many for new ones. */
+  private static final int FIRST_QUESTIONS = 50;
 
   private final Genesis genesis;
   private final Clock clock;
@@ -65,6 +67,9 @@ public final class Proposer implements RegencyListener, DeliveryListener {
 
   /** Before this time, in microseconds, no vouches are asked for. */
   private long nextVouches;
+
+  /** The same for requests that have just come. */
+  private long nextFirstVouches;
 
   /**
    * @param voter takes this replica's own proposals, as it takes those of others
@@ -288,13 +293,23 @@ public final class Proposer implements RegencyListener, DeliveryListener {
 
   /** When vouches may be asked for again, in microseconds. */
   public long vouchesDue() {
-    return regency.isLeader() && pool.hasGreylisted() ? nextVouches : Timers.NEVER;
+    if (!regency.isLeader() || !pool.hasGreylisted()) {
+      return Timers.NEVER;
+    }
+    return pool.hasUnasked() ? Math.min(nextFirstVouches, nextVouches) : nextVouches;
   }
 
   /** Asks for vouches without which requests of greylisted clients cannot be proposed. */
   public void askForVouches() {
-    nextVouches = clock.now() + fetchMicros;
-    List<Digest> lacking = pool.lackingVouches(limits().batchRequests(), clock.now());
+    nextFirstVouches = clock.now() + fetchMicros / FIRST_QUESTIONS;
+    ask(pool.takeUnasked());
+    if (nextVouches <= clock.now()) {
+      nextVouches = clock.now() + fetchMicros;
+      ask(pool.lackingVouches(limits().batchRequests(), clock.now()));
+    }
+  }
+
+  private void ask(List<Digest> lacking) {
     if (!lacking.isEmpty()) {
       out.broadcast(new Message.FetchRequests(lacking, true));
     }

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.ordering;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.replica.facts.Lacking;
@@ -24,6 +25,9 @@ public final class ValueFetcher implements Lacking {
 
   /** The pause between two questions doubles so many times, each time when all were asked. */
   private static final int MOST_DOUBLINGS = 3;
+
+  /** A request is late after this part of the time after which somebody else is asked. */
+  private static final int LATE_PART = 10;
 
   private final int self;
   private final Clock clock;
@@ -75,6 +79,10 @@ public final class ValueFetcher implements Lacking {
               + (bodies
                   ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4)
                   : fetchMicros / 2);
+      if (slot.proposal != null && pool.needsVouches()) {
+        // Not later where rounds are slow: a client that holds up deliveries makes them so.
+        slot.questions.late = clock.now() + fetchMicros / LATE_PART;
+      }
     }
   }
 
@@ -85,6 +93,9 @@ public final class ValueFetcher implements Lacking {
       if (slot.questions.next != 0) {
         next = Math.min(next, slot.questions.next);
       }
+      if (slot.questions.late != 0) {
+        next = Math.min(next, slot.questions.late);
+      }
     }
     return next;
   }
@@ -92,6 +103,10 @@ public final class ValueFetcher implements Lacking {
   /** Asks for what is due. */
   public void onTime() {
     for (Slot slot : window.copy()) {
+      if (slot.questions.late != 0 && slot.questions.late <= clock.now()) {
+        slot.questions.late = 0;
+        tellWhatIsLate(slot);
+      }
       if (slot.questions.next == 0 || slot.questions.next > clock.now()) {
         continue;
       }
@@ -103,6 +118,15 @@ public final class ValueFetcher implements Lacking {
         work.touch(slot.instance);
       }
       slot.questions.repeated++;
+    }
+  }
+
+  private void tellWhatIsLate(Slot slot) {
+    Message.Propose propose = slot.proposal.message;
+    int leader = regency.leaderAt(slot.instance, propose.regency());
+    List<Digest> lacking = pool.lacking(propose.batch(), true);
+    if (!lacking.isEmpty() && leader != self && slot.consensus.decision() == null) {
+      out.send(leader, new Message.Missing(slot.instance, propose.regency(), lacking, Lack.LATE));
     }
   }
 
@@ -145,7 +169,8 @@ public final class ValueFetcher implements Lacking {
     }
     int leader = regency.leaderAt(slot.instance, propose.regency());
     if (!bodiless.isEmpty() && leader != self) {
-      out.send(leader, new Message.Missing(slot.instance, propose.regency(), bodiless, false));
+      out.send(
+          leader, new Message.Missing(slot.instance, propose.regency(), bodiless, Lack.ASKING));
     }
     if (!unvouched.isEmpty()) {
       out.broadcast(new Message.FetchRequests(unvouched, true));
@@ -159,7 +184,8 @@ public final class ValueFetcher implements Lacking {
   }
 
   private void complain(Message.Propose propose, List<Digest> lacking) {
-    out.broadcast(new Message.Missing(propose.instance(), propose.regency(), lacking, true));
+    out.broadcast(
+        new Message.Missing(propose.instance(), propose.regency(), lacking, Lack.OVERDUE));
     Set<Digest> lacked = new HashSet<>(lacking);
     for (Reference proposed : propose.batch().references()) {
       if (lacked.remove(proposed.digest())) {

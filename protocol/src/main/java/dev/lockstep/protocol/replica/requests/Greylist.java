@@ -16,7 +16,8 @@ import java.util.Set;
  * <p>A client whose requests were proposed and were not authentic at enough replicas is here for a
  * number of delivered requests, and not for a time, so that an idle group forgives nobody: it may
  * have cost a change of regency. One that sends far more than it may have under way is here while
- * it does: of that, each replica refuses another part.
+ * it does: of that, each replica refuses another part. So is one for whose requests this leader's
+ * proposals wait more than a small part of the time.
  */
 final class Greylist {
   /**
@@ -37,6 +38,18 @@ final class Greylist {
   /** In this time one refusal is forgotten, in microseconds. */
   static final long FORGOTTEN_MICROS = 31_250;
 
+  /** A client may hold up the group for one part of the time in so many. */
+  static final int HELD_UP_PART = 20;
+
+  /** And for so long at once, in microseconds: on busy machines anybody is late now and then. */
+  static final long HELD_UP_MICROS = 100_000;
+
+  /** Well over the time between two questions for vouches, in microseconds. */
+  static final long PROLONGED_MICROS = 1_000_000;
+
+  /** Nobody is remembered as late for longer, in microseconds. */
+  static final long LATE_MICROS_MOST = 30_000_000;
+
   /**
    * @param until delivered requests at which it ends
    * @param length delivered requests that it lasts
@@ -52,6 +65,9 @@ final class Greylist {
 
   /** When the last refusal of each client will be forgotten, in microseconds. */
   private final Map<ClientId, Long> refused = new Remembering<>();
+
+  /** When the time for which each client held up the group will be made good, in microseconds. */
+  private final Map<ClientId, Long> late = new Remembering<>();
 
   private long deliveredRequests;
 
@@ -92,7 +108,31 @@ final class Greylist {
     }
   }
 
-  /** There was no room for a request of the client, in several times what it may have under way. */
+  /**
+   * A proposal waited so long for a request of the client. Returns true if it is greylisted for
+   * that from now on.
+   */
+  boolean heldUp(ClientId client, long micros, long nowMicros) {
+    boolean was = isLate(client, nowMicros);
+    long madeGood = Math.max(nowMicros, late.getOrDefault(client, 0L)) + HELD_UP_PART * micros;
+    late.put(client, Math.min(madeGood, nowMicros + LATE_MICROS_MOST));
+    return !was && isLate(client, nowMicros);
+  }
+
+  /**
+   * The others still lack what a greylisted client has given to this replica, so it stays: else
+   * that would be proposed when it is forgiven.
+   */
+  void prolong(ClientId client, long nowMicros) {
+    late.merge(client, nowMicros + HELD_UP_PART * HELD_UP_MICROS + PROLONGED_MICROS, Math::max);
+  }
+
+  private boolean isLate(ClientId client, long nowMicros) {
+    return !late.isEmpty()
+        && late.getOrDefault(client, 0L) - nowMicros > HELD_UP_PART * HELD_UP_MICROS;
+  }
+
+  /** There was no room for a request of the client, or for another session of it. */
   void refused(ClientId client, long nowMicros) {
     long forgotten = Math.max(nowMicros, refused.getOrDefault(client, 0L)) + FORGOTTEN_MICROS;
     refused.put(client, Math.min(forgotten, nowMicros + 2 * REFUSALS * FORGOTTEN_MICROS));
@@ -100,7 +140,9 @@ final class Greylist {
 
   boolean contains(ClientId client, long nowMicros) {
     Listed known = listed.isEmpty() ? null : listed.get(client);
-    return (known != null && deliveredRequests < known.until) || isFlooding(client, nowMicros);
+    return (known != null && deliveredRequests < known.until)
+        || isFlooding(client, nowMicros)
+        || isLate(client, nowMicros);
   }
 
   /** Whether the client sends what a correct one cannot: others may be wrong, this is seen here. */
@@ -111,13 +153,14 @@ final class Greylist {
 
   /** Whether no client was ever to be found here. */
   boolean isEmpty() {
-    return listed.isEmpty() && refused.isEmpty();
+    return listed.isEmpty() && refused.isEmpty() && late.isEmpty();
   }
 
   /** Those that are greylisted now, in the order in which they first were. */
   List<ClientId> clients(long nowMicros) {
     Set<ClientId> known = new LinkedHashSet<>(listed.keySet());
     known.addAll(refused.keySet());
+    known.addAll(late.keySet());
     known.removeIf(client -> !contains(client, nowMicros));
     return List.copyOf(known);
   }

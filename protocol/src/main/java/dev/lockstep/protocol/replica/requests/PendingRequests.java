@@ -132,11 +132,11 @@ final class PendingRequests {
   }
 
   /** A request that is authentic, in the index and not pending becomes pending if it still can. */
-  RequestPool.Admitted add(PooledRequest entry, Standing standing, long nowMicros) {
+  Admitted add(PooledRequest entry, Standing standing, long nowMicros) {
     Request request = entry.request;
     long lastExecuted = sessions.lastExecuted(request.client(), request.session());
     if (lastExecuted >= 0 && rule.isOld(lastExecuted, request.sequence())) {
-      return RequestPool.Admitted.SUPERSEDED;
+      return Admitted.SUPERSEDED;
     }
     ClientQueue queue = queues.get(request.client());
     SessionLane lane = laneOrNull(request.client(), request.session());
@@ -148,9 +148,13 @@ final class PendingRequests {
       lane = addLane(queue, request.session(), lastExecuted, nowMicros);
     }
     if (!queue.add(entry, lane)) {
-      return RequestPool.Admitted.EQUIVOCATION;
+      return Admitted.EQUIVOCATION;
     }
     count++;
+    if (greylist.contains(request.client(), nowMicros)
+        && !greylist.isFlooding(request.client(), nowMicros)) {
+      vouches.want(entry);
+    }
     if (lane == null) {
       proposable++;
     } else {
@@ -162,7 +166,7 @@ final class PendingRequests {
     if (lane != null) {
       makeAvailable(lane);
     }
-    return RequestPool.Admitted.TAKEN;
+    return Admitted.TAKEN;
   }
 
   /** It is the request's turn in its session. */
@@ -207,8 +211,7 @@ final class PendingRequests {
    *
    * @param executed what is known of the request that was executed, or null
    */
-  void executed(
-      Reference reference, PooledRequest executed, long nowMicros, RequestPool.Lost lost) {
+  void executed(Reference reference, PooledRequest executed, long nowMicros, Lost lost) {
     SessionLane lane =
         executed != null && executed.isPending() ? executed.lane : laneOrNull(reference);
     if (lane == null) {
@@ -309,12 +312,12 @@ final class PendingRequests {
   /**
    * A session is over: what is still pending in it can have no effect any more, and goes (RULES 9).
    */
-  void ended(long session, long nowMicros, RequestPool.Lost lost) {
+  void ended(long session, long nowMicros, Lost lost) {
     lanes.all(session).forEach(lane -> drop(lane, nowMicros, lost));
   }
 
   /** Drops what has waited since before this time for a session that was not opened. */
-  void forgetEarly(long beforeMicros, long nowMicros, RequestPool.Lost lost) {
+  void forgetEarly(long beforeMicros, long nowMicros, Lost lost) {
     Iterator<Map.Entry<SessionLane, Long>> oldest = early.entrySet().iterator();
     while (oldest.hasNext()) {
       Map.Entry<SessionLane, Long> each = oldest.next();
@@ -326,7 +329,7 @@ final class PendingRequests {
     }
   }
 
-  private void drop(SessionLane lane, long nowMicros, RequestPool.Lost lost) {
+  private void drop(SessionLane lane, long nowMicros, Lost lost) {
     List<PooledRequest> all = new ArrayList<>();
     lane.forEach(all::add);
     for (PooledRequest entry : all) {
@@ -425,11 +428,22 @@ final class PendingRequests {
     }
     List<Digest> lacking = new ArrayList<>();
     for (ClientId client : clients) {
+      if (waitsLongForVouches(client, nowMicros)) {
+        greylist.prolong(client, nowMicros);
+      }
       int most = greylist.isFlooding(client, nowMicros) ? FLOODER_VOUCHES : atMost;
       int part = Math.max(1, Math.min(most, atMost / clients.size()));
       lacking.addAll(lackingVouches(client, Math.min(part, atMost - lacking.size())));
     }
     return lacking;
+  }
+
+  private boolean waitsLongForVouches(ClientId client, long nowMicros) {
+    ClientQueue queue = queues.get(client);
+    PooledRequest first = queue == null ? null : queue.firstReadyOrNull();
+    return first != null
+        && !vouches.mayStop(first)
+        && nowMicros - first.readySinceMicros > Greylist.HELD_UP_MICROS;
   }
 
   /**

@@ -24,33 +24,6 @@ import java.util.Map;
  * says which class answers for what.
  */
 public final class RequestPool implements ViewListener {
-  /** What became of an offered request. */
-  public enum Admitted {
-    /** Held; or held already. */
-    TAKEN,
-    /** The client has too much outstanding. */
-    BUSY,
-    /** Delivered before: to be answered from the reply cache. */
-    DELIVERED,
-    /** Another request was executed at its place. */
-    SUPERSEDED,
-    /** It can never have an effect: too late, of no session of its client's, or malformed. */
-    VOID,
-    /** The same, and its client was told so before. */
-    VOID_AGAIN,
-    /** A third variant for one place in a session: the client is faulty. */
-    EQUIVOCATION
-  }
-
-  /** Told of pending requests that went without having been ordered. */
-  public interface Lost {
-    /** Another request of the same client was executed at its place. */
-    void conflict(PooledRequest request);
-
-    /** Its session is over, or did not come. */
-    void dropped(PooledRequest request);
-  }
-
   private final InstanceQuorums views;
   private final Work work;
   private final boolean signed;
@@ -116,6 +89,11 @@ public final class RequestPool implements ViewListener {
   /** Whether requests are authentic by their client's signature, else by vouches. */
   public boolean isSigned() {
     return signed;
+  }
+
+  /** Whether replicas can lie and requests are not signed, so that only vouches speak for them. */
+  public boolean needsVouches() {
+    return vouches.areNeeded();
   }
 
   /** Whether its author can be trusted to have a valid signature already (SIGNED views). */
@@ -399,6 +377,15 @@ public final class RequestPool implements ViewListener {
     pending.answered(reference, nowMicros);
   }
 
+  /**
+   * The request was ordered and refused: it goes. Replicas read such a client with pauses, each
+   * with its own, so what one has of it the others have not.
+   */
+  public void refused(Reference reference, long nowMicros) {
+    greylist.refused(reference.client(), nowMicros);
+    pending.answered(reference, nowMicros);
+  }
+
   /** Its turn had not come: it stays, to be proposed again. */
   public void outOfTurn(Reference reference) {
     pending.outOfTurn(reference);
@@ -482,6 +469,21 @@ public final class RequestPool implements ViewListener {
     return !signed && greylist.complain(reference, replica);
   }
 
+  /** A proposal waited so long for a client. Returns true if that client was greylisted now. */
+  public boolean heldUp(ClientId client, long micros, long nowMicros) {
+    return greylist.heldUp(client, micros, nowMicros);
+  }
+
+  /** Whether requests of greylisted clients came, for which no vouches were asked yet. */
+  public boolean hasUnasked() {
+    return vouches.hasUnasked();
+  }
+
+  /** Those requests, a batch of them at most; none of a client that floods. */
+  public List<Digest> takeUnasked() {
+    return vouches.takeUnasked();
+  }
+
   /** Whether a client was ever greylisted, so that vouches may be lacking. */
   public boolean hasGreylisted() {
     return !greylist.isEmpty();
@@ -489,7 +491,7 @@ public final class RequestPool implements ViewListener {
 
   /**
    * Pending requests of greylisted clients for which vouches are to be asked; a part of each. One
-   * that floods gets few, and so is served slowly: else it would have what is left of the group.
+   * that floods gets few, and so is served slowly. One that lacks them for long stays greylisted.
    */
   public List<Digest> lackingVouches(int atMost, long nowMicros) {
     return pending.lackingVouches(atMost, nowMicros);

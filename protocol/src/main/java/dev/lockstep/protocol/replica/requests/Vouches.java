@@ -4,8 +4,10 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -19,6 +21,9 @@ final class Vouches {
 
   /** Of each member by its id the requests that it wants vouched for when that is possible. */
   private final Map<Integer, Map<Digest, Boolean>> askers = new TreeMap<>();
+
+  /** Requests that need vouches, for which none were asked yet; no more than a batch has. */
+  private final Set<Digest> unasked = new LinkedHashSet<>();
 
   private View view;
   private QuorumSystem quorums;
@@ -77,6 +82,31 @@ final class Vouches {
   /** Whether the request, authentic here, may be a reason for a STOP. */
   boolean mayStop(PooledRequest request) {
     return !needsVouchesToStop || quorums.isInstall(request.vouchers | self);
+  }
+
+  /**
+   * Whether it takes the word of others to make a request authentic that its client did not send.
+   */
+  boolean areNeeded() {
+    return needsVouchesToStop;
+  }
+
+  /** The request cannot be proposed without vouches. */
+  void want(PooledRequest request) {
+    if (!mayStop(request) && unasked.size() < view.limits().batchRequests()) {
+      unasked.add(request.digest());
+    }
+  }
+
+  boolean hasUnasked() {
+    return !unasked.isEmpty();
+  }
+
+  /** What was wanted since the last time. */
+  List<Digest> takeUnasked() {
+    List<Digest> taken = List.copyOf(unasked);
+    unasked.clear();
+    return taken;
   }
 
   /** Remembers who asked for a vouch that cannot be given yet (RULES 13). */

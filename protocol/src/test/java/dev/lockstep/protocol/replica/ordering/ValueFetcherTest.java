@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.ordering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Message.Propose;
 import dev.lockstep.protocol.message.Request;
@@ -64,13 +65,14 @@ class ValueFetcherTest {
     Batch batch = new Batch(empty.header(), List.of(request.reference()));
     parts.voter.onPropose(new Propose(1, 0, batch, List.of()), parts.facts.clock.now());
     pass(Parts.REQUEST_MICROS / 4);
-    assertThat(facts.sent).hasSize(1);
-    assertThat(facts.sent.get(0).to()).isZero();
-    assertThat(facts.sent(Message.Missing.class).get(0).overdue()).isFalse();
+    assertThat(facts.sent).extracting(PartFixture.Sent::to).containsExactly(0, 0);
+    assertThat(facts.sent(Message.Missing.class))
+        .extracting(Message.Missing::lack)
+        .containsExactly(Lack.LATE, Lack.ASKING);
     facts.pool.supply(request, false);
     facts.sent.clear();
     pass(2 * Parts.REQUEST_MICROS);
-    assertThat(facts.sent(Message.Missing.class).get(0).overdue()).isTrue();
+    assertThat(facts.sent(Message.Missing.class).get(0).lack()).isEqualTo(Lack.OVERDUE);
     assertThat(facts.sent(Message.FetchRequests.class).get(0).vouch()).isTrue();
     assertThat(facts.sent).extracting(PartFixture.Sent::to).containsOnly(PartFixture.ALL);
   }

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.replica.requests.RequestPool.Admitted;
 import org.junit.jupiter.api.Test;
 
 /**

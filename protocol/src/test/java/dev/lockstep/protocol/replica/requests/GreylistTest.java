@@ -7,7 +7,6 @@ import static dev.lockstep.protocol.replica.requests.PoolFixture.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.replica.requests.RequestPool.Admitted;
 import dev.lockstep.protocol.view.Views;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -122,6 +121,38 @@ class GreylistTest {
       greylist.refused(ALICE, now);
     }
     assertThat(greylist.contains(ALICE, now)).isFalse();
+  }
+
+  @Test
+  void whoIsRefusedSessionAfterSessionIsGreylisted() {
+    Request waiting = fixture.open(ALICE, 0);
+    fixture.offer(waiting, 0);
+    for (int nonce = 1; nonce <= Greylist.REFUSALS; nonce++) {
+      pool.refused(fixture.open(ALICE, nonce).reference(), 0);
+    }
+    assertThat(fixture.propose()).isEmpty();
+    assertThat(pool.lackingVouches(10, 0)).containsExactly(waiting.digest());
+  }
+
+  @Test
+  void whoHoldsUpTheGroupIsGreylistedUntilThatIsMadeGood() {
+    assertThat(pool.heldUp(ALICE, Greylist.HELD_UP_MICROS, 0)).isFalse();
+    assertThat(pool.heldUp(ALICE, 1000, 0)).isTrue();
+    Request late = fixture.open(ALICE, 1);
+    Request other = fixture.open(BOB, 1);
+    fixture.offer(late, 0);
+    fixture.offer(other, 0);
+    assertThat(pool.takeUnasked()).containsExactly(late.digest());
+    assertThat(pool.hasUnasked()).isFalse();
+    assertThat(fixture.propose(Greylist.HELD_UP_PART * 1000 - 1)).containsExactly(other);
+    assertThat(fixture.propose(Greylist.HELD_UP_PART * 1000)).containsExactly(late);
+  }
+
+  @Test
+  void whoIsLateNowAndThenIsNot() {
+    for (long now = 0; now < 100_000_000; now += Greylist.HELD_UP_PART * 10_000) {
+      assertThat(pool.heldUp(ALICE, 10_000, now)).isFalse();
+    }
   }
 
   @Test

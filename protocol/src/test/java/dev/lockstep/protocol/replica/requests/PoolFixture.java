@@ -46,8 +46,8 @@ final class PoolFixture {
   /** What went because its session is over, or did not come. */
   final List<Request> dropped = new ArrayList<>();
 
-  private final RequestPool.Lost noted =
-      new RequestPool.Lost() {
+  private final Lost noted =
+      new Lost() {
         @Override
         public void conflict(PooledRequest request) {
           lost.add(request);
@@ -192,7 +192,7 @@ final class PoolFixture {
     orderedTime += micros;
   }
 
-  RequestPool.Admitted offer(Request request, long now) {
+  Admitted offer(Request request, long now) {
     return pool.offerDirect(request, -1, now);
   }
 

@@ -8,7 +8,6 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
-import dev.lockstep.protocol.replica.requests.RequestPool.Admitted;
 import dev.lockstep.protocol.view.Views;
 import java.util.List;
 import org.junit.jupiter.api.Test;

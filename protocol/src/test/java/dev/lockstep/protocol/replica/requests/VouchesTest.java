@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.replica.requests.RequestPool.Admitted;
 import dev.lockstep.protocol.view.Views;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
@@ -107,8 +108,12 @@ public final class ByzzFuzz extends Behaviour {
           : new Message.Forwarded(m.requests());
     } else if (message instanceof Message.Missing m) {
       return which % 2 == 0
-          ? new Message.Missing(m.instance() + delta, m.regency(), m.digests(), m.overdue())
-          : new Message.Missing(m.instance(), m.regency() + delta, m.digests(), !m.overdue());
+          ? new Message.Missing(m.instance() + delta, m.regency(), m.digests(), m.lack())
+          : new Message.Missing(
+              m.instance(),
+              m.regency() + delta,
+              m.digests(),
+              Lack.values()[(m.lack().ordinal() + 1) % Lack.values().length]);
     } else if (message instanceof Message.Recover m) {
       return new Message.Recover(m.nonce() + delta, m.incarnation(), m.signature());
     } else if (message instanceof Message.RecoverReply m) {

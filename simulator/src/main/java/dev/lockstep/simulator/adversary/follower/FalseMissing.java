@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.adversary.follower;
 
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.simulator.adversary.AdversaryContext;
@@ -27,9 +28,12 @@ public final class FalseMissing extends Behaviour {
       if (chance(20, 1, p.instance()) || digests.isEmpty()) {
         digests.add(Forge.randomDigest(context.random()));
       }
-      boolean overdue = chance(70, 2, p.instance(), p.regency());
+      Lack lack = Lack.OVERDUE;
+      if (!chance(60, 2, p.instance(), p.regency())) {
+        lack = chance(50, 3, p.instance(), p.regency()) ? Lack.LATE : Lack.ASKING;
+      }
       for (int peer : context.others()) {
-        context.send(peer, new Message.Missing(p.instance(), p.regency(), digests, overdue));
+        context.send(peer, new Message.Missing(p.instance(), p.regency(), digests, lack));
       }
       context.send(from, new Message.FetchRequests(digests, true));
     }

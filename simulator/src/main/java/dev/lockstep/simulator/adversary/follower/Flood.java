@@ -3,6 +3,7 @@ package dev.lockstep.simulator.adversary.follower;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.simulator.adversary.AdversaryContext;
@@ -49,7 +50,10 @@ public final class Flood extends Behaviour {
         return new Message.FetchValue(far, digest);
       case 5:
         return new Message.Missing(
-            far, context.regency(), digests(random, 32), random.nextBoolean());
+            far,
+            context.regency(),
+            digests(random, 32),
+            random.nextBoolean() ? Lack.OVERDUE : Lack.ASKING);
       case 6:
         {
           List<Request> invented = new ArrayList<>();

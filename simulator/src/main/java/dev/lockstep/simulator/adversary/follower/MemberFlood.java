@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Claim;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
@@ -99,7 +100,7 @@ public final class MemberFlood extends Behaviour {
         new Message.Forwarded(invented),
         new Message.Vouched(large.references()),
         new Message.RequestBodies(invented),
-        new Message.Missing(next, regency, digests(context, random), true),
+        new Message.Missing(next, regency, digests(context, random), Lack.OVERDUE),
         new Message.Recover(random.nextLong(), claim.incarnation(), claim.signature()),
         new Message.RecoverReply(
             0,

@@ -1,0 +1,50 @@
+package dev.lockstep.protocol.replica.delivery;
+
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.port.Event;
+import dev.lockstep.protocol.replica.facts.Slot;
+import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.replica.requests.RequestPool;
+
+/**
+ * Holds against a client the time for which an instance waited for its request (RULES 13). Members
+ * say whose requests were late; how long the instance waited is seen here, so that one that lies
+ * can blame nobody while all is well. Times are in microseconds.
+ */
+final class LateClients {
+  /** The first votes take a way there and one back; a third is for what varies. */
+  private static final int ROUNDS = 3;
+
+  /** Instances after which the quickest is forgotten, roughly: wires change too. */
+  private static final int QUICKEST_MEMORY = 1024;
+
+  private final RequestPool pool;
+  private final Outbox out;
+
+  /** The least time from a proposal to a quorum of first votes. */
+  private long quickest = Long.MAX_VALUE;
+
+  LateClients(RequestPool pool, Outbox out) {
+    this.pool = pool;
+    this.out = out;
+  }
+
+  /** The instance is about to be delivered. */
+  void onDecided(Slot slot, long now) {
+    if (slot.proposal == null || slot.acceptedSince < slot.proposal.since) {
+      return;
+    }
+    long first = slot.acceptedSince - slot.proposal.since;
+    quickest = first < quickest ? first : quickest + (first - quickest) / QUICKEST_MEMORY;
+    // The quickest tells of long wires, the second votes of busy machines.
+    long heldUp = first - ROUNDS * Math.max(quickest, now - slot.acceptedSince);
+    if (heldUp <= 0) {
+      return;
+    }
+    for (ClientId client : slot.proposal.late) {
+      if (pool.heldUp(client, heldUp, now)) {
+        out.count(Event.LATE_CLIENT);
+      }
+    }
+  }
+}
