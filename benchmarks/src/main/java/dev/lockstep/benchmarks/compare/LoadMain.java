@@ -103,9 +103,17 @@ final class LoadMain {
         Sides.isLockstep(order.side)
             ? new LockstepGroup(order.side, widest)
             : new ProcessGroup(order.side, order.folder)) {
-      warm(group, order, timer);
+      // When clients connect anew, much is compiled again: seven replicas take ten seconds for it.
+      boolean warmsItself = order.loads.size() == 1 && !hasVitals(order.side);
+      if (!warmsItself) {
+        warm(group, order, timer);
+      }
       for (Load load : order.loads) {
-        say(new Report(measure(group, load, order.seconds, timer), null, 0, null));
+        Warmth warmth = warmsItself ? new Warmth() : new Warmth(1);
+        int settling = warmsItself ? order.warmupSeconds : SETTLE_SECONDS;
+        say(
+            new Report(
+                measure(group, load, warmth, settling, order.seconds, timer), null, 0, null));
       }
       if (group instanceof LockstepGroup lockstep && hasVitals(order.side)) {
         say(new Report(null, Vital.IDLE, idle(group) / order.side.replicas(), null));
@@ -185,10 +193,9 @@ final class LoadMain {
         .toList();
   }
 
-  private static void settle() throws InterruptedException {
+  private static void settle(Warmth warmth, int mostSeconds) throws InterruptedException {
     List<ProcessHandle> processes = processes();
-    Warmth warmth = new Warmth(1);
-    for (int second = 0; second < SETTLE_SECONDS && !warmth.look(processes); second++) {
+    for (int second = 0; second < mostSeconds && !warmth.look(processes); second++) {
       TimeUnit.SECONDS.sleep(1);
     }
   }
@@ -204,13 +211,19 @@ final class LoadMain {
         meter);
   }
 
-  private static Figure measure(Group group, Load load, int seconds, ScheduledExecutorService timer)
+  private static Figure measure(
+      Group group,
+      Load load,
+      Warmth warmth,
+      int settlingSeconds,
+      int seconds,
+      ScheduledExecutorService timer)
       throws Exception {
     try (Group.Clients clients = group.connect(load)) {
       Meter meter = new Meter();
       ClosedLoop loop = loop(group, clients, load, timer, meter);
       loop.start();
-      settle();
+      settle(warmth, settlingSeconds);
       long failedBefore = failures(meter);
       Group.Use before = group.use();
       long ownBefore = Usage.cpuNanos(ProcessHandle.current());
