@@ -9,16 +9,12 @@ import dev.lockstep.sql.message.StepResult;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.BlockingQueue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,14 +23,6 @@ import java.util.concurrent.TimeUnit;
  * are at this point are one of a correct replica.
  */
 final class ReadTransaction implements SessionLinks.Listener {
-  /**
-   * What the network's thread tells.
-   *
-   * @param answerOrNull null if it is about the connection
-   * @param connected whether there is one to this replica
-   */
-  private record Event(int replica, SessionMessage.Answer answerOrNull, boolean connected) {}
-
   /**
    * When the steps are sent again to replicas that say nothing, at first. A replica that took the
    * snapshot twice, because the beginning was ordered after all, has forgotten the steps of the
@@ -48,7 +36,7 @@ final class ReadTransaction implements SessionLinks.Listener {
   private final ReplicatedSqlClient client;
   private final String schema;
   private final long id;
-  private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+  private final Answers answers = new Answers();
   private long version = -1;
   private int attempt;
   private int stepsBegun;
@@ -71,6 +59,7 @@ final class ReadTransaction implements SessionLinks.Listener {
    */
   StepResult perform(SqlStep step, long deadline) throws SQLException {
     int index = stepsBegun++;
+    answers.expectNone();
     if (index < STEPS_KEPT) {
       steps.add(step);
     }
@@ -93,13 +82,16 @@ final class ReadTransaction implements SessionLinks.Listener {
       }
       // The snapshots were taken anew when the beginning was ordered after all.
       attempt++;
-      events.clear();
+      answers.clear();
       send(client.all(), index, step);
       return agreed(deadline);
     }
   }
 
   private void send(List<Integer> replicas, int index, SqlStep step) {
+    if (index == stepsBegun - 1) {
+      answers.expect(replicas, attempt, index);
+    }
     client.links().send(replicas, new SessionMessage.Operation(id, attempt, index, true, step));
   }
 
@@ -112,40 +104,32 @@ final class ReadTransaction implements SessionLinks.Listener {
   /** What enough replicas say that the last step comes to. */
   private StepResult agreed(long deadline) throws SQLException {
     int index = stepsBegun - 1;
-    Map<ByteBuffer, Set<Integer>> votes = new HashMap<>();
+    Map<Integer, ByteBuffer> votes = new TreeMap<>();
     Set<Integer> heard = new HashSet<>();
     long patience = PATIENCE_NANOS;
+    long againAt = System.nanoTime() + patience;
     while (true) {
-      long now = System.nanoTime();
-      Event event = poll(Math.min(deadline, now + patience));
+      Answers.Event event = answers.nextOrNull(Math.min(deadline, againAt));
       if (event == null && System.nanoTime() - deadline >= 0) {
         cancel();
         throw SqlErrors.exception("57014", "too few replicas answered in time");
       } else if (event == null) {
         patience *= 2;
+        againAt = System.nanoTime() + patience;
         sendAgain(client.all().stream().filter(each -> !heard.contains(each)).toList());
         continue;
       }
-      SessionMessage.Answer answer = event.answerOrNull;
-      if (!event.connected) {
-        heard.add(event.replica);
+      SessionMessage.Answer answer = event.answerOrNull();
+      if (!event.connected()) {
+        heard.add(event.replica());
       } else if (answer == null) {
         // The step was lost if it was sent before; if it was not, this replica has it twice.
-        heard.remove(event.replica);
-        sendAgain(List.of(event.replica));
+        heard.remove(event.replica());
+        sendAgain(List.of(event.replica()));
       } else if (answer.attempt() == attempt && answer.index() == index) {
-        heard.add(event.replica);
-        if (answer.version() == version) {
-          Set<Integer> same =
-              votes.computeIfAbsent(
-                  ByteBuffer.wrap(ResultHash.of(answer.result())), hash -> new HashSet<>());
-          same.add(event.replica);
-          if (same.size() > client.faults()) {
-            if (votes.size() > 1) {
-              client.onDissent(dissent(votes.values(), same));
-            }
-            return answer.result();
-          }
+        heard.add(event.replica());
+        if (answer.version() == version && isAgreed(votes, event.replica(), answer.result())) {
+          return answer.result();
         }
       }
       if (heard.size() == client.all().size()) {
@@ -155,19 +139,22 @@ final class ReadTransaction implements SessionLinks.Listener {
     }
   }
 
-  private static String dissent(Collection<Set<Integer>> votes, Set<Integer> same) {
-    List<Integer> others =
-        votes.stream().flatMap(Set::stream).filter(each -> !same.contains(each)).sorted().toList();
-    return "a query had another result at replica " + others + " than at " + new TreeSet<>(same);
-  }
-
-  private Event poll(long deadline) throws SQLException {
-    try {
-      return events.poll(Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw SqlErrors.exception("57014", "interrupted while waiting for the replicas");
+  /** Counts the first word of a replica; returns whether f+1 have said the same now. */
+  private boolean isAgreed(Map<Integer, ByteBuffer> votes, int replica, StepResult result) {
+    ByteBuffer hash = ByteBuffer.wrap(ResultHash.of(result));
+    if (votes.putIfAbsent(replica, hash) != null) {
+      return false;
     }
+    List<Integer> same = new ArrayList<>();
+    List<Integer> others = new ArrayList<>();
+    votes.forEach((voter, said) -> (said.equals(hash) ? same : others).add(voter));
+    if (same.size() <= client.faults()) {
+      return false;
+    }
+    if (!others.isEmpty()) {
+      client.onDissent("a query had another result at replica " + others + " than at " + same);
+    }
+    return true;
   }
 
   void end() {
@@ -182,16 +169,16 @@ final class ReadTransaction implements SessionLinks.Listener {
 
   @Override
   public void onAnswer(int replica, SessionMessage.Answer answer) {
-    events.add(new Event(replica, answer, true));
+    answers.onAnswer(replica, answer);
   }
 
   @Override
   public void onConnected(int replica) {
-    events.add(new Event(replica, null, true));
+    answers.onConnection(replica, true);
   }
 
   @Override
   public void onDisconnected(int replica) {
-    events.add(new Event(replica, null, false));
+    answers.onConnection(replica, false);
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -18,10 +19,17 @@ final class Verifier implements SessionLinks.DigestListener {
   /** How long replicas are waited for: to be connected, and once enough of them agree. */
   private static final long STRAGGLERS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** Digests of one replica that are held: others of this identity may verify at the same time. */
+  private static final int DIGESTS_MAX = 16;
+
   private record Event(int replica, SessionMessage.Digest digest) {}
 
   private final ReplicatedSqlClient client;
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+  private final Map<Integer, Integer> held = new ConcurrentHashMap<>();
+
+  /** Of this verification in the order; -1 until the group has said it. */
+  private volatile long wanted = -1;
 
   Verifier(ReplicatedSqlClient client) {
     this.client = client;
@@ -29,7 +37,13 @@ final class Verifier implements SessionLinks.DigestListener {
 
   @Override
   public void onDigest(int replica, SessionMessage.Digest digest) {
-    events.add(new Event(replica, digest));
+    if (wanted >= 0 && digest.position() != wanted) {
+      return;
+    }
+    if (held.merge(replica, 1, (before, one) -> Math.min(before, DIGESTS_MAX) + one)
+        <= DIGESTS_MAX) {
+      events.add(new Event(replica, digest));
+    }
   }
 
   SqlVerification verify(boolean repair, long deadline) throws SQLException {
@@ -43,6 +57,7 @@ final class Verifier implements SessionLinks.DigestListener {
       if (!(reply instanceof SqlReply.Verifying verifying)) {
         throw Group.unexpected(reply);
       }
+      wanted = verifying.position();
       Map<Integer, SessionMessage.Digest> digests = collect(verifying.position(), deadline);
       return judge(verifying.position(), digests, repair, deadline);
     } finally {
@@ -65,11 +80,10 @@ final class Verifier implements SessionLinks.DigestListener {
       if (event == null) {
         break;
       }
-      if (event.digest.position() == position) {
-        digests.put(event.replica, event.digest);
-        if (agreed(digests) != null) {
-          until = Math.min(deadline, System.nanoTime() + STRAGGLERS_NANOS);
-        }
+      if (event.digest.position() == position
+          && digests.putIfAbsent(event.replica, event.digest) == null
+          && agreed(digests) != null) {
+        until = Math.min(deadline, System.nanoTime() + STRAGGLERS_NANOS);
       }
     }
     return digests;

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,14 +24,6 @@ import java.util.concurrent.TimeUnit;
  * same. One thread at a time, but for {@link #cancel} and the network's.
  */
 final class WriteTransaction implements SessionLinks.Listener {
-  /**
-   * What the network's thread tells.
-   *
-   * @param answerOrNull null if it is about the connection
-   * @param connected whether there is one to this replica
-   */
-  private record Event(int replica, SessionMessage.Answer answerOrNull, boolean connected) {}
-
   /**
    * A statement that takes long is no fault of its master: each next one is given twice as long.
    */
@@ -62,7 +52,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   private volatile long id;
 
   private final List<SqlCommand.Claim> claims = new ArrayList<>();
-  private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+  private final Answers answers = new Answers();
   private final Vouchers vouchers;
   private int master;
   private long epoch;
@@ -145,7 +135,7 @@ final class WriteTransaction implements SessionLinks.Listener {
     timesBegunAgain++;
     end();
     attempt = 0;
-    events.clear();
+    answers.clear();
     begin(deadline);
     boolean again = false;
     try {
@@ -266,6 +256,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   }
 
   private void send(int index, SqlStep step) {
+    answers.expect(List.of(master), attempt, index);
     client
         .links()
         .send(List.of(master), new SessionMessage.Operation(id, attempt, index, true, step));
@@ -305,7 +296,7 @@ final class WriteTransaction implements SessionLinks.Listener {
                 << Math.min(attempt, DOUBLINGS_MAX));
     while (true) {
       long until = Math.min(patience, deadline);
-      Event event = poll(until);
+      Answers.Event event = answers.nextOrNull(until);
       if (event == null && System.nanoTime() - deadline >= 0) {
         cancel();
         throw SqlErrors.exception("57014", "the statement was not done in time");
@@ -313,11 +304,11 @@ final class WriteTransaction implements SessionLinks.Listener {
       if (event == null) {
         return null;
       }
-      SessionMessage.Answer answer = event.answerOrNull;
-      if (event.replica != master) {
+      SessionMessage.Answer answer = event.answerOrNull();
+      if (event.replica() != master) {
         continue;
       }
-      if (!event.connected) {
+      if (!event.connected()) {
         return null;
       }
       if (answer == null) {
@@ -326,15 +317,6 @@ final class WriteTransaction implements SessionLinks.Listener {
       } else if (answer.attempt() == attempt && answer.index() == index) {
         return answer;
       }
-    }
-  }
-
-  private Event poll(long until) throws SQLException {
-    try {
-      return events.poll(Math.max(1, until - System.nanoTime()), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw SqlErrors.exception("57014", "interrupted while waiting for the master");
     }
   }
 
@@ -352,7 +334,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       epoch = now.epoch();
       attempt++;
       passedOn = 0;
-      events.clear();
+      answers.clear();
       if (repeat(deadline)) {
         return;
       }
@@ -465,7 +447,7 @@ final class WriteTransaction implements SessionLinks.Listener {
 
   @Override
   public void onAnswer(int replica, SessionMessage.Answer answer) {
-    events.add(new Event(replica, answer, true));
+    answers.onAnswer(replica, answer);
   }
 
   @Override
@@ -475,11 +457,11 @@ final class WriteTransaction implements SessionLinks.Listener {
 
   @Override
   public void onConnected(int replica) {
-    events.add(new Event(replica, null, true));
+    answers.onConnection(replica, true);
   }
 
   @Override
   public void onDisconnected(int replica) {
-    events.add(new Event(replica, null, false));
+    answers.onConnection(replica, false);
   }
 }
