@@ -1,6 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.bench.Bank;
 import dev.lockstep.sql.bench.ConsistencyOptions;
@@ -8,15 +9,16 @@ import dev.lockstep.sql.bench.ListAppend;
 import dev.lockstep.sql.history.SnapshotChecker;
 import dev.lockstep.sql.history.SnapshotChecker.Freshness;
 import dev.lockstep.sql.history.SnapshotChecker.Verdict;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -34,16 +36,20 @@ class ReplicaKillTest {
   @TempDir private Path folder;
   private SqlProcesses shop;
 
-  @BeforeEach
-  void init() throws IOException {
-    shop = new SqlProcesses(folder, "h2");
+  private void start(String engine) throws IOException {
+    assumeTrue(
+        engine.equals("h2") || PostgresServer.installed().isPresent(),
+        "PostgreSQL is not installed");
+    shop = new SqlProcesses(folder, engine);
     shop.startAll();
     shop.awaitHealth(() -> false);
   }
 
   @AfterEach
   void end() {
-    shop.close();
+    if (shop != null) {
+      shop.close();
+    }
   }
 
   private <T> T whileReplicasAreKilled(boolean all, Callable<T> workload) throws Exception {
@@ -59,15 +65,18 @@ class ReplicaKillTest {
         });
   }
 
-  @ParameterizedTest(name = "all: {0}")
-  @ValueSource(booleans = {false, true})
-  void noAppendIsLostOrDoubled(boolean all) throws Exception {
+  @ParameterizedTest(name = "{0}, all: {1}")
+  @CsvSource({"h2, false", "h2, true", "postgres, false", "postgres, true"})
+  void noAppendIsLostOrDoubled(String engine, boolean all) throws Exception {
+    start(engine);
     Verdict verdict =
         SnapshotChecker.check(
             whileReplicasAreKilled(all, () -> ListAppend.run(shop.database(), options(all))),
             Freshness.REAL_TIME);
     System.out.println(
-        "[measured] killed "
+        "[measured] "
+            + engine
+            + ", killed "
             + (all ? "all" : "one by one")
             + ": committed "
             + verdict.committed()
@@ -83,6 +92,7 @@ class ReplicaKillTest {
   @ParameterizedTest(name = "all: {0}")
   @ValueSource(booleans = {false, true})
   void noTransferIsLostOrDoubled(boolean all) throws Exception {
+    start("h2");
     Bank.Report report = whileReplicasAreKilled(all, () -> Bank.run(shop.database(), options(all)));
     assertThat(report.anomalies()).isEmpty();
     shop.assertDatabasesAreEqual();

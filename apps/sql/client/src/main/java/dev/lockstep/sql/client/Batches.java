@@ -1,6 +1,8 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.SqlResult;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
@@ -9,6 +11,11 @@ import java.util.List;
 /** What batches of statements come to. */
 final class Batches {
   private Batches() {}
+
+  /** The statements as one step. */
+  static SqlStep step(List<SqlStatement> statements) {
+    return new SqlStep.Batch(statements.stream().map(MaxRows::without).toList(), List.of());
+  }
 
   /** Adds what a batch came to, up to the first of its statements that failed. */
   static void add(StepResult result, List<SqlResult> results) throws SQLException {

@@ -140,6 +140,14 @@ final class Group {
     }
   }
 
+  /** See {@link AdvisoryLocks.Lender}. */
+  void lock(SqlCommand.Lock lock, long deadline) throws SQLException {
+    SqlReply reply = await(order(lock), deadline);
+    if (!(reply instanceof SqlReply.Done)) {
+      throw unexpected(reply);
+    }
+  }
+
   static SQLException unexpected(SqlReply reply) {
     return SqlErrors.exception("08P01", "the group answered something else: " + reply);
   }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
@@ -34,6 +33,7 @@ final class ReplicatedSession implements SqlSession {
   private static final int BATCH_MAX = 500;
 
   private final ReplicatedSqlClient client;
+  private final AdvisoryLocks locks;
   private boolean autoCommit = true;
   private boolean readOnly;
   private String schemaOrNull;
@@ -45,7 +45,13 @@ final class ReplicatedSession implements SqlSession {
 
   ReplicatedSession(ReplicatedSqlClient client) {
     this.client = client;
+    locks = new AdvisoryLocks(client.group()::lock, client.newTransactionId(), this::abort);
     timeoutMillis = client.settings().timeoutMillis();
+  }
+
+  /** Has the group lend the advisory locks for longer. Any thread. */
+  void keepLocks() {
+    locks.keep(deadline());
   }
 
   private long deadline() {
@@ -120,7 +126,7 @@ final class ReplicatedSession implements SqlSession {
     return foldsToUpperCase() ? "PUBLIC" : "public";
   }
 
-  private boolean foldsToUpperCase() throws SQLException {
+  boolean foldsToUpperCase() throws SQLException {
     return Boolean.TRUE.equals(client.databaseProperties().get("storesUpperCaseIdentifiers"));
   }
 
@@ -147,16 +153,9 @@ final class ReplicatedSession implements SqlSession {
     if (first == FirstWord.DEFINES) {
       return define(statement, deadline);
     }
-    if (first == FirstWord.SETS) {
-      String schema = SetSchema.schemaOrNull(statement.sql(), foldsToUpperCase());
-      if (schema != null) {
-        setSchema(schema);
-        return SqlResult.ofCount(0);
-      }
-      String query = SetSchema.queryOrNull(statement.sql());
-      if (query != null) {
-        return execute(SqlStatement.of(query));
-      }
+    SqlResult own = ownResultOrNull(statement, first, deadline);
+    if (own != null) {
+      return own;
     }
     SqlStep.Execute step = new SqlStep.Execute(MaxRows.without(statement), List.of());
     SqlResult result;
@@ -173,6 +172,20 @@ final class ReplicatedSession implements SqlSession {
       result = done(now(step, deadline));
     }
     return MaxRows.cut(result, statement.maxRows());
+  }
+
+  /** Does what is about the session and not about a database; null if the statement is not. */
+  private SqlResult ownResultOrNull(SqlStatement statement, FirstWord first, long deadline)
+      throws SQLException {
+    AdvisoryCall call = first == FirstWord.MAY_READ ? AdvisoryCall.ofOrNull(statement) : null;
+    if (call == null) {
+      return first == FirstWord.OTHER ? null : SessionSettings.executeOrNull(this, statement);
+    }
+    SqlResult result = locks.execute(call, deadline);
+    if (autoCommit) {
+      locks.endTransaction(deadline);
+    }
+    return result;
   }
 
   private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
@@ -245,15 +258,15 @@ final class ReplicatedSession implements SqlSession {
       try {
         StepResult result = writing(step, deadline).performBatch(step, deadline);
         if (result.failureOrNull() == null) {
-          commit();
+          end(true);
           return result;
         }
-        rollback();
+        end(false);
         if (!isConflict(result.failureOrNull().sqlState()) || attempts == TRIES_MAX) {
           return result;
         }
       } catch (SQLException e) {
-        rollback();
+        end(false);
         if (!isConflict(e.getSQLState()) || attempts == TRIES_MAX) {
           throw e;
         }
@@ -269,7 +282,7 @@ final class ReplicatedSession implements SqlSession {
     if (readOnly) {
       throw SqlErrors.exception("25006", "the transaction may only read");
     }
-    commit();
+    end(true);
     try {
       SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
       return done(now(step, deadline));
@@ -300,13 +313,9 @@ final class ReplicatedSession implements SqlSession {
     return results;
   }
 
-  private static SqlStep batch(List<SqlStatement> statements) {
-    return new SqlStep.Batch(statements.stream().map(MaxRows::without).toList(), List.of());
-  }
-
   private List<SqlResult> batchNow(List<SqlStatement> statements) throws SQLException {
     List<SqlResult> results = new ArrayList<>();
-    Batches.add(now(batch(statements), deadline()), results);
+    Batches.add(now(Batches.step(statements), deadline()), results);
     if (results.size() != statements.size()) {
       throw SqlErrors.exception("08P01", "the group answered fewer results than it was asked for");
     }
@@ -320,7 +329,7 @@ final class ReplicatedSession implements SqlSession {
       List<SqlStatement> part =
           statements.subList(from, Math.min(statements.size(), from + BATCH_MAX));
       long deadline = deadline();
-      SqlStep step = batch(part);
+      SqlStep step = Batches.step(part);
       Batches.add(writing(step, deadline).performBatch(step, deadline), results);
     }
     return results;
@@ -357,24 +366,32 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public void commit() throws SQLException {
-    checkOpen();
-    endReading();
-    WriteTransaction ending = writing;
-    writing = null;
-    cancellable = null;
-    if (ending != null) {
-      ending.commit(deadline());
-    }
+    endWithLocks(true);
   }
 
   @Override
   public void rollback() throws SQLException {
+    endWithLocks(false);
+  }
+
+  private void endWithLocks(boolean commits) throws SQLException {
+    try {
+      end(commits);
+    } finally {
+      locks.endTransaction(deadline());
+    }
+  }
+
+  /** Locks stay where the application has not ended the transaction, as with a definition. */
+  private void end(boolean commits) throws SQLException {
     checkOpen();
     endReading();
     WriteTransaction ending = writing;
     writing = null;
     cancellable = null;
-    if (ending != null) {
+    if (ending != null && commits) {
+      ending.commit(deadline());
+    } else if (ending != null) {
       ending.rollback();
     }
   }
@@ -419,6 +436,7 @@ final class ReplicatedSession implements SqlSession {
   @Override
   public void cancel() throws SQLException {
     checkOpen();
+    locks.cancel();
     WriteTransaction write = cancellable;
     if (write != null) {
       write.cancel();
@@ -436,17 +454,7 @@ final class ReplicatedSession implements SqlSession {
     if (closed) {
       return false;
     }
-    try {
-      long id = client.newTransactionId();
-      long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.max(1, millis));
-      client
-          .group()
-          .await(client.group().ask(new SqlCommand.BeginRead(id, schemaText())), deadline);
-      client.links().send(client.all(), new SessionMessage.End(id));
-      return true;
-    } catch (SQLException e) {
-      return false;
-    }
+    return client.answers(schemaText(), millis);
   }
 
   @Override
@@ -473,6 +481,7 @@ final class ReplicatedSession implements SqlSession {
       if (read != null) {
         read.end();
       }
+      locks.end(System.nanoTime());
     }
   }
 
@@ -484,6 +493,7 @@ final class ReplicatedSession implements SqlSession {
       } finally {
         closed = true;
         client.forget(this);
+        locks.end(deadline());
       }
     }
   }

@@ -5,6 +5,7 @@ import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
+import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import java.security.SecureRandom;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -39,13 +41,8 @@ final class ReplicatedSqlClient implements SqlClient {
   private final int faults;
   private final Set<ReplicatedSession> sessions = ConcurrentHashMap.newKeySet();
   private final AtomicLong verifiedNanos = new AtomicLong(System.nanoTime() - VERIFY_PAUSE_NANOS);
-  private final ExecutorService background =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "lockstep-sql-verify");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ExecutorService background = thread("lockstep-sql-verify");
+  private final ScheduledExecutorService keeper = thread("lockstep-sql-locks");
   private volatile Map<String, Object> properties;
   private volatile boolean closed;
 
@@ -66,6 +63,20 @@ final class ReplicatedSqlClient implements SqlClient {
     ids = new IdBlocks(group, settings.idBlock());
     replicas = cluster.members().stream().map(ClusterConfig.Member::id).toList();
     faults = cluster.view().faults();
+    keeper.scheduleWithFixedDelay(
+        () -> sessions.forEach(ReplicatedSession::keepLocks),
+        AdvisoryLocks.KEEP_MICROS,
+        AdvisoryLocks.KEEP_MICROS,
+        TimeUnit.MICROSECONDS);
+  }
+
+  private static ScheduledExecutorService thread(String name) {
+    return Executors.newSingleThreadScheduledExecutor(
+        task -> {
+          Thread thread = new Thread(task, name);
+          thread.setDaemon(true);
+          return thread;
+        });
   }
 
   SqlClientSettings settings() {
@@ -139,6 +150,19 @@ final class ReplicatedSqlClient implements SqlClient {
         });
   }
 
+  /** Whether the group begins a transaction in a schema within so many milliseconds. */
+  boolean answers(String schema, int millis) {
+    try {
+      long id = newTransactionId();
+      long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.max(1, millis));
+      group.await(group.ask(new SqlCommand.BeginRead(id, schema)), deadline);
+      links.send(replicas, new SessionMessage.End(id));
+      return true;
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
   void forget(ReplicatedSession session) {
     sessions.remove(session);
   }
@@ -181,6 +205,7 @@ final class ReplicatedSqlClient implements SqlClient {
     closed = true;
     List.copyOf(sessions).forEach(ReplicatedSession::abort);
     background.shutdownNow();
+    keeper.shutdownNow();
     proxy.close();
     links.close();
   }

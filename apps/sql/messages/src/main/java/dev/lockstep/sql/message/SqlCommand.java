@@ -76,6 +76,27 @@ public sealed interface SqlCommand {
     }
   }
 
+  /**
+   * Something is done with an advisory lock. The answer is {@link SqlReply.Done}, or a failure.
+   *
+   * @param holder which session of the client it is
+   */
+  record Lock(Action action, long key, long holder) implements SqlCommand {
+    /** For so long after it was taken or kept nobody else gets it, by the group's time. */
+    public static final long LEASE_MICROS = 30_000_000;
+
+    /** The SQLState that says: this holder does not have the lock. */
+    public static final String NOT_HELD = "55P03";
+
+    /** What is done. */
+    public enum Action {
+      TAKE,
+      /** Fails if somebody else has had it meanwhile. */
+      KEEP,
+      GIVE_UP
+    }
+  }
+
   /** Its bytes. */
   default byte[] encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT);
@@ -102,6 +123,8 @@ public sealed interface SqlCommand {
     } else if (this instanceof Repair repair) {
       out.u8(9).i64(repair.position).text(repair.report);
       writeSignatures(out, repair.signatures);
+    } else if (this instanceof Lock lock) {
+      out.u8(10).u8(lock.action.ordinal()).i64(lock.key).i64(lock.holder);
     }
     return out.toByteArray();
   }
@@ -136,10 +159,18 @@ public sealed interface SqlCommand {
           case 7 -> new Properties();
           case 8 -> new Verify();
           case 9 -> new Repair(in.i64(), in.string(MessageCodec.SQL_BYTES_MAX), signatures(in));
+          case 10 -> new Lock(action(in.u8()), in.i64(), in.i64());
           default -> throw ValueCodec.malformed("There is no command " + kind);
         };
     in.end();
     return command;
+  }
+
+  private static Lock.Action action(int ordinal) throws RefusedException {
+    if (ordinal >= Lock.Action.values().length) {
+      throw ValueCodec.malformed("Nothing of this kind is done with a lock");
+    }
+    return Lock.Action.values()[ordinal];
   }
 
   private static Map<Integer, byte[]> signatures(ByteReader in) throws RefusedException {

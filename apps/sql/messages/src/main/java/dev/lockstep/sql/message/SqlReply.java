@@ -27,7 +27,12 @@ public sealed interface SqlReply {
   record Committed(long version) implements SqlReply {}
 
   /** It was not done, or rolled back. */
-  record Failed(SqlFailure failure) implements SqlReply {}
+  record Failed(SqlFailure failure) implements SqlReply {
+    /** For a reason of the group's own, which has no code of an engine. */
+    public static Failed of(String sqlState, String message) {
+      return new Failed(new SqlFailure(sqlState, 0, message));
+    }
+  }
 
   /** What the step of {@link SqlCommand.ExecuteNow} came to. */
   record Result(StepResult result) implements SqlReply {}

@@ -1,5 +1,8 @@
 package dev.lockstep.sql.message;
 
+import java.util.Collections;
+import java.util.List;
+
 /**
  * What a statement came to: rows or a count.
  *
@@ -17,6 +20,11 @@ public record SqlResult(SqlRows rowsOrNull, long updateCount, SqlRows keysOrNull
   /** The result of a query. */
   public static SqlResult ofRows(SqlRows rows) {
     return new SqlResult(rows, -1, null);
+  }
+
+  /** The result of a query for one value. */
+  public static SqlResult ofValue(SqlColumn column, Object value) {
+    return ofRows(new SqlRows(List.of(column), Collections.singletonList(new Object[] {value})));
   }
 
   /** The result of a change. */

@@ -85,6 +85,7 @@ class MessagesTest {
             new SqlCommand.ExecuteNow("s", new SqlStep.UseSchema("s")),
             new SqlCommand.Reserve("x", 4),
             new SqlCommand.Suspect(5),
+            new SqlCommand.Lock(SqlCommand.Lock.Action.KEEP, -1, 2),
             new SqlCommand.BeginRead(6, ""),
             new SqlCommand.Properties(),
             new SqlCommand.Verify(),

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Base {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
+
+  /** Its state ends before the number of advisory locks. */
+  private static final int FORMAT_WITHOUT_LOCKS = 1;
 
   /** Between two lines about work that takes long. */
   private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -174,14 +178,15 @@ final class Base {
   /** Where a state begins: the encoded common state, then the rows. */
   static byte[] readState(DataInputStream in) throws IOException {
     int format = in.readInt();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_WITHOUT_LOCKS) {
       throw new IOException("the state has the format " + format + ", not " + FORMAT);
     }
     int length = in.readInt();
     if (length < 0 || length > 1 << 30) {
       throw new IOException("the state is impossibly long");
     }
-    return in.readNBytes(length);
+    byte[] state = in.readNBytes(length);
+    return format == FORMAT ? state : Arrays.copyOf(state, state.length + Integer.BYTES);
   }
 
   static List<Entry> readLog(DataInputStream in) throws IOException {

@@ -1,5 +1,7 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.ReplicatedState.Counter;
 import dev.lockstep.sql.server.determinism.IdSource;
 import dev.lockstep.sql.server.engine.Engine;
@@ -12,12 +14,26 @@ import java.util.TreeMap;
  * in which transactions happen to run. Service thread only.
  */
 final class Counters {
+  private static final int RESERVE_MAX = 1000;
+
   private final Database database;
   private final Map<String, Counter> counters;
 
   Counters(Database database, Map<String, Counter> counters) {
     this.database = database;
     this.counters = counters;
+  }
+
+  /** The answer to a client that wants values for itself. */
+  SqlReply reserve(SqlCommand.Reserve reserve) {
+    if (reserve.count() < 1 || reserve.count() > RESERVE_MAX) {
+      return SqlReply.Failed.of(
+          "22023", "1 to " + RESERVE_MAX + " values can be reserved at a time");
+    }
+    Counter taken = takeOrNull(reserve.source(), reserve.count());
+    return taken == null
+        ? SqlReply.Failed.of("42P01", "there is no such sequence or identity column")
+        : new SqlReply.Reserved(taken.next(), taken.increment());
   }
 
   /**

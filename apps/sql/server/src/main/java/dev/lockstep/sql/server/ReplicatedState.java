@@ -33,6 +33,7 @@ final class ReplicatedState {
   long epoch;
   final Map<String, Counter> counters = new TreeMap<>();
   final Map<UUID, Suspicions> suspicions = new TreeMap<>();
+  final AdvisoryLeases locks = new AdvisoryLeases();
 
   /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
@@ -67,6 +68,7 @@ final class ReplicatedState {
                 .i64(of.lastMicros));
     out.i32(definitions.size());
     definitions.forEach(definition -> out.text(definition.schema).text(definition.sql));
+    locks.write(out);
     return out.toByteArray();
   }
 
@@ -85,6 +87,7 @@ final class ReplicatedState {
     for (int i = in.count(8); i > 0; i--) {
       state.define(in.string(TEXT_MAX), in.string(TEXT_MAX));
     }
+    state.locks.read(in);
     in.end();
     return state;
   }

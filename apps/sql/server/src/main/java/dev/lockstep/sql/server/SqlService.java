@@ -9,7 +9,6 @@ import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.ReplicatedState.Counter;
 import dev.lockstep.sql.server.SpeculativeTransaction.Beginning;
 import dev.lockstep.sql.server.determinism.Definitions;
 import dev.lockstep.sql.server.determinism.Plan;
@@ -44,8 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SqlService implements Service, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
-
-  private static final int RESERVE_MAX = 1000;
 
   /** What happens to a replica's database that the replica cannot mend by itself. */
   public interface Observer {
@@ -159,7 +156,7 @@ public final class SqlService implements Service, AutoCloseable {
   }
 
   private static SqlReply failed(String sqlState, String message) {
-    return new SqlReply.Failed(new SqlFailure(sqlState, 0, message));
+    return SqlReply.Failed.of(sqlState, message);
   }
 
   private static SqlReply noSchema(String name) {
@@ -178,7 +175,9 @@ public final class SqlService implements Service, AutoCloseable {
     } else if (command instanceof SqlCommand.ExecuteNow execute) {
       return executeNow(execute, new Plan.Circumstances(now, entry.seed()));
     } else if (command instanceof SqlCommand.Reserve reserve) {
-      return reserve(reserve);
+      return counters.reserve(reserve);
+    } else if (command instanceof SqlCommand.Lock lock) {
+      return state.locks.execute(client, lock, now);
     } else if (command instanceof SqlCommand.Suspect suspect) {
       if (suspect.epoch() == state.epoch) {
         mastership().suspect(client, now);
@@ -402,16 +401,6 @@ public final class SqlService implements Service, AutoCloseable {
     base = newBase();
     draining = false;
     return reply;
-  }
-
-  private SqlReply reserve(SqlCommand.Reserve reserve) {
-    if (reserve.count() < 1 || reserve.count() > RESERVE_MAX) {
-      return failed("22023", "1 to " + RESERVE_MAX + " values can be reserved at a time");
-    }
-    Counter taken = counters.takeOrNull(reserve.source(), reserve.count());
-    return taken == null
-        ? failed("42P01", "there is no such sequence or identity column")
-        : new SqlReply.Reserved(taken.next(), taken.increment());
   }
 
   // ---- verification -------------------------------------------------------------------------

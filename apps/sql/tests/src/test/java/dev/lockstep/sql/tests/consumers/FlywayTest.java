@@ -1,11 +1,16 @@
 package dev.lockstep.sql.tests.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.sql.tests.Clusters;
 import java.sql.Connection;
 import java.sql.ResultSet;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
@@ -14,7 +19,6 @@ class FlywayTest {
 
   @ConsumerTest
   void migrationsAreApplied(String name, String url) throws Exception {
-    assumeFalse(Clusters.isOnPostgres(), "there Flyway takes advisory locks, which are refused");
     Databases.empty(url);
     DataSource source = Sources.of(url);
     Flyway flyway = Flyway.configure().dataSource(source).locations("classpath:flyway").load();
@@ -33,5 +37,31 @@ class FlywayTest {
       assertThat(row.getString("owner")).isEqualTo("alice");
       assertThat(row.getString("note")).isEqualTo("first customer");
     }
+  }
+
+  /** As when several instances of an application start. On H2 Flyway has no lock to speak of. */
+  @ConsumerTest
+  void ofThoseThatMigrateAtTheSameTimeOneDoesEachMigration(String name, String url)
+      throws Exception {
+    assumeTrue(Clusters.isOnPostgres());
+    Databases.empty(url);
+    Callable<Integer> migration =
+        () ->
+            Flyway.configure()
+                .dataSource(Sources.of(url))
+                .locations("classpath:flyway")
+                .load()
+                .migrate()
+                .migrationsExecuted;
+    ExecutorService threads = Executors.newCachedThreadPool();
+    int executed = 0;
+    try {
+      for (Future<Integer> each : threads.invokeAll(Collections.nCopies(3, migration))) {
+        executed += each.get();
+      }
+    } finally {
+      threads.shutdown();
+    }
+    assertThat(executed).isEqualTo(2);
   }
 }

@@ -1,0 +1,53 @@
+package dev.lockstep.sql.client;
+
+import dev.lockstep.sql.message.SqlStatement;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A statement that is nothing but a call of one of PostgreSQL's functions for exclusive advisory
+ * locks. Elsewhere in a statement the replicas refuse them.
+ *
+ * @param function its name, in lower case
+ */
+record AdvisoryCall(String function, long key) {
+  private static final Pattern CALL =
+      Pattern.compile(
+          "\\s*SELECT\\s+(pg_(?:try_)?advisory_(?:xact_)?lock|pg_advisory_unlock)"
+              + "\\s*\\(\\s*(-?\\d{1,19}|\\?)\\s*\\)\\s*;?\\s*",
+          Pattern.CASE_INSENSITIVE);
+
+  /** Null if it is another statement, or its key is no 64-bit integer. */
+  static AdvisoryCall ofOrNull(SqlStatement statement) {
+    Matcher parts = CALL.matcher(statement.sql());
+    if (!parts.matches()) {
+      return null;
+    }
+    boolean isMarker = parts.group(2).equals("?");
+    if (statement.parameters().size() != (isMarker ? 1 : 0)) {
+      return null;
+    }
+    Object key = isMarker ? statement.parameters().get(0).valueOrNull() : parts.group(2);
+    try {
+      return new AdvisoryCall(
+          parts.group(1).toLowerCase(Locale.ROOT), Long.parseLong(String.valueOf(key)));
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
+  boolean unlocks() {
+    return function.endsWith("unlock");
+  }
+
+  /** Whether it answers false at once where the others wait. */
+  boolean tries() {
+    return function.contains("try");
+  }
+
+  /** Whether the lock ends with the transaction. */
+  boolean isOfTransaction() {
+    return function.contains("xact");
+  }
+}

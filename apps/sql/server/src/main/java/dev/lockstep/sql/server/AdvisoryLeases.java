@@ -1,0 +1,85 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.services.command.ByteReader;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlReply;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Advisory locks. The group has them and not the engines, where each replica would give them in
+ * another order. It cannot see that a program has died, so they end unless their holders keep them.
+ * Service thread only.
+ */
+final class AdvisoryLeases {
+  /** Locks that are held at a time. */
+  static final int LOCKS_MAX = 4096;
+
+  static final int LOCKS_PER_CLIENT_MAX = 256;
+
+  private static final int LEASE_BYTES = 5 * Long.BYTES;
+
+  /**
+   * @param untilMicros ordered time after which it may be taken by another
+   */
+  private record Lease(UUID client, long holder, long untilMicros) {}
+
+  private final Map<Long, Lease> byKey = new TreeMap<>();
+
+  /** Done, or a failure with {@link SqlCommand.Lock#NOT_HELD} or for want of room. */
+  SqlReply execute(UUID client, SqlCommand.Lock lock, long nowMicros) {
+    Lease lease = byKey.get(lock.key());
+    boolean isOwn = lease != null && lease.client.equals(client) && lease.holder == lock.holder();
+    if (!isOwn) {
+      if (lock.action() != SqlCommand.Lock.Action.TAKE
+          || lease != null && lease.untilMicros >= nowMicros) {
+        return SqlReply.Failed.of(SqlCommand.Lock.NOT_HELD, "the lock is not this session's");
+      }
+      if (!hasRoom(client)) {
+        byKey.values().removeIf(each -> each.untilMicros < nowMicros);
+      }
+      if (!hasRoom(client)) {
+        return SqlReply.Failed.of(
+            "54000",
+            "too many advisory locks are held: at most "
+                + LOCKS_MAX
+                + ", and "
+                + LOCKS_PER_CLIENT_MAX
+                + " of one client");
+      }
+    }
+    if (lock.action() == SqlCommand.Lock.Action.GIVE_UP) {
+      byKey.remove(lock.key());
+    } else {
+      byKey.put(
+          lock.key(), new Lease(client, lock.holder(), nowMicros + SqlCommand.Lock.LEASE_MICROS));
+    }
+    return new SqlReply.Done();
+  }
+
+  private boolean hasRoom(UUID client) {
+    return byKey.size() < LOCKS_MAX
+        && byKey.values().stream().filter(each -> each.client.equals(client)).count()
+            < LOCKS_PER_CLIENT_MAX;
+  }
+
+  void write(ByteWriter out) {
+    out.i32(byKey.size());
+    byKey.forEach(
+        (key, lease) ->
+            out.i64(key)
+                .i64(lease.client.getMostSignificantBits())
+                .i64(lease.client.getLeastSignificantBits())
+                .i64(lease.holder)
+                .i64(lease.untilMicros));
+  }
+
+  void read(ByteReader in) throws RefusedException {
+    for (int i = in.count(LEASE_BYTES); i > 0; i--) {
+      byKey.put(in.i64(), new Lease(new UUID(in.i64(), in.i64()), in.i64(), in.i64()));
+    }
+  }
+}
