@@ -108,7 +108,7 @@ class LateClientTest {
   }
 
   @Test
-  void aMemberCannotBlameAClientThatHoldsUpNothing() {
+  void aMemberCannotBlameAClientForWhatOthersHoldUp() {
     SimCluster lied =
         SimCluster.withReplicas(4)
             .unsigned()
@@ -116,13 +116,17 @@ class LateClientTest {
             .timing(Timing.defaults())
             .behaves(3, new FalseMissing())
             .start();
-    for (int i = 0; i < 3000; i++) {
-      lied.runUntil(lied.client("alice").submit(KvOperation.add(1, 1))::isDone);
+    for (int i = 0; i < 400; i++) {
+      MessageRule busy = lied.hold(m -> m.is(Message.Propose.class) && !m.isTo(3));
+      Call call = lied.client("alice").submit(KvOperation.add(1, 1));
+      lied.runFor(i % 2 * 20_000);
+      busy.release();
+      lied.runUntil(call::isDone);
     }
     assertThat(
             lied.sent(
                 m -> m.message() instanceof Message.Missing missing && missing.lack() == Lack.LATE))
-        .hasSizeGreaterThan(500);
+        .hasSizeGreaterThan(50);
     assertThat(lied.count(Event.LATE_CLIENT)).isZero();
     lied.finish();
   }
