@@ -132,6 +132,7 @@ class ManyCallsAtALaggardTest {
     assertThat(held).as("what the laggard holds").anyMatch(count -> count > SESSIONS * EACH);
     assertThat(cluster.count(Event.OVER_BUDGET)).isZero();
     assertThat(cluster.count(Event.GREYLISTED_CLIENT)).isZero();
+    assertThat(cluster.count(Event.LATE_CLIENT)).isZero();
     assertThat(cluster.count(Event.INSTALLED_REGENCY)).as("changes of regency").isZero();
   }
 }

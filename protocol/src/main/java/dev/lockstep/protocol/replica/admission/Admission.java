@@ -287,7 +287,7 @@ public final class Admission implements BodyIntake {
     switch (missing.lack()) {
       case ASKING -> giveBodies(from, digests);
       case OVERDUE -> complain(from, missing.instance(), digests);
-      case LATE -> noteLate(missing, digests);
+      case LATE -> noteLate(from, missing.instance(), digests);
     }
   }
 
@@ -301,9 +301,9 @@ public final class Admission implements BodyIntake {
     carrier.answer(to, known, Message.Forwarded::new);
   }
 
-  /** One member's word is enough: it counts only if the instance turns out to be held up. */
-  private void noteLate(Message.Missing missing, Set<Digest> digests) {
-    Slot slot = window.slotOrNull(missing.instance());
+  /** It counts if the instance turns out to have waited for this member. */
+  private void noteLate(int from, long instance, Set<Digest> digests) {
+    Slot slot = window.slotOrNull(instance);
     if (slot == null
         || slot.proposal == null
         || !regency.leads(slot.instance)
@@ -312,7 +312,10 @@ public final class Admission implements BodyIntake {
     }
     for (Reference proposed : slot.proposal.batch().references()) {
       if (digests.contains(proposed.digest())) {
-        slot.proposal.late.add(proposed.client());
+        slot.proposal
+            .late
+            .computeIfAbsent(from, any -> new LinkedHashSet<>())
+            .add(proposed.client());
       }
     }
   }

@@ -5,11 +5,13 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import java.util.Set;
 
 /**
- * Holds against a client the time for which an instance waited for its request (RULES 13). Members
- * say whose requests were late; how long the instance waited is seen here, so that one that lies
- * can blame nobody while all is well. Times are in microseconds.
+ * Holds against a client the time for which an instance waited for its request (RULES 13). How long
+ * it waited, and for whose vote, is seen here; that member says whose requests were late. The word
+ * of any other does not count: on busy machines a liar would have everybody blamed. Times are in
+ * microseconds.
  */
 final class LateClients {
   /** The first votes take a way there and one back; a third is for what varies. */
@@ -41,7 +43,7 @@ final class LateClients {
     if (heldUp <= 0) {
       return;
     }
-    for (ClientId client : slot.proposal.late) {
+    for (ClientId client : slot.proposal.late.getOrDefault(slot.proposal.awaited, Set.of())) {
       if (pool.heldUp(client, heldUp, now)) {
         out.count(Event.LATE_CLIENT);
       }

@@ -5,7 +5,8 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /** A leader's PROPOSE, and what this replica made of it. */
@@ -24,8 +25,11 @@ public final class Proposal {
   /** Commands in it, where this replica made it; else requests. */
   public int commands;
 
-  /** Where this replica made it: clients whose requests a member says were late (RULES 13). */
-  public final Set<ClientId> late = new LinkedHashSet<>();
+  /** Where this replica made it: by member, the clients that it says were late (RULES 13). */
+  public final Map<Integer, Set<ClientId>> late = new HashMap<>();
+
+  /** The other member whose first vote completed the quorum, or -1. */
+  public int awaited = -1;
 
   public Proposal(Message.Propose message, long since) {
     commands = message.batch().references().size();

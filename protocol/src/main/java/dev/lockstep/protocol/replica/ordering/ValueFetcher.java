@@ -122,10 +122,13 @@ public final class ValueFetcher implements Lacking {
   }
 
   private void tellWhatIsLate(Slot slot) {
+    if (slot.proposal == null || slot.consensus.decision() != null) {
+      return;
+    }
     Message.Propose propose = slot.proposal.message;
     int leader = regency.leaderAt(slot.instance, propose.regency());
     List<Digest> lacking = pool.lacking(propose.batch(), true);
-    if (!lacking.isEmpty() && leader != self && slot.consensus.decision() == null) {
+    if (!lacking.isEmpty() && leader != self) {
       out.send(leader, new Message.Missing(slot.instance, propose.regency(), lacking, Lack.LATE));
     }
   }

@@ -100,7 +100,11 @@ public final class Voter implements RegencyListener {
   public void onWrite(int from, Message.Write write) {
     Slot slot = window.open(write.instance());
     if (genesis.byzantine() && slot.view.contains(from)) {
+      long accepted = slot.acceptedSince;
       slot.consensus.onWrite(slot.view.indexOf(from), write.regency(), write.digest());
+      if (slot.acceptedSince != accepted && slot.proposal != null) {
+        slot.proposal.awaited = from;
+      }
     }
   }
 

@@ -58,6 +58,16 @@ class ValueFetcherTest {
     assertThat(fetcher.nextDeadline()).isEqualTo(Long.MAX_VALUE);
   }
 
+  /** As of a slot that was put aside with a wrong state, and comes back. */
+  @Test
+  void nothingIsLateOfAProposalThatIsGone() {
+    Batch batch = new Batch(facts.emptyBatch(1, 0).header(), List.of(Parts.request(1).reference()));
+    parts.voter.onPropose(new Propose(1, 0, batch, List.of()), parts.facts.clock.now());
+    facts.window.open(1).proposal = null;
+    pass(Parts.FETCH_MICROS);
+    assertThat(facts.sent).isEmpty();
+  }
+
   @Test
   void theLeaderIsToldWhatIsMissingAndThenAll() {
     Request request = Parts.request(1);
