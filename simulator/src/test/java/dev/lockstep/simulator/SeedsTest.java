@@ -123,6 +123,14 @@ class SeedsTest {
     assertThat(run(54000069, 54000069, Restrictions.free().withBundles()).failures()).isEmpty();
   }
 
+  /**
+   * Once failed: timeouts could not grow, and were over before anybody asked for what he lacked.
+   */
+  @Test
+  void whatIsLackingIsAskedForWithinTheLongestTimeout() {
+    assertThat(run(59001616, 59001616, Restrictions.free().withBundles()).failures()).isEmpty();
+  }
+
   /** Once failed: after a further restart it repeated what was left of the votes that it lost. */
   @Test
   void whoLostVotesRepeatsNoneOfThem() {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.OpenSession;
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
 import dev.lockstep.simulator.adversary.follower.FalseMissing;
 import dev.lockstep.simulator.script.Call;
 import dev.lockstep.simulator.script.MessageRule;
+import dev.lockstep.simulator.script.RawClient;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import java.util.Set;
@@ -105,6 +108,28 @@ class LateClientTest {
       cluster.runUntil(alice.submit(KvOperation.add(1, 1))::isDone, 10_000);
     }
     assertThat(cluster.count(Event.INSTALLED_REGENCY)).as("changes of regency").isZero();
+  }
+
+  /** Replicas read a client that is refused with pauses, so it is late without meaning to be. */
+  @Test
+  void whoIsRefusedSessionAfterSessionIsNotProposedWithoutVouches() {
+    cluster.runUntil(alice::hasSession);
+    RawClient greedy = cluster.rawClient();
+    for (int nonce = 1; nonce <= 400; nonce++) {
+      greedy.sendToAll(open(greedy, nonce));
+      cluster.runFor(2_000);
+    }
+    greedy.send(0, open(greedy, 0));
+    cluster.runFor(10_000);
+    cluster.runUntil(alice.submit(KvOperation.add(1, 1))::isDone, 10_000);
+  }
+
+  private Request open(RawClient client, long nonce) {
+    return client.request(
+        Request.Kind.OPEN,
+        0,
+        0,
+        new OpenSession(nonce, cluster.wallClock() + 20_000_000, 0).encode());
   }
 
   @Test
