@@ -103,7 +103,8 @@ public final class Timeouts {
    * time by which an own timer was late.
    */
   public void onTook(long micros) {
-    long counted = Math.min(micros, MOST_SLOWER * base() / PER_ROUND);
+    // No more than timeouts can follow, or they would be over before anything counts as lost.
+    long counted = Math.min(micros, Math.min(MOST_SLOWER * base(), longest()) / PER_ROUND);
     if (counted > slowness()) {
       slowest = counted;
       slowestAt = clock.now();
