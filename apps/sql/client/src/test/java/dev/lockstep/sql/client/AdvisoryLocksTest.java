@@ -43,6 +43,25 @@ class AdvisoryLocksTest {
     assertThat(asked).containsExactly(Action.TAKE, Action.KEEP, Action.KEEP);
   }
 
+  /** The thread that keeps the locks of all sessions would not do it again, and say nothing. */
+  @Test
+  void whatGoesWrongInKeepingDoesNotEndIt() throws SQLException {
+    AdvisoryLocks unlucky =
+        new AdvisoryLocks(
+            (lock, deadline) -> {
+              asked.add(lock.action());
+              if (lock.action() == Action.KEEP) {
+                throw new IllegalStateException("as the test wants it");
+              }
+            },
+            7,
+            () -> lost++);
+    unlucky.execute(LOCK, System.nanoTime());
+    unlucky.keep(System.nanoTime());
+    unlucky.keep(System.nanoTime());
+    assertThat(asked).containsExactly(Action.TAKE, Action.KEEP, Action.KEEP);
+  }
+
   @Test
   void whatMayHaveBeenTakenIsGivenBack() {
     failureOrNull = "08007";
