@@ -179,6 +179,9 @@ final class AdvisoryLocks {
               loan.getKey());
           onLost.run();
         }
+      } catch (RuntimeException e) {
+        // Thrown on, it would end the keeping of all sessions' locks without a word.
+        LOG.error("advisory lock {} cannot be kept just now", loan.getKey(), e);
       }
     }
   }
