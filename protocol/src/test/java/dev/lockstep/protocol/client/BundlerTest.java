@@ -369,10 +369,47 @@ class BundlerTest {
   @Test
   void readsThatMustBeOrderedLeaveTheWindowToOthers() {
     warm();
+    assertNotStarved(other);
+  }
+
+  @Test
+  void alsoInASessionOfTheLanesOwn() {
+    warm();
+    separate(one);
+    assertNotStarved(one);
+  }
+
+  @Test
+  void aLaneWhoseReadsAreHeldBackHoldsUpNoOthers() {
+    warm();
+    separate(one);
+    read(one, "r");
+    turn();
+    call(one, "a");
+    assertSent("a");
+    harness.at(harness.now / MILLI + ClientHarness.TIMING.readTimeoutMicros() / MILLI);
+    harness.clear();
+    call(one, "b");
+    read(one, "held");
+    read(other, "free");
+    assertSent("free");
+  }
+
+  private void separate(Lane lane) {
+    add(lane, Request.Kind.ORDERED, "compared", Bytes::equals, PATIENT_MILLIS);
+    bundler.endTurn();
+    harness.answerOpen(new OpenedResult(500, -1, List.of()));
+    harness.clear();
+    turn().forEach(this::answer);
+    assertEnded("compared COMPARED");
+  }
+
+  /** An ordered call of the lane ends, though reads of {@link #one} that find no quorum do not. */
+  private void assertNotStarved(Lane lane) {
     ArrayDeque<Request> ordered = new ArrayDeque<>();
     for (int round = 0; round < 10 * WINDOW; round++) {
       if (round == 2 * WINDOW) {
-        call(other, "x");
+        call(lane, "x");
       }
       read(one, "r");
       List<Request> sent = new ArrayList<>(turn());

@@ -15,8 +15,11 @@ import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.RawClient;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
+import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Trace F32: a client that gives its requests to the leader at once and to the others later, but
@@ -27,10 +30,22 @@ class LateClientTest {
   private static final long MICROS = 5_000_000;
   private static final long STEP_MICROS = 500;
 
-  private final SimCluster cluster =
-      SimCluster.withReplicas(4).unsigned().inMemory().timing(Timing.defaults()).start();
-  private final ScriptedClient alice = cluster.client("alice");
-  private final ScriptedClient mallory = cluster.client("mallory");
+  /** Too long to travel in a proposal. */
+  private static final KvOperation LONG = KvOperation.add(2, 1).padded(200, 0);
+
+  private SimCluster cluster;
+  private ScriptedClient alice;
+  private ScriptedClient mallory;
+
+  LateClientTest() {
+    start(SimCluster.withReplicas(4).unsigned());
+  }
+
+  private void start(SimClusterBuilder group) {
+    cluster = group.inMemory().timing(Timing.defaults()).start();
+    alice = cluster.client("alice");
+    mallory = cluster.client("mallory");
+  }
 
   private double partOfTheTimeThatAliceIsHeldUp(long lateMicros, Set<Integer> lateAt) {
     long heldUp = holdUp(lateMicros, lateAt, MICROS);
@@ -49,7 +64,7 @@ class LateClientTest {
     Call hers = alice.submit(KvOperation.add(1, 1));
     long hersSince = cluster.now();
     while (cluster.now() < end) {
-      Call his = mallory.submit(KvOperation.add(2, 1));
+      Call his = mallory.submit(LONG);
       long hisSince = cluster.now();
       while (!his.isDone()) {
         cluster.runFor(STEP_MICROS);
@@ -81,6 +96,13 @@ class LateClientTest {
   @Test
   void lateByLessThanAnybodyWaitsBeforeHeAsks() {
     assertThat(partOfTheTimeThatAliceIsHeldUp(40_000, Set.of(1, 2, 3))).isLessThan(0.1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {40_000, 300_000})
+  void withSignedRequests(long lateMicros) {
+    start(SimCluster.withReplicas(4));
+    assertThat(partOfTheTimeThatAliceIsHeldUp(lateMicros, Set.of(1, 2, 3))).isLessThan(0.1);
   }
 
   /** It may be a correct one, on a busy machine. */
