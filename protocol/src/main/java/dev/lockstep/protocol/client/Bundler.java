@@ -51,13 +51,8 @@ public final class Bundler {
   private final BundleSize orderedSize;
   private final BundleSize readSize;
 
-  /** Has no lanes: it holds the place of {@link #reads} in the {@link #line}. */
-  private final Carrier reading = new Carrier(0);
-
   /** Those with calls that wait, in the order in which they are served. */
-  private final ArrayDeque<Carrier> line = new ArrayDeque<>();
-
-  private final ArrayDeque<Invocation> reads = new ArrayDeque<>();
+  private final ArrayDeque<Waiting> line = new ArrayDeque<>();
 
   /** By the number under which the client has each. */
   private final Map<Long, Sent> sent = new LinkedHashMap<>();
@@ -107,16 +102,21 @@ public final class Bundler {
 
   private void enqueue(Invocation call) {
     if (call.isRead()) {
-      reads.add(call);
-      enqueue(reading);
+      Carrier.Reads reads = carrierOf(call.lane).reads;
+      reads.calls.add(call);
+      enqueue(reads);
     } else {
       call.lane.waiting.add(call);
       enqueue(call.lane);
     }
   }
 
+  private Carrier carrierOf(Lane lane) {
+    return lane.own == null ? shared : lane.own;
+  }
+
   private void enqueue(Lane lane) {
-    Carrier carrier = lane.own == null ? shared : lane.own;
+    Carrier carrier = carrierOf(lane);
     if (!lane.inLine) {
       lane.inLine = true;
       carrier.lanes.add(lane);
@@ -124,10 +124,10 @@ public final class Bundler {
     enqueue(carrier);
   }
 
-  private void enqueue(Carrier carrier) {
-    if (!carrier.inLine) {
-      carrier.inLine = true;
-      line.add(carrier);
+  private void enqueue(Waiting waiting) {
+    if (!waiting.inLine) {
+      waiting.inLine = true;
+      line.add(waiting);
     }
   }
 
@@ -155,8 +155,9 @@ public final class Bundler {
       expire();
     }
     for (int blocked = 0; blocked < line.size(); ) {
-      Carrier carrier = line.peek();
-      Invocation first = firstOrNull(carrier);
+      Waiting waiting = line.peek();
+      Carrier carrier = waiting.carrier();
+      Invocation first = waiting.firstOrNull();
       if (first != null) {
         needsSession.accept(handleOf(first));
         client.renewIfIdle(handleOf(first));
@@ -165,11 +166,11 @@ public final class Bundler {
         line.remove().inLine = false;
       } else if (first.ended) {
         continue; // there is no session for it
-      } else if (carrier == reading ? readsOvertake() : !hasWindow(carrier, first.lane)) {
+      } else if (first.isRead() ? readsOvertake(carrier) : !hasWindow(carrier, first.lane)) {
         line.add(line.remove());
         blocked++;
       } else if (client.hasRoom(first.command.length)) {
-        send(carrier, first);
+        send(waiting, first);
         line.add(line.remove());
         blocked = 0;
       } else {
@@ -183,10 +184,6 @@ public final class Bundler {
     return line.isEmpty() && sent.isEmpty() ? Long.MAX_VALUE : expiresAt;
   }
 
-  private Invocation firstOrNull(Carrier carrier) {
-    return carrier == reading ? reads.peek() : carrier.firstOrNull();
-  }
-
   private boolean hasWindow(Carrier carrier, Lane lane) {
     return client.hasWindow(carrier.handle)
         && (carrier == shared || client.oldestCall(shared.handle) > lane.lastShared);
@@ -196,15 +193,15 @@ public final class Bundler {
    * A read that must be ordered takes the next place in the window that becomes free. So no more
    * reads leave while one took the last place and ordered calls wait for theirs.
    */
-  private boolean readsOvertake() {
-    if (shared.firstOrNull() == null || client.hasWindow(shared.handle)) {
+  private boolean readsOvertake(Carrier carrier) {
+    if (carrier.firstOrNull() == null || client.hasWindow(carrier.handle)) {
       return false;
     }
-    Sent newest = sent.get(client.newestCall(shared.handle));
+    Sent newest = sent.get(client.newestCall(carrier.handle));
     return newest != null && newest.calls.get(0).isRead();
   }
 
-  private void send(Carrier carrier, Invocation first) {
+  private void send(Waiting waiting, Invocation first) {
     long id = nextRequest++;
     long handle = handleOf(first);
     int most = Math.min(sizeOf(first).calls(), sender.commandsRoom());
@@ -217,15 +214,11 @@ public final class Bundler {
       calls.add(next);
       room -= Bundle.OVERHEAD_BYTES + next.command.length;
       deadline = Math.max(deadline, next.deadlineMicros);
-      if (carrier == shared) {
+      if (waiting == shared) {
         next.lane.lastShared = id;
       }
-      if (carrier == reading) {
-        reads.remove();
-      } else {
-        carrier.removeFirst();
-      }
-      next = firstOrNull(carrier);
+      waiting.removeFirst();
+      next = waiting.firstOrNull();
     } while (next != null
         && calls.size() < most
         && Bundle.OVERHEAD_BYTES + next.command.length <= room
@@ -324,7 +317,7 @@ public final class Bundler {
         call.end(Status.NOT_EXECUTED, null);
       } else if (!call.ended) {
         enqueue(call);
-        queues.add(call.isRead() ? reads : call.lane.waiting);
+        queues.add(call.isRead() ? carrierOf(call.lane).reads.calls : call.lane.waiting);
       }
     }
     for (ArrayDeque<Invocation> queue : queues) {
@@ -350,7 +343,10 @@ public final class Bundler {
   public void close(Lane lane) {
     end(lane.waiting, call -> true);
     if (lane.unended > 0) {
-      end(reads, call -> call.lane == lane);
+      end(shared.reads.calls, call -> call.lane == lane);
+      if (lane.own != null) {
+        end(lane.own.reads.calls, call -> true);
+      }
       endSent(call -> call.lane == lane);
     }
   }
@@ -377,8 +373,13 @@ public final class Bundler {
   }
 
   private void endWaiting(Predicate<Invocation> which) {
-    end(reads, which);
-    line.forEach(carrier -> carrier.lanes.forEach(lane -> end(lane.waiting, which)));
+    for (Waiting waiting : line) {
+      if (waiting instanceof Carrier.Reads reads) {
+        end(reads.calls, which);
+      } else {
+        waiting.carrier().lanes.forEach(lane -> end(lane.waiting, which));
+      }
+    }
   }
 
   private static void end(ArrayDeque<Invocation> waiting, Predicate<Invocation> which) {
