@@ -218,6 +218,8 @@ final class Assembly extends AllFacts {
         clock,
         out,
         log,
+        window,
+        pool,
         regency,
         voice,
         peers,

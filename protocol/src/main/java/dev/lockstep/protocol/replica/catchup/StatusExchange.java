@@ -7,11 +7,13 @@ import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.facts.Voice;
+import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.kernel.Resends;
+import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.List;
@@ -21,7 +23,13 @@ import java.util.List;
  * again (RULES 24). What one peer can make this replica send per STATUS period is bounded.
  */
 public final class StatusExchange implements DeliveryListener, RegencyListener {
+  /** Of so many STATUS of an idle group one is sent; fewer than {@link Peers#FRESH_PERIODS}. */
+  static final int IDLE_PERIODS = 3;
+
   private static final class Helped {
+    /** Its last word; null before the first. */
+    Message.Status said;
+
     /** When the peer was helped last, in microseconds. */
     long at = Long.MIN_VALUE / 2;
 
@@ -35,6 +43,8 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
   private final Clock clock;
   private final Outbox out;
   private final DecisionLog log;
+  private final Window window;
+  private final RequestPool pool;
   private final Regency regency;
   private final Voice voice;
   private final Peers peers;
@@ -45,6 +55,11 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
   private final long periodMicros;
   private final PeerTable<Helped> helped;
   private long nextStatus;
+
+  /** What was said to all last, or null, and how often it was left out since. */
+  private Message.Status said;
+
+  private int leftOut;
 
   /** The last delivered instance when STATUS was sent last. */
   private long lastDeliveredAtStatus;
@@ -59,6 +74,8 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
       Clock clock,
       Outbox out,
       DecisionLog log,
+      Window window,
+      RequestPool pool,
       Regency regency,
       Voice voice,
       Peers peers,
@@ -71,6 +88,8 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
     this.clock = clock;
     this.out = out;
     this.log = log;
+    this.window = window;
+    this.pool = pool;
     this.regency = regency;
     this.voice = voice;
     this.peers = peers;
@@ -105,11 +124,37 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
       nextStatus = clock.now() + periodMicros;
       server.onPeriod();
       lastDeliveredAtStatus = log.last();
-      out.broadcast(status());
+      if (++leftOut >= IDLE_PERIODS || !isIdle()) {
+        leftOut = 0;
+        said = status();
+        out.broadcast(said);
+      }
     }
   }
 
+  /** Whether nothing is under way, and nobody has anything to learn from anybody. */
+  private boolean isIdle() {
+    for (int peer : out.others()) {
+      if (!peers.isFresh(peer) || !isTrueHere(helped.of(peer).said)) {
+        return false;
+      }
+    }
+    return isTrueHere(said)
+        && !peers.somebodyWaits()
+        && regency.isSynced()
+        && window.size() == 0
+        && pool.pendingCount() == 0;
+  }
+
+  private boolean isTrueHere(Message.Status wordOrNull) {
+    return wordOrNull != null && wordOrNull.equals(status(wordOrNull.clockMicros()));
+  }
+
   private Message.Status status() {
+    return status(Math.max(0, clock.wall()));
+  }
+
+  private Message.Status status(long clockMicros) {
     return new Message.Status(
         views.certified().id(),
         regency.installed(),
@@ -118,12 +163,13 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
         log.last(),
         voice.learnUntil(),
         peers.highestWish(),
-        Math.max(0, clock.wall()));
+        clockMicros);
   }
 
   /** A peer speaks of itself; what it lacks is said again, at most twice per period. */
   public void onStatus(int from, Message.Status status) {
     Helped peer = helped.of(from);
+    peer.said = status;
     if (clock.now() - peer.at < periodMicros / 2) {
       return; // no refusal: its word was heard, only the help waits
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.kernel.Resends;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ class StatusExchangeTest {
           facts.clock,
           facts.out,
           facts.log,
+          facts.window,
+          facts.pool,
           facts.regency,
           facts.voice,
           facts.peers,
@@ -52,6 +55,44 @@ class StatusExchangeTest {
     facts.at(10 + PERIOD);
     status.onTime();
     assertThat(facts.sent).hasSize(1);
+  }
+
+  /** How often STATUS is sent in so many periods, while these peers say that nothing happened. */
+  private int sentIn(int periods, int... speaking) {
+    facts.sent.clear();
+    for (int i = 0; i < periods; i++) {
+      facts.at(facts.clock.now() + PERIOD);
+      for (int peer : speaking) {
+        facts.peers.onStatus(peer, facts.status(0, true, 0));
+        status.onStatus(peer, facts.status(0, true, 0));
+      }
+      status.onTime();
+    }
+    return facts.sent(Message.Status.class).size();
+  }
+
+  @Test
+  void anIdleGroupSaysLess() {
+    assertThat(sentIn(9, 0, 1, 3)).isEqualTo(9 / StatusExchange.IDLE_PERIODS);
+  }
+
+  @Test
+  void notWhileOneIsSilent() {
+    sentIn(Peers.FRESH_PERIODS, 0, 1, 3);
+    sentIn(Peers.FRESH_PERIODS, 0, 1);
+    assertThat(sentIn(9, 0, 1)).isEqualTo(9);
+  }
+
+  @Test
+  void notWhileOneIsBehind() {
+    facts.deliverUpTo(1);
+    assertThat(sentIn(9, 0, 1, 3)).isEqualTo(9);
+  }
+
+  @Test
+  void notWhileAnInstanceIsOpen() {
+    facts.window.open(1);
+    assertThat(sentIn(9, 0, 1, 3)).isEqualTo(9);
   }
 
   /** What one peer can make this replica send is bounded. */
