@@ -301,23 +301,28 @@ public final class Admission implements BodyIntake {
     carrier.answer(to, known, Message.Forwarded::new);
   }
 
-  /** It counts if the instance turns out to have waited for this member. */
+  /**
+   * It counts if the instance turns out to have waited for this member. What a greylisted client
+   * has signed needs no vouches and is not waited for either: the member gets it from here.
+   */
   private void noteLate(int from, long instance, Set<Digest> digests) {
     Slot slot = window.slotOrNull(instance);
-    if (slot == null
-        || slot.proposal == null
-        || !regency.leads(slot.instance)
-        || !pool.needsVouches()) {
+    if (slot == null || slot.proposal == null || !regency.leads(slot.instance)) {
       return;
     }
+    Set<Digest> given = new LinkedHashSet<>();
     for (Reference proposed : slot.proposal.batch().references()) {
       if (digests.contains(proposed.digest())) {
         slot.proposal
             .late
             .computeIfAbsent(from, any -> new LinkedHashSet<>())
             .add(proposed.client());
+        if (pool.isSigned() && pool.isGreylisted(proposed.client(), clock.now())) {
+          given.add(proposed.digest());
+        }
       }
     }
+    giveBodies(from, given);
   }
 
   private void complain(int from, long instance, Set<Digest> digests) {

@@ -79,7 +79,7 @@ public final class ValueFetcher implements Lacking {
               + (bodies
                   ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4)
                   : fetchMicros / 2);
-      if (slot.proposal != null && pool.needsVouches()) {
+      if (slot.proposal != null && slot.view.byzantine()) {
         // Not later where rounds are slow: a client that holds up deliveries makes them so.
         slot.questions.late = clock.now() + fetchMicros / LATE_PART;
       }
@@ -127,7 +127,8 @@ public final class ValueFetcher implements Lacking {
     }
     Message.Propose propose = slot.proposal.message;
     int leader = regency.leaderAt(slot.instance, propose.regency());
-    List<Digest> lacking = pool.lacking(propose.batch(), true);
+    // That a signature is still being checked is not its client's doing.
+    List<Digest> lacking = pool.lacking(propose.batch(), !pool.isSigned());
     if (!lacking.isEmpty() && leader != self) {
       out.send(leader, new Message.Missing(slot.instance, propose.regency(), lacking, Lack.LATE));
     }

@@ -91,11 +91,6 @@ public final class RequestPool implements ViewListener {
     return signed;
   }
 
-  /** Whether replicas can lie and requests are not signed, so that only vouches speak for them. */
-  public boolean needsVouches() {
-    return vouches.areNeeded();
-  }
-
   /** Whether its author can be trusted to have a valid signature already (SIGNED views). */
   public boolean isKnownAuthentic(Digest digest) {
     PooledRequest request = index.getOrNull(digest);
@@ -472,6 +467,11 @@ public final class RequestPool implements ViewListener {
   /** A proposal waited so long for a client. Returns true if that client was greylisted now. */
   public boolean heldUp(ClientId client, long micros, long nowMicros) {
     return greylist.heldUp(client, micros, nowMicros);
+  }
+
+  /** Whether the others probably lack what the client has given to this replica (RULES 13). */
+  public boolean isGreylisted(ClientId client, long nowMicros) {
+    return greylist.contains(client, nowMicros);
   }
 
   /** Whether requests of greylisted clients came, for which no vouches were asked yet. */

@@ -84,13 +84,6 @@ final class Vouches {
     return !needsVouchesToStop || quorums.isInstall(request.vouchers | self);
   }
 
-  /**
-   * Whether it takes the word of others to make a request authentic that its client did not send.
-   */
-  boolean areNeeded() {
-    return needsVouchesToStop;
-  }
-
   /** The request cannot be proposed without vouches. */
   void want(PooledRequest request) {
     if (!mayStop(request) && unasked.size() < view.limits().batchRequests()) {
