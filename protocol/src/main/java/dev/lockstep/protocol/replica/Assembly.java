@@ -5,6 +5,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.admission.Admission;
+import dev.lockstep.protocol.replica.admission.LateBodies;
 import dev.lockstep.protocol.replica.admission.LostRequests;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.replica.admission.RequestChecks;
@@ -73,6 +74,7 @@ final class Assembly extends AllFacts {
   final Replies replies;
   final LostRequests lost;
   final Admission admission;
+  final LateBodies lateBodies;
   final ValueFetcher valueFetcher;
   final Voter voter;
   final Proposer proposer;
@@ -122,6 +124,7 @@ final class Assembly extends AllFacts {
     replies = new Replies(self, views, log, voice, held, ports);
     lost = new LostRequests(out, sessions, replies);
     admission = admission();
+    lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();
     voter = voter();
     proposer = proposer();

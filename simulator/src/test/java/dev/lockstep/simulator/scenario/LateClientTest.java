@@ -105,6 +105,26 @@ class LateClientTest {
     assertThat(partOfTheTimeThatAliceIsHeldUp(lateMicros, Set.of(1, 2, 3))).isLessThan(0.1);
   }
 
+  /** They would make a correct client later still, whose requests only wait to be read. */
+  @Test
+  void whereAllRoundsAreSlowNobodyGetsCopiesSoon() {
+    start(SimCluster.withReplicas(4));
+    holdUp(300_000, Set.of(1, 2, 3), 1_000_000);
+    for (int i = 0; i < 10; i++) {
+      MessageRule busy = cluster.hold(m -> m.is(Message.Accept.class));
+      Call call = alice.submit(KvOperation.add(1, 1));
+      cluster.runFor(10_000);
+      busy.release();
+      cluster.runUntil(call::isDone);
+    }
+    int given = cluster.sent(m -> m.is(Message.Forwarded.class)).size();
+    cluster.hold(m -> m.isFrom(mallory.endpoint()) && !m.isTo(0));
+    Call his = mallory.submit(LONG);
+    cluster.runFor(25_000);
+    assertThat(cluster.sent(m -> m.is(Message.Forwarded.class))).hasSize(given);
+    cluster.runUntil(his::isDone, 60_000);
+  }
+
   /** It may be a correct one, on a busy machine. */
   @Test
   void onceItIsPunctualItLosesARoundTripOnly() {

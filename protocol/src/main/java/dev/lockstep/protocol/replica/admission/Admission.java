@@ -301,16 +301,12 @@ public final class Admission implements BodyIntake {
     carrier.answer(to, known, Message.Forwarded::new);
   }
 
-  /**
-   * It counts if the instance turns out to have waited for this member. What a greylisted client
-   * has signed needs no vouches and is not waited for either: the member gets it from here.
-   */
+  /** It counts if the instance turns out to have waited for this member. */
   private void noteLate(int from, long instance, Set<Digest> digests) {
     Slot slot = window.slotOrNull(instance);
     if (slot == null || slot.proposal == null || !regency.leads(slot.instance)) {
       return;
     }
-    Set<Digest> given = new LinkedHashSet<>();
     for (Reference proposed : slot.proposal.batch().references()) {
       if (digests.contains(proposed.digest())) {
         slot.proposal
@@ -318,11 +314,13 @@ public final class Admission implements BodyIntake {
             .computeIfAbsent(from, any -> new LinkedHashSet<>())
             .add(proposed.client());
         if (pool.isSigned() && pool.isGreylisted(proposed.client(), clock.now())) {
-          given.add(proposed.digest());
+          slot.proposal
+              .owed
+              .computeIfAbsent(from, any -> new LinkedHashSet<>())
+              .add(proposed.digest());
         }
       }
     }
-    giveBodies(from, given);
   }
 
   private void complain(int from, long instance, Set<Digest> digests) {

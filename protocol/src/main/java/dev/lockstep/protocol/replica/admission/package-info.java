@@ -11,6 +11,7 @@
  * </pre>
  *
  * A request that is authentic here is one that its client sent to this replica, or that its
- * signature or enough peers stand for; all others may be inventions of the leader.
+ * signature or enough peers stand for; all others may be inventions of the leader. {@code
+ * LateBodies} gives followers what a late client has signed.
  */
 package dev.lockstep.protocol.replica.admission;

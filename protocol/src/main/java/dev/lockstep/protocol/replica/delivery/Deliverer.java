@@ -56,6 +56,9 @@ public final class Deliverer implements DeliveryListener {
   private final DeliveryListener life;
   private final Execution execution;
 
+  /** When the last instance was delivered, in microseconds. */
+  private long deliveredAt;
+
   /**
    * @param answerLost told of requests that a delivery leaves without effect
    */
@@ -132,6 +135,10 @@ public final class Deliverer implements DeliveryListener {
     if (slot.acceptedSince >= 0) {
       timeouts.onTook(clock.now() - slot.acceptedSince);
     }
+    if (slot.acceptedSince >= deliveredAt) {
+      timeouts.onRound(clock.now() - slot.acceptedSince);
+    }
+    deliveredAt = clock.now();
     boolean progress = deliver(slot, value);
     if (progress) {
       timeouts.onProgress();

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.facts;
 
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -8,6 +9,7 @@ import dev.lockstep.protocol.message.Request;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** A leader's PROPOSE, and what this replica made of it. */
 public final class Proposal {
@@ -27,6 +29,9 @@ public final class Proposal {
 
   /** Where this replica made it: by member, the clients that it says were late (RULES 13). */
   public final Map<Integer, Set<ClientId>> late = new HashMap<>();
+
+  /** Those of their requests that are to be given to it, if the instance goes on waiting. */
+  public final Map<Integer, Set<Digest>> owed = new TreeMap<>();
 
   /** The other member whose first vote completed the quorum, or -1. */
   public int awaited = -1;

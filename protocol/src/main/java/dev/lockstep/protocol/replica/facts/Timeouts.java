@@ -32,6 +32,9 @@ public final class Timeouts {
   /** After so many microseconds half of the slowness is forgotten. */
   static final long HALVED_MICROS = 4_000_000;
 
+  /** Rounds over which the usual one is a mean, roughly. */
+  private static final int USUAL_MEMORY = 8;
+
   private final Clock clock;
 
   private final LongSupplier baseMicros;
@@ -51,6 +54,8 @@ public final class Timeouts {
   private long slowest;
 
   private long slowestAt;
+
+  private long usual;
 
   /**
    * @param baseMicros how long to wait in a group in which all is well, in microseconds; may change
@@ -109,6 +114,16 @@ public final class Timeouts {
       slowest = counted;
       slowestAt = clock.now();
     }
+  }
+
+  /** The last round of an instance took so long, in which it did not wait for an earlier one. */
+  public void onRound(long micros) {
+    usual += (micros - usual) / USUAL_MEMORY;
+  }
+
+  /** What such rounds took of late, in microseconds: a client that is late does not change it. */
+  public long usualRound() {
+    return usual;
   }
 
   /** The next leader has its turn. */

@@ -24,6 +24,8 @@ public enum Timer {
   REQUEST,
   /** A value or a body is missing: the fetch period. */
   VALUE,
+  /** An instance is stuck for want of a late client's signed requests: some usual rounds. */
+  LATE,
   /** A batch has had its time to fill: the batch pause. */
   BATCH,
   /** The leader asks for vouches: soon for what has just come, and again after the fetch period. */
