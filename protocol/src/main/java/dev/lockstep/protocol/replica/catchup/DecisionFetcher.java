@@ -15,6 +15,7 @@ import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.replica.kernel.Timers;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.view.Genesis;
@@ -99,6 +100,10 @@ public final class DecisionFetcher implements DeliveryListener {
   private long complete;
 
   private long nextLook;
+
+  /** Nobody was ahead at the last look. */
+  private boolean wasLevel;
+
   private long deliveredAt;
 
   /**
@@ -140,7 +145,8 @@ public final class DecisionFetcher implements DeliveryListener {
   }
 
   public long nextDeadline() {
-    long next = nextLook;
+    // The timer of STATUS calls it too, which is often enough while nobody is ahead.
+    long next = wasLevel ? Timers.NEVER : nextLook;
     for (Range range : ranges) {
       next = Math.min(next, range.deadline);
     }
@@ -389,6 +395,7 @@ public final class DecisionFetcher implements DeliveryListener {
     boolean expired = expire();
     if (look) {
       nextLook = clock.now() + fetchPeriodMicros;
+      wasLevel = archives.highest() <= log.last();
       complete = 0;
       // A peer is ahead and nothing happens: what would bring this replica forward was lost.
       catching |= clock.now() - deliveredAt >= timeouts.lossAfter(fetchPeriodMicros);

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Early;
 import dev.lockstep.protocol.replica.facts.Slot;
+import dev.lockstep.protocol.replica.kernel.Timers;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,19 @@ class DecisionFetcherTest {
     fetcher.start();
     fetcher.onClaim(1, 2L * PartFixture.W);
     assertThat(facts.sent).isEmpty();
+  }
+
+  @Test
+  void hasATimerOfItsOwnOnlyWhileSomebodyIsAhead() {
+    fetcher.start();
+    facts.at(FETCH);
+    fetcher.onTime();
+    assertThat(fetcher.nextDeadline()).isEqualTo(Timers.NEVER);
+    fetcher.onClaim(1, 1);
+    facts.at(FETCH + PartFixture.PERIOD);
+    fetcher.onTime();
+    assertThat(questions()).hasSize(1);
+    assertThat(fetcher.nextDeadline()).isEqualTo(2 * FETCH + PartFixture.PERIOD);
   }
 
   @Test
