@@ -8,6 +8,7 @@ import dev.lockstep.simulator.adversary.client.ClientFlood;
 import dev.lockstep.simulator.adversary.client.ClientForeign;
 import dev.lockstep.simulator.adversary.client.ClientGaps;
 import dev.lockstep.simulator.adversary.client.ClientHalves;
+import dev.lockstep.simulator.adversary.client.ClientLate;
 import dev.lockstep.simulator.adversary.client.ClientNotLeader;
 import dev.lockstep.simulator.adversary.client.ClientOpenReplay;
 import dev.lockstep.simulator.adversary.client.ClientSingle;
@@ -56,6 +57,7 @@ public final class ClientAdversaries {
         "client-write-as-read",
         "writes that claim to be reads, garbage operations",
         ClientWriteAsRead::new);
+    add("client-late", "each request to the leader first, to the others later", ClientLate::new);
   }
 
   private ClientAdversaries() {}
