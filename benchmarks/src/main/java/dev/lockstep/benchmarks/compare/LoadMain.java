@@ -103,22 +103,47 @@ final class LoadMain {
         Sides.isLockstep(order.side)
             ? new LockstepGroup(order.side, widest)
             : new ProcessGroup(order.side, order.folder)) {
-      // When clients connect anew, much is compiled again: seven replicas take ten seconds for it.
-      boolean warmsItself = order.loads.size() == 1 && !hasVitals(order.side);
-      if (!warmsItself) {
-        warm(group, order, timer);
+      if (order.loads.size() == 1 && !hasVitals(order.side)) {
+        say(new Report(warmAndMeasure(group, order, timer), null, 0, null));
+        return;
       }
+      warm(group, order, timer);
       for (Load load : order.loads) {
-        Warmth warmth = warmsItself ? new Warmth() : new Warmth(1);
-        int settling = warmsItself ? order.warmupSeconds : SETTLE_SECONDS;
-        say(
-            new Report(
-                measure(group, load, warmth, settling, order.seconds, timer), null, 0, null));
+        try (Group.Clients clients = group.connect(load)) {
+          Figure figure =
+              measure(group, clients, load, new Warmth(1), SETTLE_SECONDS, order.seconds, timer);
+          say(new Report(figure, null, 0, null));
+        }
       }
       if (group instanceof LockstepGroup lockstep && hasVitals(order.side)) {
         say(new Report(null, Vital.IDLE, idle(group) / order.side.replicas(), null));
         say(new Report(null, Vital.FAILOVER, lockstep.failOver(), null));
       }
+    }
+  }
+
+  /**
+   * A side's only load, on the connections that warmed it: when clients connect anew, much is
+   * compiled again, for which seven replicas take ten seconds. One call at a time comes first, as
+   * the sides with several loads have it too.
+   */
+  private static Figure warmAndMeasure(Group group, Order order, ScheduledExecutorService timer)
+      throws Exception {
+    Load load = order.loads.get(0);
+    try (Group.Clients clients = group.connect(load)) {
+      ClosedLoop one =
+          new ClosedLoop(
+              clients.callers().subList(0, 1),
+              1,
+              group.operation(load.bytes()),
+              load.bytes(),
+              timer,
+              new Meter());
+      one.start();
+      settle(new Warmth(), order.warmupSeconds / 2);
+      one.stop();
+      return measure(
+          group, clients, load, new Warmth(), order.warmupSeconds / 2, order.seconds, timer);
     }
   }
 
@@ -213,51 +238,47 @@ final class LoadMain {
 
   private static Figure measure(
       Group group,
+      Group.Clients clients,
       Load load,
       Warmth warmth,
       int settlingSeconds,
       int seconds,
       ScheduledExecutorService timer)
       throws Exception {
-    try (Group.Clients clients = group.connect(load)) {
-      Meter meter = new Meter();
-      ClosedLoop loop = loop(group, clients, load, timer, meter);
-      loop.start();
-      settle(warmth, settlingSeconds);
-      long failedBefore = failures(meter);
-      Group.Use before = group.use();
-      long ownBefore = Usage.cpuNanos(ProcessHandle.current());
-      meter.take();
-      long begin = System.nanoTime();
+    Meter meter = new Meter();
+    ClosedLoop loop = loop(group, clients, load, timer, meter);
+    loop.start();
+    settle(warmth, settlingSeconds);
+    long failedBefore = failures(meter);
+    Group.Use before = group.use();
+    long ownBefore = Usage.cpuNanos(ProcessHandle.current());
+    meter.take();
+    long begin = System.nanoTime();
+    TimeUnit.SECONDS.sleep(seconds);
+    Histogram latencies = meter.take().copy();
+    for (int i = 1; i < TURNS && latencies.getTotalCount() < (long) TURNS * load.calls(); i++) {
       TimeUnit.SECONDS.sleep(seconds);
-      Histogram latencies = meter.take().copy();
-      for (int i = 1; i < TURNS && latencies.getTotalCount() < (long) TURNS * load.calls(); i++) {
-        TimeUnit.SECONDS.sleep(seconds);
-        latencies.add(meter.take());
-      }
-      double passed = (System.nanoTime() - begin) / 1e9;
-      long own = Usage.cpuNanos(ProcessHandle.current()) - ownBefore;
-      Group.Use after = group.use();
-      long failed = failures(meter) - failedBefore;
-      long operations = latencies.getTotalCount();
-      Figure figure =
-          new Figure(
-              operations / passed,
-              latencies.getValueAtPercentile(50) / 1e6,
-              latencies.getValueAtPercentile(99) / 1e6,
-              (after.cpuNanos() - before.cpuNanos() + own) / 1e3 / Math.max(1, operations),
-              after.residentBytes() >> 20,
-              failed);
-      int unfinished = loop.stop();
-      if (unfinished > 0) {
-        throw new java.io.IOException(
-            unfinished
-                + " calls had no result some seconds after the end ("
-                + load.describe()
-                + ")");
-      }
-      return figure;
+      latencies.add(meter.take());
     }
+    double passed = (System.nanoTime() - begin) / 1e9;
+    long own = Usage.cpuNanos(ProcessHandle.current()) - ownBefore;
+    Group.Use after = group.use();
+    long failed = failures(meter) - failedBefore;
+    long operations = latencies.getTotalCount();
+    Figure figure =
+        new Figure(
+            operations / passed,
+            latencies.getValueAtPercentile(50) / 1e6,
+            latencies.getValueAtPercentile(99) / 1e6,
+            (after.cpuNanos() - before.cpuNanos() + own) / 1e3 / Math.max(1, operations),
+            after.residentBytes() >> 20,
+            failed);
+    int unfinished = loop.stop();
+    if (unfinished > 0) {
+      throw new java.io.IOException(
+          unfinished + " calls had no result some seconds after the end (" + load.describe() + ")");
+    }
+    return figure;
   }
 
   private static long failures(Meter meter) {
