@@ -69,9 +69,14 @@ public final class ReplicaProcesses implements BenchCluster {
         .toList();
   }
 
-  /** The process of the replica that leads now. */
+  /**
+   * The process of the replica that leads now.
+   *
+   * @throws IOException if it has ended
+   */
   public ProcessHandle leader() throws IOException {
-    return ProcessHandle.of(cluster.replica(cluster.leader()).pid()).orElseThrow();
+    return ProcessHandle.of(cluster.replica(cluster.leader()).pid())
+        .orElseThrow(() -> new IOException("the replica that leads has ended"));
   }
 
   @Override

@@ -101,15 +101,21 @@ final class LockstepGroup implements Group {
     };
   }
 
-  /** Kills the leader, and returns the milliseconds from then to the answer to a new call. */
+  /**
+   * Kills the leader, and returns the milliseconds from then to the answer to a new call. That is
+   * made at once: the kernel takes tens of milliseconds to clear a process away, but no client
+   * would wait for it.
+   */
   double failOver() throws Exception {
     ProcessHandle leader = cluster.leader();
     try (Clients clients = connect(Load.of(0, 1, 1))) {
       long begin = System.nanoTime();
       leader.destroyForcibly();
-      leader.onExit().get();
       clients.callers().get(0).call(operation(0)).get();
-      return (System.nanoTime() - begin) / 1e6;
+      double millis = (System.nanoTime() - begin) / 1e6;
+      leader.onExit().get();
+      cluster.leader(); // throws if the old one still got to order the call
+      return millis;
     }
   }
 
