@@ -31,7 +31,8 @@ class BenchmarkTest {
     assertThat(result.unfinished()).isZero();
     assertThat(result.operations()).isPositive();
     assertThat(result.seconds()).isBetween(1.0, 10.0);
-    assertThat(result.batch()).isBetween(1.0, 8.0);
+    // Eight calls are under way, but operations and instances are not read at the same moment.
+    assertThat(result.batch()).isBetween(1.0, 9.0);
     assertThat(result.percentileMillis(50)).isPositive();
     assertThat(result.percentileMillis(99)).isGreaterThanOrEqualTo(result.percentileMillis(50));
     assertThat(result.cpu()).isPositive();
