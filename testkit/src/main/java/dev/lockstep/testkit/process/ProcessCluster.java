@@ -66,9 +66,9 @@ public final class ProcessCluster implements AutoCloseable {
    */
   public static final List<String> MEMORY =
       List.of(
-          "-Xms112m",
-          "-XX:NewSize=80m",
-          "-XX:MaxNewSize=80m",
+          "-Xms96m",
+          "-XX:NewSize=64m",
+          "-XX:MaxNewSize=64m",
           "-Dio.netty.leakDetection.level=disabled",
           "-Dio.netty.jfr.enabled=false");
 
