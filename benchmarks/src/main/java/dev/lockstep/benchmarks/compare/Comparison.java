@@ -13,6 +13,8 @@ public final class Comparison {
   /** A side that takes so much longer than it should hangs, and is ended. */
   private static final int SLACK_SECONDS = 180;
 
+  private static final double NOTABLY_STOLEN = 0.03;
+
   private final Plan plan;
   private final String peersClassPath;
   private final Consumer<String> progress;
@@ -41,10 +43,12 @@ public final class Comparison {
       List<Plan.Stage> stages = new ArrayList<>(plan.stages());
       // So that no side always runs after the same one.
       Collections.rotate(stages, round * stages.size() / plan.rounds());
+      HostShare before = HostShare.now();
       for (Plan.Stage stage : stages) {
         run(round, stage);
       }
-      results.addMachine(MachineSpeed.measure(), SignatureSpeed.measure());
+      results.addMachine(
+          MachineSpeed.measure(HostShare.now().since(before)), SignatureSpeed.measure());
     }
     return results;
   }
@@ -53,6 +57,7 @@ public final class Comparison {
     List<Figure> figures = new ArrayList<>();
     AtomicReference<String> reported = new AtomicReference<>();
     String lastWords;
+    HostShare before = HostShare.now();
     long most = plan.mostSeconds(stage) + SLACK_SECONDS;
     try (LoadProcess process = new LoadProcess(stage, plan, peersClassPath, most)) {
       lastWords =
@@ -77,6 +82,10 @@ public final class Comparison {
             Locale.ROOT,
             "up to %,.0f operations/s",
             figures.stream().mapToDouble(Figure::throughput).max().orElse(0));
+    double stolen = HostShare.now().since(before);
+    if (stolen >= NOTABLY_STOLEN) {
+      outcome += ", while the host took " + Math.round(100 * stolen) + " % of the processors";
+    }
     if (figures.size() < stage.loads().size() || reported.get() != null) {
       String why = reported.get() == null ? lastWords : reported.get();
       results.fail(stage.side(), "round " + (round + 1) + ": " + why);

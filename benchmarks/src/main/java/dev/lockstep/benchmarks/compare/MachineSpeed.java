@@ -25,8 +25,9 @@ import javax.net.ssl.TrustManagerFactory;
  *
  * @param echoMicros from sending 64 bytes over TLS 1.3 and loopback to having them back
  * @param syncMicros to append 4 KB to a file and have them on the disk
+ * @param stolen the {@linkplain HostShare host's part} of the round before, from 0 to 1
  */
-public record MachineSpeed(double echoMicros, double syncMicros) {
+public record MachineSpeed(double echoMicros, double syncMicros, double stolen) {
   private static final int ECHO_BYTES = 64;
   private static final int WRITE_BYTES = 4096;
   private static final long WARMUP_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
@@ -37,8 +38,8 @@ public record MachineSpeed(double echoMicros, double syncMicros) {
   }
 
   /** Takes about two seconds. */
-  static MachineSpeed measure() throws IOException {
-    return new MachineSpeed(echo(), sync());
+  static MachineSpeed measure(double stolen) throws IOException {
+    return new MachineSpeed(echo(), sync(), stolen);
   }
 
   private static double micros(Step step) throws IOException {

@@ -135,6 +135,7 @@ public final class Results {
     map.put("seconds", plan.seconds());
     map.put("tls_echo_us", machine(MachineSpeed::echoMicros).toMap());
     map.put("forced_write_us", machine(MachineSpeed::syncMicros).toMap());
+    map.put("taken_by_host", machine(MachineSpeed::stolen).toMap());
     List<Object> figures = new ArrayList<>();
     for (Cell cell : cells.keySet()) {
       figures.add(toMap(cell));

@@ -21,7 +21,8 @@ class BaselineTest {
     for (int round = 0; round < partsOfFloor.length; round++) {
       results.add(round, Sides.floor(1), LOAD, figure(machine));
       results.add(round, Sides.lockstep(1, false), LOAD, figure(machine * partsOfFloor[round]));
-      results.addMachine(new MachineSpeed(40, 200), List.of(new SignatureSpeed(1, 30_000, 10_000)));
+      results.addMachine(
+          new MachineSpeed(40, 200, 0), List.of(new SignatureSpeed(1, 30_000, 10_000)));
     }
     return results;
   }
