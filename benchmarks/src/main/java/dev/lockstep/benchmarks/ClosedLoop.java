@@ -1,13 +1,12 @@
 package dev.lockstep.benchmarks;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** Each client makes a call when an earlier one is done. Nothing is allocated for each call. */
+/** Each client makes a call when an earlier one is done. */
 public final class ClosedLoop implements LoadGenerator {
   /** A client whose call failed waits so long, so that failures make no storm. */
   private static final int PAUSE_MILLIS = 10;
@@ -16,7 +15,8 @@ public final class ClosedLoop implements LoadGenerator {
   private final byte[] operation;
   private final int replyBytes;
   private final Meter meter;
-  private final List<Slot> slots = new ArrayList<>();
+  private final List<Caller> clients;
+  private final int inFlight;
   private final CountDownLatch ended;
   private volatile boolean stopping;
 
@@ -36,17 +36,18 @@ public final class ClosedLoop implements LoadGenerator {
     this.replyBytes = replyBytes;
     this.timer = timer;
     this.meter = meter;
-    for (Caller client : clients) {
-      for (int i = 0; i < inFlight; i++) {
-        slots.add(new Slot(client));
-      }
-    }
-    ended = new CountDownLatch(slots.size());
+    this.clients = List.copyOf(clients);
+    this.inFlight = inFlight;
+    ended = new CountDownLatch(clients.size() * inFlight);
   }
 
   @Override
   public void start() {
-    slots.forEach(Slot::call);
+    for (Caller client : clients) {
+      for (int i = 0; i < inFlight; i++) {
+        call(client, System.nanoTime());
+      }
+    }
   }
 
   @Override
@@ -56,28 +57,33 @@ public final class ClosedLoop implements LoadGenerator {
     return (int) ended.getCount();
   }
 
-  private final class Slot implements BiConsumer<byte[], Throwable> {
-    private final Caller client;
-    private long started;
-
-    Slot(Caller client) {
-      this.client = client;
+  private void call(Caller client, long now) {
+    if (stopping) {
+      ended.countDown();
+    } else {
+      client.call(operation).whenComplete(new Outstanding(client, now));
     }
+  }
 
-    void call() {
-      if (stopping) {
-        ended.countDown();
-        return;
-      }
-      started = System.nanoTime();
-      client.call(operation).whenComplete(this);
+  /**
+   * New for each call, so that it lies beside its future. A hundred thousand that are kept lie all
+   * over the memory, and to fetch one takes a third as long as all that a client does for a call.
+   */
+  private final class Outstanding implements BiConsumer<byte[], Throwable> {
+    private final Caller client;
+    private final long started;
+
+    Outstanding(Caller client, long started) {
+      this.client = client;
+      this.started = started;
     }
 
     @Override
     public void accept(byte[] reply, Throwable failure) {
       if (failure == null && reply.length == replyBytes) {
-        meter.done(System.nanoTime() - started);
-        call();
+        long now = System.nanoTime();
+        meter.done(now - started);
+        call(client, now);
         return;
       }
       if (failure == null) {
@@ -88,7 +94,7 @@ public final class ClosedLoop implements LoadGenerator {
       if (stopping) {
         ended.countDown();
       } else {
-        timer.schedule(this::call, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        timer.schedule(() -> call(client, System.nanoTime()), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
   }
