@@ -17,6 +17,9 @@ final class FrameReader {
 
   private int filled;
 
+  /** Length of the last frame that came whole. */
+  private int lastLength;
+
   /** Whether a header comes next. */
   boolean isBetweenFrames() {
     return payload == null;
@@ -41,7 +44,9 @@ final class FrameReader {
   /** Reads on in a frame whose length was found good; null until all of it is there. */
   byte[] readPayloadOrNull(ByteBuf in) {
     if (payload == null) {
-      payload = new byte[Math.min(header, Math.max(FIRST_ALLOCATION, in.readableBytes()))];
+      // Who has sent a long frame could hold as much by sending most of another one.
+      long trusted = Math.max(FIRST_ALLOCATION, 2L * Math.max(lastLength, in.readableBytes()));
+      payload = new byte[(int) Math.min(header, trusted)];
       filled = 0;
     }
     int more = Math.min(header - filled, in.readableBytes());
@@ -55,6 +60,7 @@ final class FrameReader {
     if (filled < header) {
       return null;
     }
+    lastLength = header;
     byte[] complete = payload;
     payload = null;
     return complete;
