@@ -1,6 +1,7 @@
 package dev.lockstep.storage;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -50,9 +51,9 @@ record Frame(
 
   private static final int CRC_COVERS = 33;
 
-  /** The type of frame that holds an encoded record as it is. */
-  static int typeOf(byte[] record) {
-    return record[1];
+  /** The type of frame that holds the parts of an encoded record as they are. */
+  static int typeOf(List<byte[]> record) {
+    return record.get(0)[1];
   }
 
   boolean isDecision() {
@@ -69,15 +70,36 @@ record Frame(
     return offset + HEADER_BYTES;
   }
 
-  /** The header of a frame, 38 bytes. */
-  static byte[] header(
-      byte[] payload, int type, long ordinal, long synced, long instance, long nonce) {
-    ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES);
-    out.putInt(payload.length).put((byte) type).putLong(ordinal).putLong(synced).putLong(instance);
-    out.putInt(crc(payload, 0, payload.length));
-    out.putInt(headerCrc(out.array(), 0, nonce));
-    out.put(HEADER_END);
-    return out.array();
+  /** How long a frame is whose payload are these parts. */
+  static int size(List<byte[]> payload) {
+    int size = OVERHEAD_BYTES;
+    for (byte[] part : payload) {
+      size += part.length;
+    }
+    return size;
+  }
+
+  /** Puts a whole frame into a buffer that has room for it. */
+  static void put(
+      ByteBuffer out,
+      List<byte[]> payload,
+      int type,
+      long ordinal,
+      long synced,
+      long instance,
+      long nonce) {
+    int start = out.position();
+    out.position(start + HEADER_BYTES);
+    CRC32C crc = new CRC32C();
+    for (byte[] part : payload) {
+      crc.update(part); // part by part, so that it is copied from the processor's cache
+      out.put(part);
+    }
+    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    header.putInt(out.position() - start - HEADER_BYTES).put((byte) type);
+    header.putLong(ordinal).putLong(synced).putLong(instance).putInt((int) crc.getValue());
+    header.putInt(headerCrc(header.array(), 0, nonce)).put(HEADER_END);
+    out.put(start, header.array()).put(FRAME_END);
   }
 
   /** The header that starts at a position of the bytes, or null if there is no valid one. */

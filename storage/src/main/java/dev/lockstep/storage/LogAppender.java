@@ -146,7 +146,7 @@ final class LogAppender {
       append(decided);
       return;
     }
-    byte[] payload = RecordCodec.encode(record);
+    List<byte[]> payload = RecordCodec.parts(record);
     if (record instanceof Record.Wrote wrote) {
       long offset = put(Frame.typeOf(payload), payload, wrote.instance());
       remember(wrote, segment.number(), offset);
@@ -168,21 +168,20 @@ final class LogAppender {
     if (before != null && before.bodies.equals(decided.bodies())) {
       DecisionReference reference =
           new DecisionReference(before.segment, before.offset, decided.certificate());
-      offset = put(Frame.DECIDED_REFERENCE, reference.encode(), instance);
+      offset = put(Frame.DECIDED_REFERENCE, List.of(reference.encode()), instance);
     } else {
-      offset = put(Frame.DECIDED, RecordCodec.encode(decided), instance);
+      offset = put(Frame.DECIDED, RecordCodec.parts(decided), instance);
     }
     buffered.add(new Indexed(instance, segment.number(), offset));
   }
 
   /** Returns the offset of the frame. */
-  private long put(int type, byte[] payload, long instance) throws IOException {
+  private long put(int type, List<byte[]> payload, long instance) throws IOException {
     if (buffer == null) {
       buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
       zeros = ByteBuffer.allocateDirect(config.mode() == LogMode.DURABLE ? PREALLOCATED_BYTES : 0);
     }
-    long size = Frame.OVERHEAD_BYTES + (long) payload.length;
-    if (segment == null || isFull(size)) {
+    if (segment == null || isFull(Frame.size(payload))) {
       write();
       begin();
     }
@@ -195,11 +194,8 @@ final class LogAppender {
     return end + more > config.segmentBytes() && lastOrdinal >= segment.header().firstOrdinal();
   }
 
-  private long putHere(int type, byte[] payload, long instance) throws IOException {
-    byte[] header =
-        Frame.header(
-            payload, type, lastOrdinal + 1, host.synced(), instance, segment.header().nonce());
-    int size = Frame.OVERHEAD_BYTES + payload.length;
+  private long putHere(int type, List<byte[]> payload, long instance) throws IOException {
+    int size = Frame.size(payload);
     if (buffer.remaining() < size) {
       write();
     }
@@ -208,7 +204,8 @@ final class LogAppender {
       // Kept: all full batches are about so long, and such memory is dear to get and late to go.
       buffer = ByteBuffer.allocateDirect(size + BUFFER_BYTES);
     }
-    buffer.put(header).put(payload).put(Frame.FRAME_END);
+    Frame.put(
+        buffer, payload, type, lastOrdinal + 1, host.synced(), instance, segment.header().nonce());
     lastOrdinal++;
     segment.sawInstance(instance);
     return offset;
@@ -269,7 +266,7 @@ final class LogAppender {
       position = SegmentHeader.BYTES;
       allocated = position;
       for (Record record : standing.records()) {
-        putHere(Frame.STANDING, RecordCodec.encode(record), 0);
+        putHere(Frame.STANDING, RecordCodec.parts(record), 0);
       }
       write();
     } catch (IOException | RuntimeException e) {

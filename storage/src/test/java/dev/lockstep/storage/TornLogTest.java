@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -274,7 +275,8 @@ class TornLogTest {
   /** A client may write anything into its operation, but it cannot guess the nonce. */
   @Test
   void bytesOfAClientAreNoFrames() {
-    byte[] fake = Frame.header(new byte[0], Frame.WROTE, 1000, 999, 1, 0);
+    byte[] fake = new byte[Frame.OVERHEAD_BYTES];
+    Frame.put(ByteBuffer.wrap(fake), List.of(), Frame.WROTE, 1000, 999, 1, 0);
     assertThat(Frame.parse(fake, 0, 0, 0)).isNotNull();
     assertThat(Frame.parse(fake, 0, 0, 1)).isNull();
   }

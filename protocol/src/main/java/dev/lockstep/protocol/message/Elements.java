@@ -7,6 +7,7 @@ import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.CertifiedView;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,6 +29,9 @@ public final class Elements {
 
   /** Of a reply without its result. */
   private static final int REPLY_BYTES = 2 + 4 + 8 + 8 + Digest.BYTES + 1 + Digest.BYTES + 1 + 8;
+
+  /** From so many bytes on, to copy an operation costs more than two further parts. */
+  private static final int LONG_OPERATION = 512;
 
   /** Most views in one message. */
   private static final int VIEWS = 64;
@@ -57,13 +61,18 @@ public final class Elements {
   // ---- requests -----------------------------------------------------------------------------
 
   static void putRequest(Encoder out, Request request) {
+    putHead(out, request);
+    out.raw(request.operation().array()).bytes(request.signature());
+  }
+
+  /** All that stands before the bytes of the operation. */
+  private static void putHead(Encoder out, Request request) {
     out.u8(request.kindByte())
         .i64(request.client().high())
         .i64(request.client().low())
         .i64(request.session())
         .i64(request.sequence())
-        .bytes(request.operation())
-        .bytes(request.signature());
+        .i32(request.operation().length());
   }
 
   static Request request(Decoder in) throws DecodeException {
@@ -96,11 +105,32 @@ public final class Elements {
     return new ClientId(in.i64(), in.i64());
   }
 
-  public static void putRequests(Encoder out, List<Request> requests) {
+  static void putRequests(Encoder out, List<Request> requests) {
     out.i32(requests.size());
     for (Request request : requests) {
       putRequest(out, request);
     }
+  }
+
+  /**
+   * What the encoder has, followed by a list of requests, in parts. Long operations are not copied:
+   * each is a part of its own, and only to be read.
+   */
+  public static List<byte[]> withRequests(Encoder before, List<Request> requests) {
+    List<byte[]> parts = new ArrayList<>();
+    Encoder out = before.i32(requests.size());
+    for (Request request : requests) {
+      if (request.operation().length() < LONG_OPERATION) {
+        putRequest(out, request);
+      } else {
+        putHead(out, request);
+        parts.add(out.toByteArray());
+        parts.add(request.operation().array());
+        out = new Encoder(REQUEST_LEAST + request.signature().length()).bytes(request.signature());
+      }
+    }
+    parts.add(out.toByteArray());
+    return parts;
   }
 
   /** Bodies that come along with a batch. */
@@ -129,7 +159,7 @@ public final class Elements {
   }
 
   /** How many bytes are written of a batch and a list of bodies. */
-  public static int size(Batch batch, List<Request> bodies) {
+  private static int size(Batch batch, List<Request> bodies) {
     int bytes = BATCH_LEAST + batch.references().size() * Reference.BYTES + 4;
     for (Request body : bodies) {
       bytes += size(body);

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.record.Record.Muted;
 import dev.lockstep.protocol.record.Record.Promised;
 import dev.lockstep.protocol.record.Record.Wrote;
 import dev.lockstep.protocol.view.CertifiedView;
+import java.util.List;
 
 /**
  * The canonical bytes of what is stored: version, type, fields, as in messages. No type is that of
@@ -40,16 +41,28 @@ public final class RecordCodec {
 
   private RecordCodec() {}
 
+  /** All {@link #parts} in one array. */
   public static byte[] encode(Record record) {
-    Encoder out = new Encoder(capacity(record)).u8(Codec.VERSION);
+    List<byte[]> parts = parts(record);
+    Encoder out = new Encoder(parts.stream().mapToInt(part -> part.length).sum());
+    parts.forEach(out::raw);
+    return out.toByteArray();
+  }
+
+  /**
+   * The bytes of a record, in arrays that follow each other and are only to be read: long
+   * operations are not copied. The first one has version and type at least.
+   */
+  public static List<byte[]> parts(Record record) {
+    Encoder out = new Encoder().u8(Codec.VERSION);
     if (record instanceof Wrote wrote) {
-      encode(out.u8(WROTE), wrote);
+      return parts(out.u8(WROTE), wrote);
     } else if (record instanceof Locked locked) {
       encode(out.u8(LOCKED), locked);
     } else if (record instanceof Promised promised) {
       encode(out.u8(PROMISED), promised);
     } else if (record instanceof Decided decided) {
-      encode(out.u8(DECIDED), decided);
+      return parts(out.u8(DECIDED), decided);
     } else if (record instanceof Incarnation incarnation) {
       encode(out.u8(INCARNATION), incarnation);
     } else if (record instanceof Muted muted) {
@@ -59,18 +72,7 @@ public final class RecordCodec {
     } else {
       throw new IllegalArgumentException("no codec for " + record);
     }
-    return out.toByteArray();
-  }
-
-  private static int capacity(Record record) {
-    if (record instanceof Wrote wrote) {
-      return 2 + 8 + 8 + Elements.size(wrote.batch(), wrote.bodies());
-    } else if (record instanceof Decided decided) {
-      return 2
-          + Elements.size(decided.certificate())
-          + Elements.size(decided.batch(), decided.bodies());
-    }
-    return 256;
+    return List.of(out.toByteArray());
   }
 
   /** The limits must cover every view whose instances are in the file. */
@@ -93,10 +95,10 @@ public final class RecordCodec {
     return record;
   }
 
-  private static void encode(Encoder out, Wrote record) {
+  private static List<byte[]> parts(Encoder out, Wrote record) {
     out.i64(record.instance()).i64(record.regency());
     record.batch().encodeTo(out);
-    Elements.putRequests(out, record.bodies());
+    return Elements.withRequests(out, record.bodies());
   }
 
   private static Wrote wrote(Decoder in) throws DecodeException {
@@ -119,10 +121,10 @@ public final class RecordCodec {
     return new Promised(in.i64());
   }
 
-  private static void encode(Encoder out, Decided record) {
+  private static List<byte[]> parts(Encoder out, Decided record) {
     record.batch().encodeTo(out);
     Elements.putCertificate(out, record.certificate());
-    Elements.putRequests(out, record.bodies());
+    return Elements.withRequests(out, record.bodies());
   }
 
   private static Decided decided(Decoder in) throws DecodeException {

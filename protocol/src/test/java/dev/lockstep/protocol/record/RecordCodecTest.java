@@ -3,11 +3,17 @@ package dev.lockstep.protocol.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.RandomValues;
+import dev.lockstep.protocol.message.Request;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -22,6 +28,33 @@ class RecordCodecTest {
       Record decoded = RecordCodec.decode(bytes, CodecLimits.DEFAULTS);
       assertThat(decoded).isEqualTo(record);
       assertThat(RecordCodec.encode(decoded)).isEqualTo(bytes);
+    }
+  }
+
+  @Test
+  void longOperationsAreNotCopiedAndStandInTheirPlaces() throws DecodeException {
+    RandomValues values = new RandomValues(1);
+    List<Request> bodies = new ArrayList<>();
+    for (int length : new int[] {4096, 3, 511, 512, 70_000, 0, 600}) {
+      byte[] operation = new byte[length];
+      new Random(length).nextBytes(operation);
+      bodies.add(
+          new Request(
+              Request.Kind.ORDERED,
+              new ClientId(1, 2),
+              3,
+              length,
+              new Bytes(operation),
+              values.bytes()));
+    }
+    Record wrote = new Record.Wrote(5, 6, values.batch(), bodies);
+    Record decided = new Record.Decided(values.batch(), values.certificate(), bodies);
+
+    for (Record record : List.of(wrote, decided)) {
+      assertThat(RecordCodec.decode(RecordCodec.encode(record), CodecLimits.DEFAULTS))
+          .isEqualTo(record);
+      assertThat(RecordCodec.parts(record))
+          .anySatisfy(part -> assertThat(part).isSameAs(bodies.get(4).operation().array()));
     }
   }
 
