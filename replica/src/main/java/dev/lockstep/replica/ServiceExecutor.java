@@ -274,42 +274,63 @@ final class ServiceExecutor {
             delivery.leader(),
             delivery.timestampMicros(),
             delivery.nonceSeed().a());
-    if (delivery.commands().isEmpty()) {
-      return new Executed(delivery.instance(), List.of(), List.of());
-    }
-    byte[][] commands = new byte[delivery.size()][];
-    List<MessageContext> contexts = unpack(delivery, commands);
+    List<Delivery.Command> requests = delivery.commands();
     Outbox outbox = replier == null ? null : new Outbox();
+    List<ServiceResult> results = new ArrayList<>(requests.size());
+    // Where the service allows, request by request: what is unpacked stays in the processor's
+    // cache.
+    int step = service instanceof BatchExecutable ? requests.size() : 1;
+    int bundled = 0;
+    for (int from = 0; from < requests.size(); from += step) {
+      bundled += execute(requests.subList(from, from + step), bundled, outbox, results) - step;
+    }
+    return new Executed(delivery.instance(), results, outbox == null ? List.of() : outbox.pushes);
+  }
+
+  /**
+   * Adds a result for each request.
+   *
+   * @param bundled how many more commands than requests the batch has before these
+   * @return how many commands they have
+   */
+  private int execute(
+      List<Delivery.Command> requests, int bundled, Outbox outbox, List<ServiceResult> results) {
+    int size = 0;
+    for (Delivery.Command each : requests) {
+      size += each.request().commands();
+    }
+    byte[][] commands = new byte[size][];
+    MessageContext[] contexts = unpack(requests, bundled, commands);
     byte[][] together =
         service instanceof BatchExecutable all ? executeTogether(all, commands, contexts) : null;
-    byte[][] replies = new byte[commands.length][];
-    List<ServiceResult> results = new ArrayList<>(delivery.commands().size());
+    byte[][] replies = new byte[size][];
     int next = 0;
-    for (Delivery.Command each : delivery.commands()) {
+    for (Delivery.Command each : requests) {
       int first = next;
       for (; next < first + each.request().commands(); next++) {
-        MessageContext context = contexts.get(next);
+        MessageContext context = contexts[next];
         byte[] result = together == null ? execute(commands[next], context) : together[next];
         replies[next] = replied(commands[next], context, result, outbox);
       }
       results.add(hashed(Bundle.result(each.request(), replies, first, resultBytes)));
       Arrays.fill(replies, first, next, null); // long results are not to be held twice
     }
-    return new Executed(delivery.instance(), results, outbox == null ? List.of() : outbox.pushes);
+    return size;
   }
 
-  /** Fills in the commands of all requests, and returns their contexts. */
-  private List<MessageContext> unpack(Delivery delivery, byte[][] commands) {
-    List<MessageContext> contexts = new ArrayList<>(commands.length);
-    int bundled = 0;
-    for (Delivery.Command each : delivery.commands()) {
+  /** Fills in the commands of the requests, and returns their contexts. */
+  private MessageContext[] unpack(List<Delivery.Command> requests, int bundled, byte[][] commands) {
+    MessageContext[] contexts = new MessageContext[commands.length];
+    int next = 0;
+    for (int i = 0; i < requests.size(); i++) {
+      Delivery.Command each = requests.get(i);
       UUID client = uuid(each.client());
-      int position = each.index() + bundled;
+      int position = each.index() + bundled + next - i;
       for (byte[] command : Bundle.commands(each.request())) {
-        commands[contexts.size()] = command;
-        contexts.add(new MessageContext(last, client, each.session(), each.sequence(), position++));
+        commands[next] = command;
+        contexts[next++] =
+            new MessageContext(last, client, each.session(), each.sequence(), position++);
       }
-      bundled += each.request().commands() - 1;
     }
     return contexts;
   }
@@ -325,12 +346,12 @@ final class ServiceExecutor {
 
   /** Returns as many results as there are commands, whatever the service does. */
   private byte[][] executeTogether(
-      BatchExecutable together, byte[][] commands, List<MessageContext> contexts) {
+      BatchExecutable together, byte[][] commands, MessageContext[] contexts) {
     byte[][] results = null;
     try {
-      results = together.executeOrdered(commands.clone(), List.copyOf(contexts));
+      results = together.executeOrdered(commands.clone(), List.of(contexts));
     } catch (Throwable e) {
-      onException(contexts.get(0), e);
+      onException(contexts[0], e);
     }
     return results == null ? new byte[commands.length][] : Arrays.copyOf(results, commands.length);
   }

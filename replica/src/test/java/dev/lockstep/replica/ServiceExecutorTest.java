@@ -3,12 +3,15 @@ package dev.lockstep.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -252,5 +255,74 @@ class ServiceExecutorTest {
 
   private static ServiceResult result(int value) {
     return ServiceResult.of(new Bytes(new byte[] {(byte) value}));
+  }
+
+  /** Answers each command with its position. */
+  private static final class Together implements BatchExecutable {
+    @Override
+    public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
+      return contexts.stream().map(ServiceExecutorTest::position).toArray(byte[][]::new);
+    }
+
+    @Override
+    public byte[] executeUnordered(byte[] command, MessageContext context) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  /** The same, one by one. */
+  private static final class OneByOne implements SingleExecutable {
+    @Override
+    public byte[] executeOrdered(byte[] command, MessageContext context) {
+      return position(context);
+    }
+
+    @Override
+    public byte[] executeUnordered(byte[] command, MessageContext context) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  private static byte[] position(MessageContext context) {
+    return new byte[] {(byte) context.position()};
+  }
+
+  /** Services keep positions in their state, so they are the same in all versions. */
+  @Test
+  void positionsCountEachCommandOfABundleAndRequestsThatAreNotExecuted() throws Exception {
+    int[][] indexAndCommands = {{0, 3}, {1, 1}, {3, 2}, {4, 2}};
+    List<Delivery.Command> requests = new ArrayList<>();
+    for (int[] each : indexAndCommands) {
+      Bytes operation = each[1] == 1 ? Bytes.EMPTY : Bundle.of(new byte[each[1]][0]);
+      Request request =
+          new Request(Request.Kind.ORDERED, ALICE, 1, each[0] + 1, operation, each[1], Bytes.EMPTY);
+      requests.add(new Delivery.Command(each[0], ALICE, 1, each[0] + 1, request));
+    }
+
+    for (Executable kind : List.of(new Together(), new OneByOne())) {
+      ServiceExecutor other =
+          new ServiceExecutor(
+              0,
+              kind,
+              service,
+              null,
+              100,
+              new ReplicaCounters(0),
+              Thread::new,
+              done::add,
+              fatal::add);
+      other.start();
+      other.submit(List.of(new Batch(new Delivery(1, 1, Digest.ZERO, 0, 0, requests))));
+      List<Result> results = done.poll(20, TimeUnit.SECONDS);
+      other.end();
+
+      assertThat(((ServiceExecutor.Executed) results.get(0)).results())
+          .extracting(ServiceResult::bytes)
+          .containsExactly(
+              Bundle.of(new byte[][] {{0}, {1}, {2}}),
+              new Bytes(new byte[] {3}),
+              Bundle.of(new byte[][] {{5}, {6}}),
+              Bundle.of(new byte[][] {{7}, {8}}));
+    }
   }
 }
