@@ -21,7 +21,7 @@ final class BatchPace {
   /** Nor for more than this part of the time after which a request is overdue. */
   static final int OF_TIMEOUT = 8;
 
-  /** Pauses for which many clients that were just answered are waited for at least. */
+  /** Pauses for which the same many clients, just answered, are waited for at least. */
   static final int RETURN_PAUSES = 2;
 
   /** Instances after which the quickest is forgotten, roughly: wires change too. */
@@ -54,6 +54,9 @@ final class BatchPace {
 
   /** Commands worth waiting for: as many as were answered last, and waited then. */
   private int awaited;
+
+  /** They are just as many as the time before. */
+  private boolean areSame;
 
   /**
    * @param pause see {@code batchPause}; 0 if no batch is to wait
@@ -88,9 +91,12 @@ final class BatchPace {
   /**
    * All that was proposed is delivered, and so many commands are there or were answered last.
    * Clients that wait for their replies would fall into groups that take turns, each with an
-   * instance of its own, if the next batch did not wait for them.
+   * instance of its own, if the next batch did not wait for them. That they are such clients shows
+   * in their number, which stays the same. Then they have longer, and more so on busy machines;
+   * calls that come by the clock would only be later for it.
    */
   void await(int commands) {
+    areSame = commands == awaited;
     awaited = commands;
   }
 
@@ -117,7 +123,8 @@ final class BatchPace {
       return proposedAt + Math.max(pause, Math.min(most, PER_DELAY * delay));
     }
     boolean areMany = awaited > Math.min(fit, limits.batchRequests()) / MANY;
-    long returning = Math.max(delay, areMany ? RETURN_PAUSES * pause : 0);
+    long forMany = areSame ? RETURN_PAUSES * pause + PER_DELAY * delay : pause;
+    long returning = Math.max(delay, areMany ? forMany : 0);
     return Math.max(proposedAt + pause, deliveredAt + Math.min(most, returning));
   }
 }

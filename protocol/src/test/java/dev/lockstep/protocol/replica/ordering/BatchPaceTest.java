@@ -79,9 +79,31 @@ class BatchPaceTest {
   void thoseWhoWereAnsweredAreWaitedForUntilAllAreBack() {
     instancesTake(20_000, 1);
     pace.await(200);
+    pace.await(200);
     assertThat(pace.fillsUntil(199, false, LIMITS, TIMEOUT))
         .isEqualTo(now + BatchPace.RETURN_PAUSES * PAUSE);
     assertThat(pace.fillsUntil(200, false, LIMITS, TIMEOUT)).isLessThanOrEqualTo(now);
+  }
+
+  @Test
+  void onBusyMachinesTheSameClientsHaveLongerToComeBack() {
+    instancesTake(3_000, 1);
+    instancesTake(6_000, 50);
+    pace.await(400);
+    pace.await(400);
+
+    assertThat(pace.fillsUntil(250, false, LIMITS, TIMEOUT) - now).isBetween(15_000L, 18_000L);
+  }
+
+  @Test
+  void callsThatComeByTheClockHaveNot() {
+    instancesTake(3_000, 1);
+    instancesTake(6_000, 50);
+    pace.await(400);
+    pace.await(400);
+    pace.await(411);
+
+    assertThat(pace.fillsUntil(250, false, LIMITS, TIMEOUT)).isEqualTo(now + PAUSE);
   }
 
   @Test
