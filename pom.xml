@@ -359,7 +359,6 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial</arg>
-              <arg>-Werror</arg>
               <!-- Else each sum of strings makes classes when it first runs: at a start, or in a first change of leader. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
@@ -468,6 +467,16 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>strict</id>
+      <!-- Later compilers find more to warn of, which must not keep anybody from building. -->
+      <activation>
+        <jdk>[17,18)</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
+    </profile>
     <!-- mvn verify -Dslow also runs the tests tagged "slow". -->
     <profile>
       <id>slow</id>

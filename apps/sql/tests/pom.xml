@@ -135,7 +135,6 @@
           <compilerArgs>
             <!-- Class files of others name annotations that nobody needs to have. -->
             <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-            <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
       </plugin>

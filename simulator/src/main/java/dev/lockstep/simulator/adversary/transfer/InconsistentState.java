@@ -11,7 +11,7 @@ public final class InconsistentState extends OtherState {
     byte[] forged = truth.clone();
     for (int i = 0; i < 1 + instance % 3 && forged.length > 0; i++) {
       int at = Math.floorMod(Long.hashCode((instance + i) * 0x9E3779B97F4A7C15L), forged.length);
-      forged[at] += 1 + i;
+      forged[at] += (byte) (1 + i);
     }
     return forged;
   }
