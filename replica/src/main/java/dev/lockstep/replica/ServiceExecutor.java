@@ -277,8 +277,7 @@ final class ServiceExecutor {
     List<Delivery.Command> requests = delivery.commands();
     Outbox outbox = replier == null ? null : new Outbox();
     List<ServiceResult> results = new ArrayList<>(requests.size());
-    // Where the service allows, request by request: what is unpacked stays in the processor's
-    // cache.
+    // Request by request if the service allows: what is unpacked stays in the processor's cache.
     int step = service instanceof BatchExecutable ? requests.size() : 1;
     int bundled = 0;
     for (int from = 0; from < requests.size(); from += step) {

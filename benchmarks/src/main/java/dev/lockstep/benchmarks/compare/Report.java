@@ -74,7 +74,8 @@ public final class Report {
     return String.format(
         Locale.ROOT,
         "This machine, meanwhile: 64 bytes over TLS and back %.0f us, 4 KB forced to the disk %.0f"
-            + " us, P-256 signatures checked by one thread %,.0f/s. Its host took up to %.0f %% of the processors in a round.",
+            + " us, P-256 signatures checked by one thread %,.0f/s. Its host took up to %.0f"
+            + " %% of the processors in a round.",
         results.machine(MachineSpeed::echoMicros).median(),
         results.machine(MachineSpeed::syncMicros).median(),
         verifies.get(1).median(),

@@ -30,7 +30,7 @@ public final class Elements {
   /** Of a reply without its result. */
   private static final int REPLY_BYTES = 2 + 4 + 8 + 8 + Digest.BYTES + 1 + Digest.BYTES + 1 + 8;
 
-  /** From so many bytes on, to copy an operation costs more than two further parts. */
+  /** Shorter operations are copied, since each that is not makes two further parts. */
   private static final int LONG_OPERATION = 512;
 
   /** Most views in one message. */

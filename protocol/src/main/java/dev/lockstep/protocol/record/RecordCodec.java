@@ -41,14 +41,6 @@ public final class RecordCodec {
 
   private RecordCodec() {}
 
-  /** All {@link #parts} in one array. */
-  public static byte[] encode(Record record) {
-    List<byte[]> parts = parts(record);
-    Encoder out = new Encoder(parts.stream().mapToInt(part -> part.length).sum());
-    parts.forEach(out::raw);
-    return out.toByteArray();
-  }
-
   /**
    * The bytes of a record, in arrays that follow each other and are only to be read: long
    * operations are not copied. The first one has version and type at least.

@@ -158,7 +158,7 @@ class CodecFuzzTest {
           .isInstanceOf(DecodeException.class);
     }
     for (dev.lockstep.protocol.record.Record record : random.records()) {
-      assertThatThrownBy(() -> Codec.decode(RecordCodec.encode(record), RandomValues.UNLIMITED))
+      assertThatThrownBy(() -> Codec.decode(RandomValues.encode(record), RandomValues.UNLIMITED))
           .isInstanceOf(DecodeException.class);
     }
   }

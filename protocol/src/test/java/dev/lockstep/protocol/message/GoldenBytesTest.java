@@ -173,7 +173,7 @@ class GoldenBytesTest {
   void recordsKeepTheirBytes() throws IOException, DecodeException {
     List<String> lines = new ArrayList<>();
     for (Record record : RECORDS) {
-      lines.add(line(record, RecordCodec.encode(record)));
+      lines.add(line(record, RandomValues.encode(record)));
     }
     List<String> golden = golden("records-v1.txt", lines);
     assertThat(lines).isEqualTo(golden);

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.record.RecordCodec;
 import dev.lockstep.protocol.view.CertifiedView;
@@ -121,14 +122,21 @@ public final class RandomValues {
   public List<byte[]> encodings() {
     List<byte[]> all = new ArrayList<>();
     messages().forEach(message -> all.add(Codec.encode(message)));
-    records().forEach(record -> all.add(RecordCodec.encode(record)));
+    records().forEach(record -> all.add(encode(record)));
     return all;
+  }
+
+  /** All parts of a record in one array, as they stand on the disk. */
+  public static byte[] encode(Record record) {
+    Encoder out = new Encoder();
+    RecordCodec.parts(record).forEach(out::raw);
+    return out.toByteArray();
   }
 
   /** Decodes as what the type byte says and encodes the result. */
   public static byte[] recode(byte[] bytes, CodecLimits limits) throws DecodeException {
     return bytes.length > 1 && bytes[1] >= 64
-        ? RecordCodec.encode(RecordCodec.decode(bytes, limits))
+        ? encode(RecordCodec.decode(bytes, limits))
         : Codec.encode(Codec.decode(bytes, limits));
   }
 

@@ -24,10 +24,10 @@ class RecordCodecTest {
   @Property
   void everyRecordComesBackAsItWas(@ForAll long seed) throws DecodeException {
     for (Record record : new RandomValues(seed).records()) {
-      byte[] bytes = RecordCodec.encode(record);
+      byte[] bytes = RandomValues.encode(record);
       Record decoded = RecordCodec.decode(bytes, CodecLimits.DEFAULTS);
       assertThat(decoded).isEqualTo(record);
-      assertThat(RecordCodec.encode(decoded)).isEqualTo(bytes);
+      assertThat(RandomValues.encode(decoded)).isEqualTo(bytes);
     }
   }
 
@@ -51,7 +51,7 @@ class RecordCodecTest {
     Record decided = new Record.Decided(values.batch(), values.certificate(), bodies);
 
     for (Record record : List.of(wrote, decided)) {
-      assertThat(RecordCodec.decode(RecordCodec.encode(record), CodecLimits.DEFAULTS))
+      assertThat(RecordCodec.decode(RandomValues.encode(record), CodecLimits.DEFAULTS))
           .isEqualTo(record);
       assertThat(RecordCodec.parts(record))
           .anySatisfy(part -> assertThat(part).isSameAs(bodies.get(4).operation().array()));
@@ -67,7 +67,7 @@ class RecordCodecTest {
 
   @Test
   void refusesWhatIsNotCanonical() {
-    byte[] bytes = RecordCodec.encode(new Record.Promised(7));
+    byte[] bytes = RandomValues.encode(new Record.Promised(7));
     refuses(Arrays.copyOf(bytes, bytes.length - 1), "8 more bytes wanted, only 7 left");
     refuses(Arrays.copyOf(bytes, bytes.length + 1), "1 bytes too many");
     byte[] later = bytes.clone();
