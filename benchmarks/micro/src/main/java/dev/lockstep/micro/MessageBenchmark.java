@@ -3,6 +3,7 @@ package dev.lockstep.micro;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
@@ -47,8 +48,8 @@ public class MessageBenchmark {
 
   /** A request as it comes from a client: with its digest. */
   @Benchmark
-  public Request digest() {
-    return Requests.request(1, sequence++, operation);
+  public Digest digest() {
+    return Requests.request(1, sequence++, operation).digest();
   }
 
   /** For each request of the proposal. */
@@ -58,7 +59,7 @@ public class MessageBenchmark {
     return Codec.encode(proposal);
   }
 
-  /** For each request of the proposal, digests included. */
+  /** For each request of the proposal. Bodies are hashed only when somebody asks. */
   @Benchmark
   @OperationsPerInvocation(Requests.COUNT)
   public Message decode() throws DecodeException {

@@ -1,11 +1,11 @@
 package dev.lockstep.micro;
 
-import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.replica.requests.Lost;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.replica.requests.RequestPool;
@@ -16,6 +16,7 @@ import dev.lockstep.protocol.state.Effects;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Verdict;
+import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
@@ -46,8 +47,8 @@ public class PoolBenchmark {
 
   private static final ServiceResult NOTHING = ServiceResult.of(Bytes.EMPTY);
 
-  private static final RequestPool.Lost NOBODY =
-      new RequestPool.Lost() {
+  private static final Lost NOBODY =
+      new Lost() {
         @Override
         public void conflict(PooledRequest request) {
           throw new IllegalStateException("there are no rivals");
@@ -87,7 +88,9 @@ public class PoolBenchmark {
     }
   }
 
-  /** Received, proposed by the leader, voted for, delivered, answered, forgotten; with its digest. */
+  /**
+   * Received, proposed by the leader, voted for, delivered, answered, forgotten; with its digest.
+   */
   @Benchmark
   @OperationsPerInvocation(Requests.COUNT)
   public List<Answer> passThrough() {

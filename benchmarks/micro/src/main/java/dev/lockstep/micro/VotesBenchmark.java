@@ -1,6 +1,5 @@
 package dev.lockstep.micro;
 
-import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.consensus.ByzantineConsensus;
@@ -8,6 +7,7 @@ import dev.lockstep.protocol.consensus.Consensus;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.rules.VotingRule;
+import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
