@@ -102,12 +102,12 @@ final class LoopPorts implements Actions {
       signatures.submit(toCheck);
       toCheck = new ArrayList<>();
     }
-    if (!toExecute.isEmpty()) {
-      executor.submit(toExecute);
-      toExecute = new ArrayList<>();
-    }
     peers.flush();
     clients.flush();
+    if (!toExecute.isEmpty()) {
+      executor.submit(toExecute); // last, since it may execute them here
+      toExecute = new ArrayList<>();
+    }
   }
 
   /** What the service has for clients besides replies. */

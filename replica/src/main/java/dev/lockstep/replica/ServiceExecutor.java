@@ -17,16 +17,14 @@ import dev.lockstep.storage.CheckpointReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +32,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The one thread that runs the service: decided batches in order, reads between them, and what
  * checkpoints need of the service.
+ *
+ * <p>To wake it and be woken by it takes the protocol loop longer than few commands of a service
+ * that {@linkplain SingleExecutable#isQuick is quick}. So while the thread has nothing to do, the
+ * loop executes those itself, up to {@link #COMMANDS_IN_PLACE} and {@link #BYTES_IN_PLACE} a turn.
  */
 final class ServiceExecutor {
   /** Something to run. */
@@ -51,6 +53,9 @@ final class ServiceExecutor {
 
   private record Restore(CheckpointReader checkpoint, long timeMicros, CompletableFuture<Void> done)
       implements Work {}
+
+  /** The loop began it, and its replies turned out to be long. */
+  private record Begun(BatchExecution execution) implements Work {}
 
   private record Stop() implements Work {}
 
@@ -75,15 +80,34 @@ final class ServiceExecutor {
   /** How long reads are executed before it is looked whether a batch was decided. */
   private static final long READS_NANOS = 500_000;
 
+  /** Commands of one turn that the loop executes: a fraction of a millisecond. */
+  static final int COMMANDS_IN_PLACE = 1024;
+
+  /** The same of their bytes and those of their replies; the last reply may go beyond. */
+  static final int BYTES_IN_PLACE = 64 << 10;
+
+  /**
+   * Turns that are the thread's after replies went beyond that. Else a client that asks for a
+   * megabyte again and again would have each vote wait for one.
+   */
+  static final int TURNS_AFTER_LONG_REPLIES = 256;
+
   private final int self;
   private final Executable service;
   private final Recoverable state;
   private final Replier replier;
+  private final boolean quick;
   private final int resultBytes;
   private final ReplicaCounters counters;
   private final Consumer<List<Result>> done;
   private final Consumer<String> onFatal;
   private final BlockingQueue<List<Work>> queue = new LinkedBlockingQueue<>();
+
+  /**
+   * Bundles that the thread was given and is not through with. Only at 0 may the loop touch the
+   * service, or the fields below: this is also how each sees what the other did.
+   */
+  private final AtomicInteger handed = new AtomicInteger();
 
   /** Reads that wait between batches. The core bounds how many of each client do. */
   private final Turns<ClientId, Query> reads = new Turns<>();
@@ -92,12 +116,15 @@ final class ServiceExecutor {
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
   private long exceptions;
 
+  /** What is left of {@link #TURNS_AFTER_LONG_REPLIES}; the loop's alone. */
+  private int turnsToHand;
+
   /**
    * @param state of the service
    * @param replier may be null
    * @param resultBytes of the longest result that can be sent
    * @param threads makes the one thread
-   * @param done called on the executor's thread with the results of each bundle
+   * @param done called with results, in their order, on the thread that made them
    * @param onFatal called when the service failed in a way that may differ between replicas
    */
   ServiceExecutor(
@@ -114,6 +141,7 @@ final class ServiceExecutor {
     this.service = service;
     this.state = state;
     this.replier = replier;
+    quick = replier == null && service instanceof SingleExecutable single && single.isQuick();
     this.resultBytes = resultBytes;
     this.counters = counters;
     this.done = done;
@@ -125,8 +153,74 @@ final class ServiceExecutor {
     thread.start();
   }
 
-  /** Takes a bundle. On the protocol loop. */
+  /**
+   * Takes a bundle, and may execute it. On the protocol loop.
+   *
+   * @throws Error of the service, after which the replica must not go on
+   */
   void submit(List<Work> bundle) {
+    long room = quick && turnsToHand == 0 && handed.get() == 0 ? roomForReplies(bundle) : -1;
+    if (room >= 0) {
+      executeInPlace(bundle, room);
+    } else {
+      turnsToHand = Math.max(0, turnsToHand - 1);
+      hand(bundle);
+    }
+  }
+
+  private void executeInPlace(List<Work> bundle, long replyBytes) {
+    long room = replyBytes;
+    List<Result> results = new ArrayList<>();
+    List<Work> rest = new ArrayList<>();
+    for (Work work : bundle) {
+      if (room < 0) {
+        rest.add(work);
+      } else if (work instanceof Query query) {
+        Read read = read(query);
+        room -= read.result().bytes().length();
+        results.add(read);
+      } else {
+        BatchExecution execution = begin(((Batch) work).delivery());
+        room = execution.advance(room);
+        if (room < 0) {
+          rest.add(new Begun(execution));
+        } else {
+          results.add(execution.finish());
+        }
+      }
+    }
+    if (!results.isEmpty()) {
+      done.accept(results);
+    }
+    if (room < 0) {
+      turnsToHand = TURNS_AFTER_LONG_REPLIES;
+      hand(rest);
+    }
+  }
+
+  /** Bytes that its commands leave to their replies; less than 0 if it is not for the loop. */
+  private static long roomForReplies(List<Work> bundle) {
+    long room = BYTES_IN_PLACE;
+    int commands = 0;
+    for (Work work : bundle) {
+      if (work instanceof Batch batch) {
+        for (Delivery.Command each : batch.delivery().commands()) {
+          commands += each.request().commands();
+          room -= each.request().operation().length();
+        }
+      } else if (work instanceof Query query && query.request().commands() == 1) {
+        // A bundle of reads cannot be put aside between two of them.
+        commands++;
+        room -= query.request().operation().length();
+      } else {
+        return -1;
+      }
+    }
+    return commands <= COMMANDS_IN_PLACE ? room : -1;
+  }
+
+  private void hand(List<Work> bundle) {
+    handed.incrementAndGet();
     queue.add(bundle);
   }
 
@@ -139,7 +233,7 @@ final class ServiceExecutor {
   void restore(CheckpointReader checkpoint, long timeMicros)
       throws IOException, InterruptedException {
     CompletableFuture<Void> restored = new CompletableFuture<>();
-    queue.add(List.of(new Restore(checkpoint, timeMicros, restored)));
+    hand(List.of(new Restore(checkpoint, timeMicros, restored)));
     try {
       restored.get();
     } catch (ExecutionException e) {
@@ -156,10 +250,12 @@ final class ServiceExecutor {
 
   private void run() {
     try {
+      int taken = 0;
       while (true) {
         List<Work> bundle = reads.isEmpty() ? queue.take() : queue.poll();
         List<Result> results = new ArrayList<>();
         for (; bundle != null; bundle = queue.poll()) {
+          taken++;
           for (Work work : bundle) {
             if (work instanceof Stop) {
               return;
@@ -187,6 +283,10 @@ final class ServiceExecutor {
         }
         if (!results.isEmpty()) {
           done.accept(results);
+        }
+        if (reads.isEmpty()) {
+          handed.addAndGet(-taken); // after their results, which no later ones may overtake
+          taken = 0;
         }
       }
     } catch (InterruptedException e) {
@@ -238,7 +338,9 @@ final class ServiceExecutor {
 
   private Result execute(Work work) {
     if (work instanceof Batch batch) {
-      return executeBatch(batch.delivery());
+      return begin(batch.delivery()).finish();
+    } else if (work instanceof Begun begun) {
+      return begun.execution().finish();
     } else if (work instanceof Install install) {
       boolean installed = install.from().restore(state::restore);
       startAfter(install.instance(), install.timeMicros());
@@ -266,7 +368,7 @@ final class ServiceExecutor {
     }
   }
 
-  private Executed executeBatch(Delivery delivery) {
+  private BatchExecution begin(Delivery delivery) {
     last =
         new MessageContext.BatchContext(
             delivery.instance(),
@@ -274,98 +376,8 @@ final class ServiceExecutor {
             delivery.leader(),
             delivery.timestampMicros(),
             delivery.nonceSeed().a());
-    List<Delivery.Command> requests = delivery.commands();
-    Outbox outbox = replier == null ? null : new Outbox();
-    List<ServiceResult> results = new ArrayList<>(requests.size());
-    // Request by request if the service allows: what is unpacked stays in the processor's cache.
-    int step = service instanceof BatchExecutable ? requests.size() : 1;
-    int bundled = 0;
-    for (int from = 0; from < requests.size(); from += step) {
-      bundled += execute(requests.subList(from, from + step), bundled, outbox, results) - step;
-    }
-    return new Executed(delivery.instance(), results, outbox == null ? List.of() : outbox.pushes);
-  }
-
-  /**
-   * Adds a result for each request.
-   *
-   * @param bundled how many more commands than requests the batch has before these
-   * @return how many commands they have
-   */
-  private int execute(
-      List<Delivery.Command> requests, int bundled, Outbox outbox, List<ServiceResult> results) {
-    int size = 0;
-    for (Delivery.Command each : requests) {
-      size += each.request().commands();
-    }
-    byte[][] commands = new byte[size][];
-    MessageContext[] contexts = unpack(requests, bundled, commands);
-    byte[][] together =
-        service instanceof BatchExecutable all ? executeTogether(all, commands, contexts) : null;
-    byte[][] replies = new byte[size][];
-    int next = 0;
-    for (Delivery.Command each : requests) {
-      int first = next;
-      for (; next < first + each.request().commands(); next++) {
-        MessageContext context = contexts[next];
-        byte[] result = together == null ? execute(commands[next], context) : together[next];
-        replies[next] = replied(commands[next], context, result, outbox);
-      }
-      results.add(hashed(Bundle.result(each.request(), replies, first, resultBytes)));
-      Arrays.fill(replies, first, next, null); // long results are not to be held twice
-    }
-    return size;
-  }
-
-  /** Fills in the commands of the requests, and returns their contexts. */
-  private MessageContext[] unpack(List<Delivery.Command> requests, int bundled, byte[][] commands) {
-    MessageContext[] contexts = new MessageContext[commands.length];
-    int next = 0;
-    for (int i = 0; i < requests.size(); i++) {
-      Delivery.Command each = requests.get(i);
-      UUID client = uuid(each.client());
-      int position = each.index() + bundled + next - i;
-      for (byte[] command : Bundle.commands(each.request())) {
-        commands[next] = command;
-        contexts[next++] =
-            new MessageContext(last, client, each.session(), each.sequence(), position++);
-      }
-    }
-    return contexts;
-  }
-
-  private byte[] execute(byte[] command, MessageContext context) {
-    try {
-      return ((SingleExecutable) service).executeOrdered(command, context);
-    } catch (Throwable e) {
-      onException(context, e);
-      return null;
-    }
-  }
-
-  /** Returns as many results as there are commands, whatever the service does. */
-  private byte[][] executeTogether(
-      BatchExecutable together, byte[][] commands, MessageContext[] contexts) {
-    byte[][] results = null;
-    try {
-      results = together.executeOrdered(commands.clone(), List.of(contexts));
-    } catch (Throwable e) {
-      onException(contexts[0], e);
-    }
-    return results == null ? new byte[commands.length][] : Arrays.copyOf(results, commands.length);
-  }
-
-  private byte[] replied(byte[] command, MessageContext context, byte[] result, Outbox outbox) {
-    if (outbox == null) {
-      return result;
-    }
-    outbox.begin(context);
-    try {
-      return replier.reply(context, command, result, outbox);
-    } catch (Throwable e) {
-      onException(context, e);
-      return result;
-    }
+    return new BatchExecution(
+        delivery.commands(), last, service, replier, resultBytes, this::onException);
   }
 
   /**
@@ -387,42 +399,17 @@ final class ServiceExecutor {
   }
 
   /** Hashed here, so that a large result costs the service's thread and not the protocol. */
-  private static ServiceResult hashed(Bytes result) {
+  static ServiceResult hashed(Bytes result) {
     return result.length() == 0 ? ServiceResult.EMPTY : ServiceResult.of(result);
-  }
-
-  private static Bytes bytes(byte[] array) {
-    return array == null || array.length == 0 ? Bytes.EMPTY : new Bytes(array);
   }
 
   static UUID uuid(ClientId client) {
     return new UUID(client.high(), client.low());
   }
 
-  /** Collects the pushes of one batch. */
-  private static final class Outbox implements Replier.Outbox {
-    private final List<Push> pushes = new ArrayList<>();
-    private final Map<UUID, Integer> counts = new HashMap<>();
-    private MessageContext context;
-
-    void begin(MessageContext next) {
-      context = next;
-      counts.clear();
-    }
-
-    @Override
-    public void push(UUID client, byte[] message) {
-      int index = counts.merge(client, 1, Integer::sum) - 1;
-      pushes.add(
-          new Push(
-              new ClientId(client.getMostSignificantBits(), client.getLeastSignificantBits()),
-              new Message.Push(context.instance(), context.position(), index, bytes(message))));
-    }
-  }
-
   /** Ends the thread after what was submitted before, and waits for it. */
   void end() throws InterruptedException {
-    queue.add(List.of(new Stop()));
+    hand(List.of(new Stop()));
     thread.join(10_000);
     if (thread.isAlive()) {
       LOG.warn("replica {}: the service is busy and does not end", self);

@@ -41,6 +41,11 @@ public final class CounterService extends CommandService {
   }
 
   @Override
+  public boolean isQuick() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     long now = value;
     return stream -> {

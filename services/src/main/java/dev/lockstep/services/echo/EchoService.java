@@ -81,6 +81,11 @@ public final class EchoService implements Service {
   }
 
   @Override
+  public boolean isQuick() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     long now = executed;
     return stream -> {

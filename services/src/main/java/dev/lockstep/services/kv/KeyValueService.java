@@ -205,6 +205,11 @@ public final class KeyValueService extends CommandService {
    * of their keys: bytes key, bytes value, i64 version.
    */
   @Override
+  public boolean isQuick() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     CowTree<byte[], Stored> frozen = entries;
     long frozenVersion = lastVersion;

@@ -281,6 +281,11 @@ public final class MapListService extends CommandService {
    * bytes name, i64 number of entries, and each entry as bytes.
    */
   @Override
+  public boolean isQuick() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     CowTree<byte[], Table> frozen = tables;
     edition = new Object();

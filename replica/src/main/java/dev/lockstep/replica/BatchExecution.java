@@ -1,0 +1,203 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Replier;
+import dev.lockstep.api.SingleExecutable;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Bundle;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.replica.ServiceExecutor.Executed;
+import dev.lockstep.replica.ServiceExecutor.Push;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+
+/**
+ * One delivered batch on its way through the service: its commands unpacked and executed, the
+ * results of each request joined and hashed. It can be put aside after any command, for another
+ * thread to finish. Not thread-safe.
+ */
+final class BatchExecution {
+  private final List<Delivery.Command> requests;
+  private final MessageContext.BatchContext batch;
+  private final Executable service;
+  private final Replier replier;
+  private final int resultBytes;
+  private final BiConsumer<MessageContext, Throwable> onException;
+  private final Outbox outbox;
+
+  /** One for each request that is done. */
+  private final List<ServiceResult> results;
+
+  /** How many more commands than requests were unpacked. */
+  private int bundled;
+
+  // What was unpacked last; the replies of a service that takes all commands together are its own
+  // until the replier has had them.
+  private byte[][] commands = {};
+  private MessageContext[] contexts;
+  private byte[][] replies;
+
+  /** Of these, the first command of the request that is next to be done, and the next command. */
+  private int first;
+
+  private int next;
+
+  /**
+   * @param replier may be null
+   * @param resultBytes of the longest result that can be sent
+   * @param onException told what the application throws; throws what must end the replica
+   */
+  BatchExecution(
+      List<Delivery.Command> requests,
+      MessageContext.BatchContext batch,
+      Executable service,
+      Replier replier,
+      int resultBytes,
+      BiConsumer<MessageContext, Throwable> onException) {
+    this.requests = requests;
+    this.batch = batch;
+    this.service = service;
+    this.replier = replier;
+    this.resultBytes = resultBytes;
+    this.onException = onException;
+    outbox = replier == null ? null : new Outbox();
+    results = new ArrayList<>(requests.size());
+  }
+
+  /** Does all that is left. */
+  Executed finish() {
+    advance(Long.MAX_VALUE);
+    return new Executed(batch.instance(), results, outbox == null ? List.of() : outbox.pushes);
+  }
+
+  /**
+   * Goes on until all is done, or replies were more than so many bytes.
+   *
+   * @return what is left of these; less than 0 if there is more to do
+   */
+  long advance(long replyBytes) {
+    long room = replyBytes;
+    while (results.size() < requests.size()) {
+      if (first == commands.length) {
+        unpack();
+      }
+      Request request = requests.get(results.size()).request();
+      for (int end = first + request.commands(); next < end; ) {
+        byte[] reply = reply(next);
+        replies[next++] = reply;
+        room -= reply == null ? 0 : reply.length;
+        if (room < 0) {
+          return room;
+        }
+      }
+      results.add(ServiceExecutor.hashed(Bundle.result(request, replies, first, resultBytes)));
+      Arrays.fill(replies, first, next, null); // long results are not to be held twice
+      first = next;
+    }
+    return room;
+  }
+
+  /** Request by request if the service allows: what is unpacked stays in the processor's cache. */
+  private void unpack() {
+    int from = results.size();
+    List<Delivery.Command> some =
+        service instanceof BatchExecutable ? requests : requests.subList(from, from + 1);
+    int size = 0;
+    for (Delivery.Command each : some) {
+      size += each.request().commands();
+    }
+    commands = new byte[size][];
+    contexts = new MessageContext[size];
+    int count = 0;
+    for (Delivery.Command each : some) {
+      UUID client = ServiceExecutor.uuid(each.client());
+      int position = each.index() + bundled;
+      for (byte[] command : Bundle.commands(each.request())) {
+        commands[count] = command;
+        contexts[count++] =
+            new MessageContext(batch, client, each.session(), each.sequence(), position++);
+      }
+      bundled += each.request().commands() - 1;
+    }
+    replies = service instanceof BatchExecutable all ? executeTogether(all) : new byte[size][];
+    first = 0;
+    next = 0;
+  }
+
+  private byte[] reply(int i) {
+    byte[] result =
+        service instanceof SingleExecutable single
+            ? execute(single, commands[i], contexts[i])
+            : replies[i];
+    return replied(commands[i], contexts[i], result);
+  }
+
+  private byte[] execute(SingleExecutable single, byte[] command, MessageContext context) {
+    try {
+      return single.executeOrdered(command, context);
+    } catch (Throwable e) {
+      onException.accept(context, e);
+      return null;
+    }
+  }
+
+  /** Returns as many results as there are commands, whatever the service does. */
+  private byte[][] executeTogether(BatchExecutable all) {
+    byte[][] results = null;
+    try {
+      results = all.executeOrdered(commands.clone(), List.of(contexts));
+    } catch (Throwable e) {
+      onException.accept(contexts[0], e);
+    }
+    return results == null ? new byte[commands.length][] : Arrays.copyOf(results, commands.length);
+  }
+
+  private byte[] replied(byte[] command, MessageContext context, byte[] result) {
+    if (outbox == null) {
+      return result;
+    }
+    outbox.begin(context);
+    try {
+      return replier.reply(context, command, result, outbox);
+    } catch (Throwable e) {
+      onException.accept(context, e);
+      return result;
+    }
+  }
+
+  private static Bytes bytes(byte[] array) {
+    return array == null || array.length == 0 ? Bytes.EMPTY : new Bytes(array);
+  }
+
+  /** Collects the pushes of one batch. */
+  private static final class Outbox implements Replier.Outbox {
+    private final List<Push> pushes = new ArrayList<>();
+    private final Map<UUID, Integer> counts = new HashMap<>();
+    private MessageContext context;
+
+    void begin(MessageContext next) {
+      context = next;
+      counts.clear();
+    }
+
+    @Override
+    public void push(UUID client, byte[] message) {
+      int index = counts.merge(client, 1, Integer::sum) - 1;
+      pushes.add(
+          new Push(
+              new ClientId(client.getMostSignificantBits(), client.getLeastSignificantBits()),
+              new Message.Push(context.instance(), context.position(), index, bytes(message))));
+    }
+  }
+}
