@@ -11,7 +11,9 @@ public interface ClientConnection {
   /** Who the client is: proven by its certificate, or claimed if there is no TLS. Any thread. */
   ClientId client();
 
-  /** The event loop of this connection. Any thread. */
+  /**
+   * The event loop of this connection; see {@link ClientListener.Handler#onLeaving}. Any thread.
+   */
   EventLoop loop();
 
   /** Whether less than half of what may wait to be sent is waiting. */

@@ -5,9 +5,13 @@ import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.message.ClientId;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslProvider;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -45,8 +50,14 @@ public final class ClientListener implements AutoCloseable {
 
   /** What the replica does with its clients. It must not throw. */
   public interface Handler {
-    /** The first call for a connection. */
+    /** The first call for a connection on a loop. */
     void onConnected(ClientConnection connection);
+
+    /**
+     * A {@linkplain #hostOn guest} leaves its loop, with nothing lost, and must not be used there
+     * any more. The next call is {@link #onConnected} on another loop, or {@link #onDisconnected}.
+     */
+    default void onLeaving(ClientConnection connection) {}
 
     /** A message; of each connection they come in the order in which they were sent. */
     void onMessage(ClientConnection connection, byte[] message);
@@ -63,6 +74,9 @@ public final class ClientListener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
 
+  /** The longest wait of a guest that must go, and cannot since its client does not read. */
+  private static final long LEAVE_MILLIS_MOST = 256;
+
   private final EventLoopGroup loops;
   private final Config config;
   private final Handler handler;
@@ -76,6 +90,8 @@ public final class ClientListener implements AutoCloseable {
   private final Set<Client> clients = new HashSet<>();
   private volatile int seated;
   private boolean closed;
+
+  private volatile Guests guestsOrNull;
 
   /**
    * @param loops for the clients
@@ -118,6 +134,21 @@ public final class ClientListener implements AutoCloseable {
   }
 
   /**
+   * Has a few connections served by a loop that does something else, as long as they take little of
+   * its time; then they move to the clients' loops, for good. Before the start.
+   */
+  public void hostOn(EventLoop loop) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    if (threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()) {
+      host(new Guests(loop, System::nanoTime, threads::getCurrentThreadCpuTime));
+    }
+  }
+
+  void host(Guests guests) {
+    guestsOrNull = guests;
+  }
+
+  /**
    * Listens. Any thread, once.
    *
    * @return where it listens; fails if it cannot
@@ -144,8 +175,8 @@ public final class ClientListener implements AutoCloseable {
 
   private static void end(List<Client> clients, Predicate<Client> which) {
     for (Client client : clients) {
-      if (which.test(client) && !client.loop().isShuttingDown()) {
-        client.loop().execute(client::close);
+      if (which.test(client)) {
+        client.end();
       }
     }
   }
@@ -182,14 +213,93 @@ public final class ClientListener implements AutoCloseable {
     }
   }
 
+  /** Where a connection is served. */
+  private enum Place {
+    GUEST,
+    /** A guest that is not read any more, until nothing of it is under way. */
+    LEAVING,
+    /** Between two loops: neither may touch the connection. */
+    MOVING,
+    /** On one of the clients' loops. */
+    HOME
+  }
+
   private final class Client implements ClientConnection, Connection.Receiver {
     private final ClientId client;
     private final Connection connection;
     private Object attachment;
+    private volatile Place place;
 
-    Client(ClientId client, Connection connection) {
+    /** The handler wants it read. */
+    private boolean isWanted;
+
+    Client(ClientId client, Connection connection, Place place) {
       this.client = client;
       this.connection = connection;
+      this.place = place;
+    }
+
+    void arrive() {
+      isWanted = true;
+      handler.onConnected(this);
+      setAutoRead(isWanted);
+    }
+
+    /** Any thread. */
+    void end() {
+      EventLoop loop = loop();
+      if (!loop.isShuttingDown()) {
+        loop.execute(
+            () -> {
+              if (loop() == loop && place != Place.MOVING) {
+                close();
+              } else {
+                end();
+              }
+            });
+      }
+    }
+
+    /** Does it, at the cost of the guests if it is one. */
+    void serve(Runnable work) {
+      if (place == Place.HOME) {
+        work.run();
+        return;
+      }
+      guestsOrNull.begin();
+      try {
+        work.run();
+      } finally {
+        if (guestsOrNull.end() && place == Place.GUEST) {
+          place = Place.LEAVING;
+          connection.pause();
+          loop().execute(() -> leave(1));
+        }
+      }
+    }
+
+    private void leave(long waitMillis) {
+      if (connection.isClosed()) {
+        return;
+      }
+      if (!connection.isAtRest()) {
+        long next = Math.min(2 * waitMillis, LEAVE_MILLIS_MOST);
+        loop().schedule(() -> leave(next), waitMillis, TimeUnit.MILLISECONDS);
+        return;
+      }
+      handler.onLeaving(this);
+      place = Place.MOVING;
+      guestsOrNull.leave();
+      counters.count(Event.MOVED);
+      connection.moveTo(loops.next(), this::moved, this::moved);
+    }
+
+    /** Or it was closed on the way, which is told as always. */
+    private void moved() {
+      place = Place.HOME;
+      if (connection.channel().isOpen()) {
+        arrive();
+      }
     }
 
     @Override
@@ -227,12 +337,13 @@ public final class ClientListener implements AutoCloseable {
 
     @Override
     public void flush() {
-      connection.flush();
+      serve(connection::flush);
     }
 
     @Override
     public void setAutoRead(boolean on) {
-      if (on) {
+      isWanted = on;
+      if (on && place != Place.LEAVING) {
         connection.resume();
       } else {
         connection.pause();
@@ -256,7 +367,7 @@ public final class ClientListener implements AutoCloseable {
 
     @Override
     public void onFrame(byte[] payload) {
-      handler.onMessage(this, payload);
+      serve(() -> handler.onMessage(this, payload));
     }
 
     @Override
@@ -271,6 +382,9 @@ public final class ClientListener implements AutoCloseable {
 
     @Override
     public void onClosed() {
+      if (place == Place.GUEST || place == Place.LEAVING) {
+        guestsOrNull.leave();
+      }
       giveBack(client);
       synchronized (seats) {
         clients.remove(this);
@@ -322,7 +436,16 @@ public final class ClientListener implements AutoCloseable {
     @Override
     public void accepted(Connection connection, Greeting hello) {
       ClientId id = ((Greeting.ClientHello) hello).client();
-      connection.moveTo(loops.next(), () -> adopt(new Client(id, connection)), () -> giveBack(id));
+      boolean isGuest = guestsOrNull != null && guestsOrNull.admit();
+      connection.moveTo(
+          isGuest ? guestsOrNull.loop() : loops.next(),
+          () -> adopt(new Client(id, connection, isGuest ? Place.GUEST : Place.HOME)),
+          () -> {
+            if (isGuest) {
+              guestsOrNull.leave();
+            }
+            giveBack(id);
+          });
     }
   }
 
@@ -334,8 +457,24 @@ public final class ClientListener implements AutoCloseable {
       }
     }
     counters.count(Event.CONNECTED);
+    if (client.place == Place.GUEST) {
+      client.connection.channel().pipeline().addFirst(new Reading(client));
+    }
     client.connection.use(client, NetworkCounters.NOBODY);
-    handler.onConnected(client);
-    client.connection.resume();
+    client.arrive();
+  }
+
+  /** Before TLS, since bytes that never become a message take time too. */
+  private static final class Reading extends ChannelInboundHandlerAdapter {
+    private final Client client;
+
+    Reading(Client client) {
+      this.client = client;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      client.serve(() -> context.fireChannelRead(bytes));
+    }
   }
 }

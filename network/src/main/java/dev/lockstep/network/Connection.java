@@ -166,28 +166,27 @@ final class Connection extends ChannelInboundHandlerAdapter {
     scheduleIdleCheck();
   }
 
+  /** Whether nothing of it is under way on its loop, and nothing will be until it is resumed. */
+  boolean isAtRest() {
+    return paused && !cut && pending == 0;
+  }
+
   /**
-   * Leaves this event loop for another one. To be called while paused and with nothing waiting to
-   * be sent; afterwards everything runs on the other loop.
-   *
-   * @param arrived called there, also if the connection has ended on the way
-   * @param failed called, somewhere, if the other loop does not take the connection any more
+   * Leaves this event loop for another one, on which everything runs afterwards. To be called while
+   * it {@linkplain #isAtRest is at rest}; see {@link Transports#move}.
    */
   void moveTo(EventLoop loop, Runnable arrived, Runnable failed) {
-    channel
-        .deregister()
-        .addListener(
-            left ->
-                loop.register(channel)
-                    .addListener(
-                        joined -> {
-                          if (joined.isSuccess()) {
-                            arrived.run();
-                          } else {
-                            channel.close();
-                            failed.run();
-                          }
-                        }));
+    if (inUse) {
+      idleCheck.cancel(false);
+    }
+    Transports.move(channel, loop, () -> arrive(arrived), failed);
+  }
+
+  private void arrive(Runnable arrived) {
+    if (inUse && !closed) {
+      scheduleIdleCheck();
+    }
+    arrived.run();
   }
 
   @Override
@@ -269,8 +268,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
           turnBytes += Frames.HEADER_BYTES + complete.length;
         }
         receiver.onFrame(complete);
-        turnIsOver = System.nanoTime() - turnStart > limits.turnMicros() * 1000L;
       }
+      turnIsOver = System.nanoTime() - turnStart > limits.turnMicros() * 1000L;
     }
   }
 

@@ -48,6 +48,8 @@ public final class NetworkCounters {
     SLOW_READER_CLOSED,
     /** A connection used up its turn, and the rest of its messages had to wait for the others. */
     TURN_CUT_SHORT,
+    /** A client's connection left the protocol's loop for one of the clients': it is busy. */
+    MOVED,
     /** A connection was taken for dead after a long silence. */
     IDLE_CLOSED,
     /** A connection was closed because its other end has made a newer one. */

@@ -1,6 +1,8 @@
 package dev.lockstep.network;
 
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -76,5 +78,28 @@ public final class Transports {
 
   private static boolean isEpoll(EventLoopGroup loops) {
     return loops instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class);
+  }
+
+  /**
+   * Takes a channel from its event loop to another one.
+   *
+   * @param arrived called there, also if the channel was closed on the way
+   * @param failed called, somewhere, if the other loop does not take the channel any more
+   */
+  static void move(Channel channel, EventLoop loop, Runnable arrived, Runnable failed) {
+    channel
+        .deregister()
+        .addListener(
+            left ->
+                loop.register(channel)
+                    .addListener(
+                        joined -> {
+                          if (joined.isSuccess()) {
+                            arrived.run();
+                          } else {
+                            channel.close();
+                            failed.run();
+                          }
+                        }));
   }
 }

@@ -98,6 +98,21 @@ class ConnectionTest {
     channel.close();
   }
 
+  /**
+   * Else one frame, sent in the smallest records of TLS, keeps the loop for as long as it lasts.
+   */
+  @Test
+  void aTurnEndsWithinAFrameToo() throws InterruptedException {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    connect(channel, 1, new Keeper());
+    channel.pipeline().fireChannelRead(Unpooled.buffer().writeInt(100).writeByte(1));
+    Thread.sleep(1);
+    channel.pipeline().fireChannelRead(Unpooled.buffer().writeByte(2));
+    channel.pipeline().fireChannelRead(Unpooled.buffer().writeByte(3));
+    assertThat(counters.of(Event.TURN_CUT_SHORT, 1)).isPositive();
+    channel.close();
+  }
+
   @Property(tries = 200)
   void framesAreReadHoweverTheyAreCut(@ForAll long seed, @ForAll boolean shortTurns) {
     Random random = new Random(seed);

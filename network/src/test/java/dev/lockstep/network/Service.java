@@ -57,6 +57,8 @@ final class Service implements AutoCloseable {
 
     volatile String readOn;
 
+    volatile Runnable onLeaving = () -> {};
+
     Replica(int id) {
       this.id = id;
     }
@@ -91,6 +93,11 @@ final class Service implements AutoCloseable {
     @Override
     public void onConnected(ClientConnection connection) {
       connections.add(connection);
+    }
+
+    @Override
+    public void onLeaving(ClientConnection connection) {
+      onLeaving.run();
     }
 
     @Override

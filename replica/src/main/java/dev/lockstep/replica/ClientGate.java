@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * Between the clients' connections, on loops of their own, and the protocol loop. Requests are
  * decoded, hashed and checked on the client loop that read them ({@link RequestIntake}), and go
  * over in one bundle for each turn ({@link ClientLane}); replies come back the same way ({@link
- * ClientRoutes}) and are encoded on the client loop.
+ * ClientRoutes}) and are encoded on the client loop. For a few connections that loop is the
+ * protocol loop itself, while they cost it little ({@link ClientListener#hostOn}).
  */
 final class ClientGate implements ClientListener.Handler {
   private final Executor protocol;
@@ -54,12 +55,22 @@ final class ClientGate implements ClientListener.Handler {
             connection.loop(), loop -> new ClientLane(loop, handover, counters, System::nanoTime));
     connection.attach(lane);
     lane.add(connection);
-    protocol.execute(() -> routes.add(connection));
+    protocol.execute(() -> routes.add(connection, lane));
+  }
+
+  /** It is a guest of the protocol loop, which this is. */
+  @Override
+  public void onLeaving(ClientConnection connection) {
+    routes.hold(connection);
+    lane(connection).remove(connection);
+    connection.attach(null);
   }
 
   @Override
   public void onDisconnected(ClientConnection connection) {
-    lane(connection).remove(connection);
+    if (lane(connection) != null) { // else it was on its way to another one
+      lane(connection).remove(connection);
+    }
     protocol.execute(() -> routes.remove(connection));
   }
 

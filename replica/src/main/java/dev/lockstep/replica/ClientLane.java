@@ -26,6 +26,7 @@ final class ClientLane {
   private static final long RESUME_MILLIS = 1;
 
   private final EventLoop loop;
+  private final boolean isProtocolLoop;
   private final RequestHandover handover;
   private final ReplicaCounters counters;
   private final Penalties<ClientConnection> penalties;
@@ -49,6 +50,7 @@ final class ClientLane {
   ClientLane(
       EventLoop loop, RequestHandover handover, ReplicaCounters counters, LongSupplier clock) {
     this.loop = loop;
+    isProtocolLoop = handover.isTo(loop);
     this.handover = handover;
     this.counters = counters;
     penalties = new Penalties<>(clock);
@@ -86,8 +88,10 @@ final class ClientLane {
   }
 
   private void release(ClientConnection connection) {
-    penalties.release(connection);
-    review(connection);
+    if (connections.contains(connection)) { // else it may be another loop's by now
+      penalties.release(connection);
+      review(connection);
+    }
   }
 
   /** A client that does not read its replies sends no more requests until it does. */
@@ -134,9 +138,16 @@ final class ClientLane {
     }
   }
 
-  /** Sends a bundle of replies. From the protocol loop. */
+  /**
+   * Sends a bundle of replies. From the protocol loop; at once if that is this one, so that none
+   * waits in its queue for a connection that leaves meanwhile.
+   */
   void post(List<Outgoing> bundle) {
-    loop.execute(() -> write(bundle));
+    if (isProtocolLoop) {
+      write(bundle);
+    } else {
+      loop.execute(() -> write(bundle));
+    }
   }
 
   private void write(List<Outgoing> bundle) {

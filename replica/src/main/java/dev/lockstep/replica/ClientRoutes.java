@@ -15,33 +15,75 @@ import java.util.Map;
  * of the turn. On the protocol loop.
  */
 final class ClientRoutes {
+  /** The way to one connection. */
+  private static final class Route {
+    final ClientConnection connection;
+
+    /** Null while the connection is between two loops. */
+    ClientLane lane;
+
+    /** What it is to be sent when it has arrived. */
+    final List<Outgoing> held = new ArrayList<>(0);
+
+    Route(ClientConnection connection) {
+      this.connection = connection;
+    }
+  }
+
   /** Of each client its connections; how many there may be is for the listener to say. */
-  private final Map<ClientId, List<ClientConnection>> routes = new HashMap<>();
+  private final Map<ClientId, List<Route>> routes = new HashMap<>();
 
   /** What this turn has for each client loop. */
   private final Map<ClientLane, List<Outgoing>> replies = new LinkedHashMap<>();
 
-  void add(ClientConnection connection) {
-    routes.computeIfAbsent(connection.client(), any -> new ArrayList<>(2)).add(connection);
+  /** The connection is served by this lane from now on, and gets what was held for it. */
+  void add(ClientConnection connection, ClientLane lane) {
+    Route route = routeOrNull(connection);
+    if (route == null) {
+      route = new Route(connection);
+      routes.computeIfAbsent(connection.client(), any -> new ArrayList<>(2)).add(route);
+    }
+    route.lane = lane;
+    if (!route.held.isEmpty()) {
+      lane.post(List.copyOf(route.held));
+      route.held.clear();
+    }
+  }
+
+  /** The connection leaves its lane: what is for it waits until it is {@linkplain #add added}. */
+  void hold(ClientConnection connection) {
+    Route route = routeOrNull(connection);
+    List<Outgoing> ofThisTurn = replies.get(route.lane);
+    if (ofThisTurn != null) {
+      ofThisTurn.removeIf(each -> each.connection() == connection && route.held.add(each));
+    }
+    route.lane = null;
   }
 
   void remove(ClientConnection connection) {
-    List<ClientConnection> connections = routes.get(connection.client());
-    if (connections != null && connections.remove(connection) && connections.isEmpty()) {
+    List<Route> its = routes.get(connection.client());
+    if (its != null && its.removeIf(route -> route.connection == connection) && its.isEmpty()) {
       routes.remove(connection.client());
     }
   }
 
+  private Route routeOrNull(ClientConnection connection) {
+    for (Route route : routes.getOrDefault(connection.client(), List.of())) {
+      if (route.connection == connection) {
+        return route;
+      }
+    }
+    return null;
+  }
+
   /** To every connection of the client: which of its processes asked is for them to know. */
   void reply(ClientId client, Message.ToClient message) {
-    List<ClientConnection> connections = routes.get(client);
-    if (connections == null) {
-      return;
-    }
-    for (ClientConnection connection : connections) {
-      replies
-          .computeIfAbsent((ClientLane) connection.attachment(), any -> new ArrayList<>(32))
-          .add(new Outgoing(connection, message));
+    for (Route route : routes.getOrDefault(client, List.of())) {
+      List<Outgoing> waiting =
+          route.lane == null
+              ? route.held
+              : replies.computeIfAbsent(route.lane, any -> new ArrayList<>(32));
+      waiting.add(new Outgoing(route.connection, message));
     }
   }
 

@@ -172,6 +172,9 @@ final class ReplicaAssembly {
                       counters),
                   routes,
                   counters));
+      if (given.requestVerifier == null) { // which is the application's code, and may take long
+        clients.hostOn(loop);
+      }
       ports =
           new LoopPorts(
               self,

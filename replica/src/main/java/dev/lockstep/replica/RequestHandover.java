@@ -41,6 +41,11 @@ final class RequestHandover {
     return tooMany;
   }
 
+  /** Whether this is the protocol loop. */
+  boolean isTo(Executor loop) {
+    return loop == protocol;
+  }
+
   /** Whether there is room for more again. */
   boolean hasRoom() {
     return waiting.get() <= WAITING_LOW;

@@ -138,6 +138,55 @@ class ClientGateTest {
     reply(ALICE);
   }
 
+  private void push(int number) {
+    routes.reply(ALICE, new Message.Push(1, 1, number, Bytes.EMPTY));
+  }
+
+  @Test
+  void whatIsForAGuestThatMovesArrivesWholeAndInOrder() throws DecodeException {
+    FakeConnection guest = connect(ALICE, protocol);
+    push(0);
+    routes.flush();
+    push(1); // in the turn in which it leaves
+    gate.onLeaving(guest);
+    guest.moveTo(one.loop());
+    push(2);
+    routes.flush();
+    protocol.run();
+    assertThat(guest.flushed).isEqualTo(1);
+
+    gate.onConnected(guest);
+    protocol.run();
+    push(3);
+    routes.flush();
+    one.run();
+
+    List<Integer> numbers = new ArrayList<>();
+    for (byte[] bytes : guest.sent) {
+      numbers.add(((Message.Push) Codec.decode(bytes, view.codecLimits())).index());
+    }
+    assertThat(numbers).containsExactly(0, 1, 2, 3);
+    assertThat(guest.flushed).isEqualTo(4);
+  }
+
+  @Test
+  void theLoopThatAGuestHasLeftDoesNotTouchItWhenItsPenaltyEnds() {
+    FakeConnection guest = connect(ALICE, protocol);
+    arrive(guest, new byte[] {1, 2, 3});
+    gate.onLeaving(guest);
+    protocol.advanceMillis(1000);
+    assertThat(guest.isRead).isFalse();
+  }
+
+  @Test
+  void aGuestThatEndsOnItsWayIsForgotten() {
+    FakeConnection guest = connect(ALICE, protocol);
+    gate.onLeaving(guest);
+    gate.onDisconnected(guest);
+    protocol.run();
+    assertThat(routes.clients()).isZero();
+  }
+
   @Test
   void aRequestInOrderArrives() {
     FakeConnection alice = connect(ALICE, one);

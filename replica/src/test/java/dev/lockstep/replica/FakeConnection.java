@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class FakeConnection implements ClientConnection {
   private final ClientId client;
-  private final EventLoop loop;
+  private EventLoop loop;
   private Object attachment;
 
   /** What it was sent, in order. */
@@ -40,6 +40,10 @@ final class FakeConnection implements ClientConnection {
   @Override
   public EventLoop loop() {
     return loop;
+  }
+
+  void moveTo(EventLoop other) {
+    loop = other;
   }
 
   private void confined() {

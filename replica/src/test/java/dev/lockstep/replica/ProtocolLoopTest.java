@@ -221,7 +221,7 @@ class ProtocolLoopTest {
     ClientLane lane = new ClientLane(turns.loop(), handover, counters, System::nanoTime);
     alice.attach(lane);
     lane.add(alice);
-    routes.add(alice);
+    routes.add(alice, lane);
     executor.start();
   }
 
