@@ -25,11 +25,11 @@ public non-sealed interface SingleExecutable extends Executable {
    * it, takes longer than some microseconds and the time to read it and to write its reply. Asked
    * once, at the start; replicas need not agree on it.
    *
-   * <p>Then few short commands are executed by the thread that orders them, which takes less than
-   * to wake another one. Calls still come one at a time, and each sees what those before it did,
-   * but they are not all of the same thread. While a command runs there the replica answers nobody:
-   * a service that says yes and takes long makes its group change leaders. Not used with a {@link
-   * Replier}.
+   * <p>Then few short ordered commands are executed by the thread that orders them, which takes
+   * less than to wake another one. Calls still come one at a time, and each sees what those before
+   * it did, but they are not all of the same thread. While a command runs there the replica answers
+   * nobody: a service that says yes and takes long makes its group change leaders. Not used with a
+   * {@link Replier}.
    */
   default boolean isQuick() {
     return false;

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>To wake it and be woken by it takes the protocol loop longer than few commands of a service
  * that {@linkplain SingleExecutable#isQuick is quick}. So while the thread has nothing to do, the
  * loop executes those itself, up to {@link #COMMANDS_IN_PLACE} and {@link #BYTES_IN_PLACE} a turn.
+ * Never reads: a client can have any number of them done by one replica, and each vote would wait.
  */
 final class ServiceExecutor {
   /** Something to run. */
@@ -86,12 +87,6 @@ final class ServiceExecutor {
   /** The same of their bytes and those of their replies; the last reply may go beyond. */
   static final int BYTES_IN_PLACE = 64 << 10;
 
-  /**
-   * Turns that are the thread's after replies went beyond that. Else a client that asks for a
-   * megabyte again and again would have each vote wait for one.
-   */
-  static final int TURNS_AFTER_LONG_REPLIES = 256;
-
   private final int self;
   private final Executable service;
   private final Recoverable state;
@@ -115,9 +110,6 @@ final class ServiceExecutor {
   private final Thread thread;
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
   private long exceptions;
-
-  /** What is left of {@link #TURNS_AFTER_LONG_REPLIES}; the loop's alone. */
-  private int turnsToHand;
 
   /**
    * @param state of the service
@@ -159,11 +151,10 @@ final class ServiceExecutor {
    * @throws Error of the service, after which the replica must not go on
    */
   void submit(List<Work> bundle) {
-    long room = quick && turnsToHand == 0 && handed.get() == 0 ? roomForReplies(bundle) : -1;
+    long room = quick && handed.get() == 0 ? roomForReplies(bundle) : -1;
     if (room >= 0) {
       executeInPlace(bundle, room);
     } else {
-      turnsToHand = Math.max(0, turnsToHand - 1);
       hand(bundle);
     }
   }
@@ -175,10 +166,6 @@ final class ServiceExecutor {
     for (Work work : bundle) {
       if (room < 0) {
         rest.add(work);
-      } else if (work instanceof Query query) {
-        Read read = read(query);
-        room -= read.result().bytes().length();
-        results.add(read);
       } else {
         BatchExecution execution = begin(((Batch) work).delivery());
         room = execution.advance(room);
@@ -192,8 +179,7 @@ final class ServiceExecutor {
     if (!results.isEmpty()) {
       done.accept(results);
     }
-    if (room < 0) {
-      turnsToHand = TURNS_AFTER_LONG_REPLIES;
+    if (!rest.isEmpty()) {
       hand(rest);
     }
   }
@@ -203,17 +189,12 @@ final class ServiceExecutor {
     long room = BYTES_IN_PLACE;
     int commands = 0;
     for (Work work : bundle) {
-      if (work instanceof Batch batch) {
-        for (Delivery.Command each : batch.delivery().commands()) {
-          commands += each.request().commands();
-          room -= each.request().operation().length();
-        }
-      } else if (work instanceof Query query && query.request().commands() == 1) {
-        // A bundle of reads cannot be put aside between two of them.
-        commands++;
-        room -= query.request().operation().length();
-      } else {
+      if (!(work instanceof Batch batch)) {
         return -1;
+      }
+      for (Delivery.Command each : batch.delivery().commands()) {
+        commands += each.request().commands();
+        room -= each.request().operation().length();
       }
     }
     return commands <= COMMANDS_IN_PLACE ? room : -1;

@@ -2,7 +2,6 @@ package dev.lockstep.replica;
 
 import static dev.lockstep.replica.ServiceExecutor.BYTES_IN_PLACE;
 import static dev.lockstep.replica.ServiceExecutor.COMMANDS_IN_PLACE;
-import static dev.lockstep.replica.ServiceExecutor.TURNS_AFTER_LONG_REPLIES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -159,8 +158,8 @@ class QuickServiceTest {
   }
 
   @Test
-  void fewShortCommandsAndSingleReadsAreExecutedByTheLoop() throws InterruptedException {
-    assertThat(threadsOf(one(1, 0, 0), read(0), one(2, 0))).isEqualTo("LLLL");
+  void fewShortCommandsAreExecutedByTheLoop() throws InterruptedException {
+    assertThat(threadsOf(one(1, 0, 0), one(2, 0))).isEqualTo("LLL");
   }
 
   @Test
@@ -171,12 +170,12 @@ class QuickServiceTest {
   }
 
   @Test
-  void manyCommandsLongOnesAndBundlesOfReadsAreNot() throws InterruptedException {
+  void manyCommandsLongOnesAndReadsAreNot() throws InterruptedException {
     Batch most = batch(1, Integer.BYTES, new int[COMMANDS_IN_PLACE / 64][64]);
     assertThat(threadsOf(most)).doesNotContain("T");
     assertThat(threadsOf(most, one(2, 0))).doesNotContain("L");
     assertThat(threadsOf(batch(1, BYTES_IN_PLACE + 1, new int[1]))).isEqualTo("T");
-    assertThat(threadsOf(read(0, 0))).isEqualTo("TT");
+    assertThat(threadsOf(one(1, 0), read(0))).isEqualTo("TT");
   }
 
   /** A short command may have a long reply, and a client may send a thousand of them. */
@@ -184,7 +183,6 @@ class QuickServiceTest {
   void theLoopStopsAtTheCommandWhoseReplyMakesThemLong() throws InterruptedException {
     int half = BYTES_IN_PLACE / 2;
     assertThat(threadsOf(one(1, half), one(2, 0, half, 0), one(3, 0))).isEqualTo("LLLTT");
-    assertThat(threadsOf(read(half), read(half), read(0))).isEqualTo("LLT");
   }
 
   @Test
@@ -214,30 +212,16 @@ class QuickServiceTest {
     assertThat(service.threads).doesNotContain("L");
   }
 
-  /** Gives it a turn each millisecond; returns how many were not the loop's. */
-  private int turnsUntilTheLoopExecutes() throws InterruptedException {
-    int turns = -1;
-    do {
-      assertThat(++turns).isLessThan(10_000);
-      Thread.sleep(1);
-      executor.submit(List.of(read(0)));
-      results(1);
-    } while (service.threads.toString().endsWith("T"));
-    return turns;
-  }
-
   @Test
   void theLoopExecutesAgainWhenTheThreadIsThrough() throws InterruptedException {
-    executor.submit(List.of(read(0, 0)));
+    executor.submit(List.of(read(0)));
     results(1);
-    assertThat(turnsUntilTheLoopExecutes()).isLessThan(TURNS_AFTER_LONG_REPLIES);
-  }
-
-  @Test
-  void longRepliesKeepTheLoopFromExecutingForManyTurns() throws InterruptedException {
-    executor.submit(List.of(read(BYTES_IN_PLACE)));
-    results(1);
-    assertThat(turnsUntilTheLoopExecutes()).isGreaterThanOrEqualTo(TURNS_AFTER_LONG_REPLIES);
+    for (long instance = 1; service.threads.indexOf("L") < 0; instance++) {
+      assertThat(instance).isLessThan(10_000);
+      Thread.sleep(1);
+      executor.submit(List.of(one(instance, 0)));
+      results(1);
+    }
   }
 
   @Test
