@@ -7,12 +7,14 @@ import dev.lockstep.protocol.record.Record;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -184,6 +186,31 @@ class FailureTest {
       log.flush();
       assertThat(listener.awaitFailure()).hasMessageContaining("has vanished");
       assertThat(listener.durable()).isLessThan(2);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(LogMode.class)
+  @Timeout(30)
+  void aFileThatWasReplacedByItsCopyIsNoticed(LogMode mode) throws Exception {
+    Path directory = temporary.resolve("log");
+    ReplicaLog.create(directory, LogFixture.CLUSTER, 2);
+    TestListener listener = new TestListener();
+    try (ReplicaLog log = ReplicaLog.open(directory, LogFixture.DURABLE.withMode(mode), listener)) {
+      log.start();
+      log.append(1, LogFixture.wrote(1, 10));
+      if (log.flush() < 1) {
+        listener.awaitDurable(1);
+      }
+      Path segment = directory.resolve(Segment.name(1));
+      Files.move(
+          Files.copy(segment, temporary.resolve("copy")), segment, StandardCopyOption.ATOMIC_MOVE);
+      for (long ticket = 2; listener.failure() == null; ticket++) {
+        log.append(ticket, LogFixture.wrote(ticket, 10));
+        log.flush();
+        Thread.sleep(10);
+      }
+      assertThat(listener.failure()).hasMessageContaining("was replaced");
     }
   }
 
