@@ -110,33 +110,60 @@ class GuestConnectionsTest {
     }
   }
 
+  /** Sends it more than its socket takes, and has it overdraw. Returns how many messages. */
+  private int overdrawWithRepliesWaiting(ClientConnection connection) throws Exception {
+    return host.submit(
+            () -> {
+              int sent = 0;
+              for (; connection.isWritable(); sent++) {
+                connection.send(new byte[100_000]);
+                connection.flush();
+              }
+              cost = 2 * Guests.BURST_NANOS;
+              connection.flush();
+              return sent;
+            })
+        .get();
+  }
+
+  private static CountDownLatch stopReading(Service service) {
+    CountDownLatch reads = new CountDownLatch(1);
+    service.clientLoops.submit(() -> reads.await(1, TimeUnit.MINUTES));
+    return reads;
+  }
+
   @Test
   void oneWhoseRepliesWaitMovesWhenTheyAreRead() throws Exception {
     try (Service service = service(true, Tls.bestProvider());
         Service.Client client = service.client(0)) {
       servedOn(service, client);
-      ClientConnection connection = service.replica(0).connections.iterator().next();
-      CountDownLatch reads = new CountDownLatch(1);
-      service.clientLoops.submit(() -> reads.await(1, TimeUnit.MINUTES));
-      int[] sent = {0};
-      host.submit(
-              () -> {
-                for (; connection.isWritable(); sent[0]++) {
-                  connection.send(new byte[100_000]);
-                  connection.flush();
-                }
-                cost = 2 * Guests.BURST_NANOS;
-                connection.flush();
-              })
-          .sync();
+      CountDownLatch reads = stopReading(service);
+      int sent = overdrawWithRepliesWaiting(service.replica(0).connections.iterator().next());
       host.submit(() -> {}).sync();
       assertThat(service.replica(0).counters.total(Event.MOVED)).isZero();
 
       reads.countDown();
-      for (int i = 0; i < sent[0]; i++) {
+      for (int i = 0; i < sent; i++) {
         assertThat(client.next()).hasSize(100_000);
       }
       assertThat(servedOn(service, client)).contains(HOME);
+    }
+  }
+
+  /** Else it keeps its place, and has the loop encrypt what its other connections ask for. */
+  @Test
+  void oneThatAlwaysLeavesRepliesWaitingIsEnded() throws Exception {
+    try (Service service = service(true, Tls.bestProvider());
+        Service.Client client = service.client(0)) {
+      servedOn(service, client);
+      CountDownLatch reads = stopReading(service);
+      try {
+        overdrawWithRepliesWaiting(service.replica(0).connections.iterator().next());
+        await("ended", () -> service.replica(0).connections.isEmpty());
+        assertThat(service.replica(0).counters.total(Event.SLOW_READER_CLOSED)).isEqualTo(1);
+      } finally {
+        reads.countDown();
+      }
     }
   }
 
