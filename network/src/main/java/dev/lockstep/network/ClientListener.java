@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replica's side of client connections, spread over event loops of their own. The handler is
- * called on the loop of the connection that it is about. As with {@link PeerLinks}, connections are
- * accepted and authenticated on other loops: a TLS handshake takes as much time as thousands of
- * requests.
+ * The replica's side of client connections, spread over event loops of their own, but for a few
+ * {@linkplain #hostOn guests}. The handler is called on the loop of the connection that it is
+ * about. As with {@link PeerLinks}, connections are accepted and authenticated on other loops: a
+ * TLS handshake takes as much time as thousands of requests.
  */
 public final class ClientListener implements AutoCloseable {
   /**
@@ -74,8 +74,8 @@ public final class ClientListener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
 
-  /** The longest wait of a guest that must go, and cannot since its client does not read. */
-  private static final long LEAVE_MILLIS_MOST = 256;
+  /** A guest that must go waits for its replies to leave, twice as long each time, up to this. */
+  private static final long LEAVE_MILLIS_MOST = 1024;
 
   private final EventLoopGroup loops;
   private final Config config;
@@ -283,8 +283,11 @@ public final class ClientListener implements AutoCloseable {
         return;
       }
       if (!connection.isAtRest()) {
-        long next = Math.min(2 * waitMillis, LEAVE_MILLIS_MOST);
-        loop().schedule(() -> leave(next), waitMillis, TimeUnit.MILLISECONDS);
+        if (waitMillis > LEAVE_MILLIS_MOST) {
+          closeAsSlow();
+        } else {
+          loop().schedule(() -> leave(2 * waitMillis), waitMillis, TimeUnit.MILLISECONDS);
+        }
         return;
       }
       handler.onLeaving(this);
@@ -320,13 +323,17 @@ public final class ClientListener implements AutoCloseable {
     @Override
     public void send(byte[] message) {
       if (!hasRoom() || !connection.send(message)) {
-        complaints.count(
-            Event.SLOW_READER_CLOSED,
-            NetworkCounters.NOBODY,
-            connection.channel().remoteAddress(),
-            "does not read what it is sent");
-        connection.close();
+        closeAsSlow();
       }
+    }
+
+    private void closeAsSlow() {
+      complaints.count(
+          Event.SLOW_READER_CLOSED,
+          NetworkCounters.NOBODY,
+          connection.channel().remoteAddress(),
+          "does not read what it is sent");
+      connection.close();
     }
 
     /** When all clients together hold too much, those go that hold more than their share. */
