@@ -72,6 +72,7 @@
     <jline.version>4.5.0</jline.version>
     <!-- jqwik runs on JUnit Platform 1.x, so JUnit stays on the 5.x line with it. -->
     <jqwik.version>1.9.3</jqwik.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <jsqlparser.version>5.3</jsqlparser.version>
     <junit.version>5.14.4</junit.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -319,6 +320,13 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Nullness annotations. Nothing needs them at run time. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
