@@ -45,6 +45,9 @@
                     <exclude>*:*:*:*:runtime</exclude>
                     <exclude>*:*:*:*:provided</exclude>
                   </excludes>
+                  <includes>
+                    <include>org.jspecify:jspecify:*:*:provided</include>
+                  </includes>
                   <message>The protocol module depends on nothing but the JDK.</message>
                 </bannedDependencies>
               </rules>
