@@ -32,7 +32,10 @@ public final class ViewChain {
         domains.at(view.firstInstance() - 1), view.id(), view.hash(), view.firstInstance());
   }
 
-  /** Whether a vote quorum of the known view says that this one comes after it. */
+  /**
+   * Whether a vote quorum of the known view says that this one comes after it, or the configuration
+   * does for the view of a restore.
+   */
   public boolean isNext(QuorumSystem known, CertifiedView next) {
     View view = next.view();
     if (view.id() != known.view().id() + 1
@@ -40,6 +43,10 @@ public final class ViewChain {
         || view.window() != known.view().window()
         || view.firstInstance() <= known.view().firstInstance()) {
       return false;
+    }
+    View restored = domains.restoredView(view.id());
+    if (restored != null) {
+      return restored.equals(view);
     }
     if (!known.view().byzantine()) {
       return true; // nobody signs, and nobody lies (RULES 4)

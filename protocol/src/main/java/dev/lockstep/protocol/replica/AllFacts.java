@@ -83,7 +83,7 @@ abstract class AllFacts {
     self = config.id();
     View view = config.view();
     genesis = config.genesis();
-    views = new ViewHistory(self, view, rules.quorum());
+    views = new ViewHistory(self, view, rules.quorum(), genesis.domains()::restoredView);
     log = new DecisionLog(genesis.window(), config.budgets().logBytes(), ports.storesDecisions());
     regency = new Regency(self, views);
     out = new Outbox(self, views, ports, ports, regency::installed, log::last);

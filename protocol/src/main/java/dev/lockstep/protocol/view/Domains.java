@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The names of a group in what is signed, one for each of its generations: a group that was given
@@ -20,12 +21,23 @@ public record Domains(Digest founding, List<Restored> restored) {
    *
    * @param after the instance of that state; at least 1, and not below that of the one before
    * @param id random, and so never used before
+   * @param view orders the instances from {@code after + 1} on, without signatures of the view
+   *     before it; null if the group continues in the view of the backup
    */
-  public record Restored(long after, Digest id) {
+  public record Restored(long after, Digest id, @Nullable View view) {
+    /** A restore that keeps the view of the backup. */
+    public Restored(long after, Digest id) {
+      this(after, id, null);
+    }
+
     /** Refuses an instance that is none. */
     public Restored {
       if (after < 1) {
         throw new IllegalArgumentException("after is " + after + " but must be at least 1");
+      }
+      if (view != null && (view.id() < 1 || view.firstInstance() != after + 1)) {
+        throw new IllegalArgumentException(
+            "the view of a restore after instance " + after + " must begin with the next instance");
       }
     }
   }
@@ -61,15 +73,26 @@ public record Domains(Digest founding, List<Restored> restored) {
       if (each.after >= instance) {
         break;
       }
-      name =
-          new Encoder(96)
+      Encoder out =
+          new Encoder(128)
               .label("LOCKSTEP-GENERATION")
               .digest(name)
               .i64(each.after)
-              .digest(each.id)
-              .hash();
+              .digest(each.id);
+      name = (each.view == null ? out : out.digest(each.view.hash())).hash();
     }
     return name;
+  }
+
+  /** The view with this id if a restore installed it, otherwise null (RULES 35). */
+  public @Nullable View restoredView(int id) {
+    for (int i = restored.size() - 1; i >= 0; i--) {
+      View view = restored.get(i).view;
+      if (view != null && view.id() == id) {
+        return view;
+      }
+    }
+    return null;
   }
 
   /** The next generation. */

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.bytes.ReplicatedPart;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
@@ -54,6 +55,9 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
   private final int self;
   private final QuorumRule rule;
 
+  /** The view with an id if a restore installed it, otherwise null. */
+  private final IntFunction<View> restored;
+
   /** Without gaps. The first one is trusted, and never goes. */
   private final List<Known> views = new ArrayList<>();
 
@@ -74,6 +78,16 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
    * @param first a view that this replica trusts without proof
    */
   public ViewHistory(int self, View first, QuorumRule rule) {
+    this(self, first, rule, id -> null);
+  }
+
+  /**
+   * For a group that may have been restored into other members.
+   *
+   * @param restored see {@link Domains#restoredView}
+   */
+  public ViewHistory(int self, View first, QuorumRule rule, IntFunction<View> restored) {
+    this.restored = restored;
     this.self = self;
     this.rule = rule;
     trying = false;
@@ -84,6 +98,7 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
   private ViewHistory(ViewHistory known) {
     self = known.self;
     rule = known.rule;
+    restored = known.restored;
     trying = true;
     views.addAll(known.views);
     decided = known.decided;
@@ -230,6 +245,11 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
   /** Everything up to here is delivered, in order or by taking up the state of others. */
   public void onDelivered(long last) {
     delivered = last;
+    // No operation orders the view of a restore. It counts as decided W instances before it begins.
+    View next = restored.apply(newestDecided().id() + 1);
+    if (next != null && next.firstInstance() <= last + next.window()) {
+      decide(next);
+    }
     if (views.size() > 1) {
       updatePeers();
     }
@@ -239,7 +259,9 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
    * An ordered operation changed the view. Returns false if others have certified another one with
    * its number: then more than f replicas are faulty.
    */
-  public boolean decide(View next) {
+  public boolean decide(View ordered) {
+    // A view that was pending at the backup gives way to the view of the restore.
+    View next = Objects.requireNonNullElse(restored.apply(ordered.id()), ordered);
     if (decided < views.size()) {
       return views.get(decided++).view.equals(next);
     }

@@ -105,7 +105,8 @@ public final class ViewCertifier implements DeliveryListener, Resends {
     CertifiedView found = record.view();
     View before = views.byIdOrNull(found.view().id() - 1);
     if (before != null && views.certified().id() == before.id()) {
-      if (isQuorum(found)) {
+      View restored = genesis.domains().restoredView(found.view().id());
+      if (restored == null ? isQuorum(found) : restored.equals(found.view())) {
         views.certify(found);
         if (given) {
           durable.persist(record);
