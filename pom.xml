@@ -42,6 +42,7 @@
     <module>cli</module>
     <module>system-tests</module>
     <module>apps/sql/tests</module>
+    <module>checks</module>
   </modules>
 
   <properties>

@@ -1,0 +1,104 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.lockstep</groupId>
+    <artifactId>lockstep-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>lockstep-checks</artifactId>
+  <packaging>pom</packaging>
+
+  <name>Lockstep Checks</name>
+  <description>Lint, nullness and API compatibility checks of all modules</description>
+
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <checks.phase>verify</checks.phase>
+    <checks.skip>false</checks.skip>
+    <checks.target>check</checks.target>
+  </properties>
+
+  <!-- The class path of the checks. A module with main sources that none of these depends on is added here. -->
+  <dependencies>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-sql-testkit</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <dependencies>
+          <!-- The last versions of Error Prone and Checkstyle that run on Java 17. -->
+          <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_core</artifactId>
+            <version>2.42.0</version>
+          </dependency>
+          <dependency>
+            <groupId>com.puppycrawl.tools</groupId>
+            <artifactId>checkstyle</artifactId>
+            <version>12.3.1</version>
+          </dependency>
+          <dependency>
+            <groupId>com.uber.nullaway</groupId>
+            <artifactId>nullaway</artifactId>
+            <version>0.14.4</version>
+          </dependency>
+          <dependency>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp</artifactId>
+            <version>0.27.0</version>
+          </dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>checks</id>
+            <phase>${checks.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${checks.skip}</skip>
+              <target>
+                <property name="tools" refid="maven.plugin.classpath"/>
+                <property name="modules" refid="maven.compile.classpath"/>
+                <ant dir="${project.basedir}" target="${checks.target}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- "mvn compile -Dchecks" runs the checks without tests or packaging. -->
+    <profile>
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>checks</name>
+        </property>
+      </activation>
+      <properties>
+        <checks.phase>compile</checks.phase>
+      </properties>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,132 @@
+package dev.lockstep.checks;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+import javassist.bytecode.AccessFlag;
+import javassist.bytecode.AttributeInfo;
+import javassist.bytecode.ClassFile;
+import javassist.bytecode.ExceptionsAttribute;
+import javassist.bytecode.FieldInfo;
+import javassist.bytecode.MethodInfo;
+import javassist.bytecode.SignatureAttribute;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the jar that japicmp compares with: the public types of the API packages and every type
+ * that their signatures expose, without code and without private members. The same classes always
+ * give the same bytes.
+ */
+@NullMarked
+public final class WriteApiBaseline {
+  private static final Pattern OWN_TYPE = Pattern.compile("L(dev/lockstep/[^;<]+)");
+  private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
+
+  private WriteApiBaseline() {}
+
+  /** The arguments are a jar of all classes, the list of API packages, and the jar to write. */
+  public static void main(String[] args) throws IOException {
+    Map<String, ClassFile> classes = read(Path.of(args[0]));
+    List<String> packages = Files.readAllLines(Path.of(args[1]));
+    Deque<String> pending = new ArrayDeque<>();
+    for (ClassFile type : classes.values()) {
+      if (isPublic(type, classes)
+          && packages.stream().anyMatch(name -> type.getName().startsWith(name + "."))) {
+        pending.add(type.getName());
+      }
+    }
+    Map<String, ClassFile> api = new TreeMap<>();
+    while (!pending.isEmpty()) {
+      ClassFile type = classes.get(pending.remove());
+      if (type != null && api.put(type.getName(), type) == null) {
+        strip(type);
+        pending.addAll(exposedBy(type));
+      }
+    }
+    write(api, Path.of(args[2]));
+  }
+
+  private static Map<String, ClassFile> read(Path jar) throws IOException {
+    Map<String, ClassFile> classes = new TreeMap<>();
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry : zip.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
+        ClassFile type = new ClassFile(new DataInputStream(zip.getInputStream(entry)));
+        classes.put(type.getName(), type);
+      }
+    }
+    return classes;
+  }
+
+  /** A nested type is public only if the types that enclose it are. */
+  private static boolean isPublic(@Nullable ClassFile type, Map<String, ClassFile> classes) {
+    if (type == null || !AccessFlag.isPublic(type.getAccessFlags())) {
+      return false;
+    }
+    int nested = type.getName().lastIndexOf('$');
+    return nested < 0 || isPublic(classes.get(type.getName().substring(0, nested)), classes);
+  }
+
+  private static void strip(ClassFile type) {
+    type.getFields()
+        .removeIf(f -> isHidden(f.getAccessFlags()) && !f.getName().equals("serialVersionUID"));
+    type.getMethods().removeIf(method -> isHidden(method.getAccessFlags()));
+    type.getMethods().forEach(MethodInfo::removeCodeAttribute);
+    // Javassist cannot renumber the constants of these when it compacts the constant pool.
+    List.of("BootstrapMethods", "Record", "PermittedSubclasses").forEach(type::removeAttribute);
+    type.compact();
+  }
+
+  private static boolean isHidden(int flags) {
+    return !AccessFlag.isPublic(flags) && !AccessFlag.isProtected(flags);
+  }
+
+  private static List<String> exposedBy(ClassFile type) {
+    List<String> names = new ArrayList<>(List.of(type.getInterfaces()));
+    names.add(type.getSuperclass());
+    StringBuilder signatures =
+        new StringBuilder(generic(type.getAttribute(SignatureAttribute.tag)));
+    for (FieldInfo field : type.getFields()) {
+      signatures.append(field.getDescriptor());
+      signatures.append(generic(field.getAttribute(SignatureAttribute.tag)));
+    }
+    for (MethodInfo method : type.getMethods()) {
+      signatures.append(method.getDescriptor());
+      signatures.append(generic(method.getAttribute(SignatureAttribute.tag)));
+      ExceptionsAttribute thrown = method.getExceptionsAttribute();
+      if (thrown != null) {
+        names.addAll(List.of(thrown.getExceptions()));
+      }
+    }
+    OWN_TYPE.matcher(signatures).results().forEach(m -> names.add(m.group(1).replace('/', '.')));
+    return names;
+  }
+
+  private static String generic(@Nullable AttributeInfo attribute) {
+    return attribute instanceof SignatureAttribute signature ? signature.getSignature() : "";
+  }
+
+  private static void write(Map<String, ClassFile> api, Path jar) throws IOException {
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+      for (ClassFile type : api.values()) {
+        ZipEntry entry = new ZipEntry(type.getName().replace('.', '/') + ".class");
+        entry.setTimeLocal(ENTRY_TIME);
+        zip.putNextEntry(entry);
+        type.write(new DataOutputStream(zip));
+      }
+    }
+  }
+}
