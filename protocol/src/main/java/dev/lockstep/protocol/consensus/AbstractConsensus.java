@@ -105,6 +105,11 @@ abstract class AbstractConsensus implements Consensus {
   }
 
   @Override
+  public final boolean isLocked() {
+    return !lock.isNone();
+  }
+
+  @Override
   public final Digest votedFor() {
     return votedFor;
   }

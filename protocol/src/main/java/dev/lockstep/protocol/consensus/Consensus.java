@@ -77,6 +77,9 @@ public interface Consensus {
   /** Regency of this replica's last first vote here, or -1. */
   long votedIn();
 
+  /** Whether this replica holds a lock here, in any regency: it may have sent an ACCEPT. */
+  boolean isLocked();
+
   /** Digest that it voted for then. */
   Digest votedFor();
 

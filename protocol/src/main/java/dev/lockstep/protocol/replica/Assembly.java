@@ -7,6 +7,7 @@ import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.admission.Admission;
 import dev.lockstep.protocol.replica.admission.LateBodies;
 import dev.lockstep.protocol.replica.admission.LostRequests;
+import dev.lockstep.protocol.replica.admission.ReadBarrier;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.replica.admission.RequestChecks;
 import dev.lockstep.protocol.replica.catchup.DecisionFetcher;
@@ -73,6 +74,7 @@ final class Assembly extends AllFacts {
   final Transfer transfer;
   final Replies replies;
   final LostRequests lost;
+  final ReadBarrier readBarrier;
   final Admission admission;
   final LateBodies lateBodies;
   final ValueFetcher valueFetcher;
@@ -123,6 +125,9 @@ final class Assembly extends AllFacts {
     // The normal phase: a request comes in, is ordered, delivered, answered.
     replies = new Replies(self, views, log, voice, held, ports);
     lost = new LostRequests(out, sessions, replies);
+    readBarrier =
+        new ReadBarrier(
+            clock, out, window, voice, timeouts, held, replies, config.requestBudgets(), ports);
     admission = admission();
     lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();
@@ -320,7 +325,6 @@ final class Assembly extends AllFacts {
         out,
         log,
         window,
-        voice,
         peers,
         regency,
         costs,
@@ -331,8 +335,7 @@ final class Assembly extends AllFacts {
         replies,
         stops,
         new RequestChecks(genesis, views, out, costs, ports, config.budgets().peerBytes()),
-        config.requestBudgets(),
-        ports);
+        readBarrier);
   }
 
   private ValueFetcher valueFetcher() {

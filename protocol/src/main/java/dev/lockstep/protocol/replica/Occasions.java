@@ -23,6 +23,7 @@ final class Occasions {
     life.add(parts.startup);
     life.add(parts.recovery);
     life.add(parts.reads);
+    life.add(parts.readBarrier);
     life.add((DeliveryListener) parts.status);
     life.add(parts.fetcher);
     life.add(parts.checkpoints);

@@ -237,6 +237,7 @@ public final class Replica {
     boolean wasFull = parts.executing.isFull();
     Runnable answer = parts.executing.onExecuted(instance, results);
     parts.checkpoints.onExecuted(instance);
+    parts.readBarrier.release();
     parts.comparison.onExecuted(instance, results);
     if (wasFull && started) {
       touchNext();
@@ -248,7 +249,7 @@ public final class Replica {
   /** The service executed a read on its state as it was. */
   public void onRead(ClientId client, Request request, int replier, ServiceResult result) {
     if (!voice.isHalted()) {
-      parts.admission.onReadDone(request, replier, result);
+      parts.readBarrier.onDone(request, replier, result);
     }
   }
 

@@ -31,4 +31,15 @@ public interface VotingRule {
   default boolean countsFor(Digest voted, Digest wanted) {
     return voted.equals(wanted);
   }
+
+  /**
+   * The instance that a replica must have executed before it answers a read (RULES 29). Whatever
+   * another replica has shown had a quorum of ACCEPTs, and every read quorum meets that one in a
+   * correct replica, which had locked or delivered the instance when the read came (trace F37).
+   *
+   * @param highestLocked the highest undelivered instance with a lock of this replica, or 0
+   */
+  default long readBarrier(long lastDelivered, long highestLocked) {
+    return Math.max(lastDelivered, highestLocked);
+  }
 }

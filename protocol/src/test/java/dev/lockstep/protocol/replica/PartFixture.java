@@ -268,6 +268,12 @@ public final class PartFixture implements Actions {
     public Testimony.Open state;
     public Certificate decision;
     public int resent;
+    public boolean locked;
+
+    @Override
+    public boolean isLocked() {
+      return locked;
+    }
 
     @Override
     public void vote(long regency, Batch batch) {}

@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.scenario;
 
+import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.simulator.machine.Flaw;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.mutant.Mutants;
@@ -21,5 +22,17 @@ final class Broken {
   /** The protocol with a flaw in the ports of its cores. */
   static Variant with(Flaw flaw) {
     return Variant.standard().with(flaw);
+  }
+
+  /** The same without the read barrier, which would hide what the other rule is for. */
+  static Variant withoutReadBarrier(Variant variant) {
+    return variant.with(
+        VotingRule.class,
+        new VotingRule() {
+          @Override
+          public long readBarrier(long lastDelivered, long highestLocked) {
+            return lastDelivered;
+          }
+        });
   }
 }

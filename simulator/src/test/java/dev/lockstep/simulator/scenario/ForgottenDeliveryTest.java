@@ -68,14 +68,15 @@ class ForgottenDeliveryTest {
   @Test
   void theReadWouldMissItIfTheOthersWereNotAsked() {
     play(
-        Broken.with(
-            RestartRule.class,
-            new RestartRule() {
-              @Override
-              public boolean mayRead(VoteSet passed) {
-                return true;
-              }
-            }));
+        Broken.withoutReadBarrier(
+            Broken.with(
+                RestartRule.class,
+                new RestartRule() {
+                  @Override
+                  public boolean mayRead(VoteSet passed) {
+                    return true;
+                  }
+                })));
     cluster.runUntil(read::hasResult, SECOND);
     assertThat(read.result()).isZero();
     assertThatThrownBy(() -> cluster.finish()).isInstanceOf(Violation.class);

@@ -18,12 +18,13 @@ import org.junit.jupiter.api.Test;
  * Trace F6, crash mode with three replicas, in which nobody lies. A writer that took one reply for
  * an answer could be told "done" while the two other replicas have not delivered the write yet; a
  * reader that hears those two then reads the old value. So where reads go to a majority without
- * being ordered, a writer waits for a majority too.
+ * being ordered, a writer waits for a majority too. The two old answers are those of replicas
+ * without the read barrier, as in a group that is being upgraded.
  */
 class OneReplyIsNotEnoughTest {
   @Test
   void theWriterWaitsForAMajorityWhileTwoOldAnswersServeAReader() {
-    writeAtOneAndReadAtTwo(Variant.standard());
+    writeAtOneAndReadAtTwo(Broken.withoutReadBarrier(Variant.standard()));
   }
 
   @Test
@@ -35,7 +36,7 @@ class OneReplyIsNotEnoughTest {
             return 1;
           }
         };
-    Variant mutant = Variant.standard().with(QuorumRule.class, one);
+    Variant mutant = Broken.withoutReadBarrier(Variant.standard().with(QuorumRule.class, one));
     assertThatThrownBy(() -> writeAtOneAndReadAtTwo(mutant)).isInstanceOf(AssertionError.class);
   }
 

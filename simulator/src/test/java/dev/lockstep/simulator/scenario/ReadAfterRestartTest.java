@@ -52,19 +52,20 @@ class ReadAfterRestartTest {
   @Test
   void theReadWouldMissItIfTheyAnsweredAtOnce() {
     play(
-        Broken.with(
-            RestartRule.class,
-            new RestartRule() {
-              @Override
-              public long readsFrom(long highestVoted) {
-                return 0;
-              }
+        Broken.withoutReadBarrier(
+            Broken.with(
+                RestartRule.class,
+                new RestartRule() {
+                  @Override
+                  public long readsFrom(long highestVoted) {
+                    return 0;
+                  }
 
-              @Override
-              public boolean mayRead(VoteSet passed) {
-                return true;
-              }
-            }));
+                  @Override
+                  public boolean mayRead(VoteSet passed) {
+                    return true;
+                  }
+                })));
     assertThat(read.result()).isZero();
     assertThatThrownBy(() -> cluster.finish()).isInstanceOf(Violation.class);
   }

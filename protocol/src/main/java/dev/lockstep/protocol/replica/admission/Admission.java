@@ -7,9 +7,7 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Event;
-import dev.lockstep.protocol.port.Execution;
 import dev.lockstep.protocol.replica.facts.Cost;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
@@ -18,14 +16,12 @@ import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.RequestCarrier;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.facts.Timeouts;
-import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.BodyIntake;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Suspicion;
 import dev.lockstep.protocol.replica.requests.Overdue;
-import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
@@ -38,7 +34,7 @@ import java.util.Set;
 
 /**
  * Lets requests in: from their clients, from peers that vouch for them, as bodies of proposals.
- * What is in waits in the {@link RequestPool}; reads go to the service at once.
+ * What is in waits in the {@link RequestPool}; reads go to the {@link ReadBarrier}.
  */
 public final class Admission implements BodyIntake {
   /** What an answer to a client costs without its result, roughly. */
@@ -48,7 +44,6 @@ public final class Admission implements BodyIntake {
   private final Clock clock;
   private final Outbox out;
   private final Window window;
-  private final Voice voice;
   private final Peers peers;
   private final InventedAnswers answers;
   private final Regency regency;
@@ -60,8 +55,7 @@ public final class Admission implements BodyIntake {
   private final Replies replies;
   private final Suspicion suspicion;
   private final RequestChecks checks;
-  private final Reads reads;
-  private final Execution execution;
+  private final ReadBarrier reads;
 
   public Admission(
       ViewHistory views,
@@ -69,7 +63,6 @@ public final class Admission implements BodyIntake {
       Outbox out,
       DecisionLog log,
       Window window,
-      Voice voice,
       Peers peers,
       Regency regency,
       PeerCosts costs,
@@ -80,13 +73,11 @@ public final class Admission implements BodyIntake {
       Replies replies,
       Suspicion suspicion,
       RequestChecks checks,
-      RequestBudgets budgets,
-      Execution execution) {
+      ReadBarrier reads) {
     this.views = views;
     this.clock = clock;
     this.out = out;
     this.window = window;
-    this.voice = voice;
     this.peers = peers;
     this.regency = regency;
     answers = new InventedAnswers(log, window, regency, pool);
@@ -98,8 +89,7 @@ public final class Admission implements BodyIntake {
     this.replies = replies;
     this.suspicion = suspicion;
     this.checks = checks;
-    reads = new Reads(budgets);
-    this.execution = execution;
+    this.reads = reads;
   }
 
   /**
@@ -115,7 +105,7 @@ public final class Admission implements BodyIntake {
       return;
     }
     if (request.kind() == Request.Kind.UNORDERED) {
-      onRead(request, message.replier());
+      reads.onRead(request, message.replier());
       return;
     }
     // The claim may be a lie, and the group may need what is dropped for it; but nobody needs the
@@ -147,24 +137,6 @@ public final class Admission implements BodyIntake {
       case VOID -> replies.again(request, message.replier());
       case EQUIVOCATION -> out.count(Event.EQUIVOCATING_CLIENT);
     }
-  }
-
-  private void onRead(Request request, int replier) {
-    if (!voice.mayAnswerReads()) {
-      return;
-    }
-    if (reads.begin(request)) {
-      execution.read(request.client(), request, replier);
-    } else {
-      out.count(Event.OVER_BUDGET);
-      replies.refuse(request, replier, Outcome.BUSY);
-    }
-  }
-
-  /** The service executed a read on its state as it was. */
-  public void onReadDone(Request request, int replier, ServiceResult result) {
-    reads.end(request);
-    replies.onRead(request.client(), request, replier, result);
   }
 
   /** A peer vouches for requests; in SIGNED views their signatures speak for themselves. */

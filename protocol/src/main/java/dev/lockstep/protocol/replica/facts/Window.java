@@ -56,6 +56,11 @@ public final class Window {
     return slots.get(instance);
   }
 
+  /** The instance below the window. */
+  public long lastDelivered() {
+    return log.last();
+  }
+
   /** The highest instance that may be voted on: W above the last delivered one. */
   public long horizon() {
     return rule.horizon(log.last(), window);
@@ -167,6 +172,16 @@ public final class Window {
       }
     }
     return 0;
+  }
+
+  /** The instance that must be executed here before a read that arrives now is (RULES 29). */
+  public long readBarrier() {
+    for (Slot slot : slots.descendingMap().values()) {
+      if (slot.consensus.isLocked()) {
+        return rule.readBarrier(log.last(), slot.instance);
+      }
+    }
+    return rule.readBarrier(log.last(), 0);
   }
 
   /** The certificate of a decision, delivered or not, or null. */

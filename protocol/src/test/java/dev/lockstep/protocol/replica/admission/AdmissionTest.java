@@ -31,6 +31,8 @@ class AdmissionTest {
 
   private Admission at(View view) {
     facts = PartFixture.voting(1, view);
+    ReplyCache held = new ReplyCache(view.limits());
+    Replies replies = new Replies(1, facts.views, facts.log, facts.voice, held, facts);
     admission =
         new Admission(
             facts.views,
@@ -38,7 +40,6 @@ class AdmissionTest {
             facts.out,
             facts.log,
             facts.window,
-            facts.voice,
             facts.peers,
             facts.regency,
             facts.costs,
@@ -46,12 +47,19 @@ class AdmissionTest {
             facts.timeouts,
             facts.pool,
             facts.sessions,
-            new Replies(
-                1, facts.views, facts.log, facts.voice, new ReplyCache(view.limits()), facts),
+            replies,
             facts.suspicions::add,
             new RequestChecks(facts.genesis, facts.views, facts.out, facts.costs, facts, 1 << 20),
-            new RequestBudgets(2, 1 << 20, 1, 1),
-            facts);
+            new ReadBarrier(
+                facts.clock,
+                facts.out,
+                facts.window,
+                facts.voice,
+                facts.timeouts,
+                held,
+                replies,
+                new RequestBudgets(2, 1 << 20, 1, 1),
+                facts));
     return admission;
   }
 
