@@ -2,20 +2,26 @@ package dev.lockstep.client;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ViewRules;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.protocol.view.VoteSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -64,23 +70,51 @@ public final class GroupManager {
    * @throws TimeoutException if too few answer
    */
   public View refresh(int seconds) throws InterruptedException, TimeoutException {
+    // A vote quorum meets the quorum that certified any later view in a correct replica.
     KnownGroup group = proxy.loop().group();
     group.forgetAnswers();
-    await(group::isAnswered, seconds, "too few replicas answer");
+    await(() -> isQuorum(view(), group.answered()), seconds, "too few replicas answer");
     return view();
+  }
+
+  private static boolean isQuorum(View view, Set<Integer> replicas) {
+    VoteSet votes = new QuorumSystem(view, QuorumRule.STANDARD).none();
+    replicas.forEach(votes::add);
+    return votes.isVoteQuorum();
+  }
+
+  /**
+   * Asks all members and learners for their view, until enough of them have answered or the time is
+   * over.
+   *
+   * @return the ids of those that answered
+   */
+  public Set<Integer> answering(Predicate<Set<Integer>> enough, int seconds)
+      throws InterruptedException {
+    KnownGroup group = proxy.loop().group();
+    group.forgetAnswers();
+    poll(() -> enough.test(group.answered()), seconds);
+    return group.answered();
   }
 
   /**
    * Changes the group, and waits until the new view is in force.
    *
    * @return the new view
-   * @throws IllegalStateException with the group's own sentence if it refuses
+   * @throws IllegalStateException with the group's own sentence if it refuses, or if a new limit or
+   *     address would not be valid in {@code cluster.yaml}
    * @throws TimeoutException if it is not known what came of it
    */
   public View change(UnaryOperator<ViewChange> change, int seconds)
       throws InterruptedException, TimeoutException {
     refresh(seconds); // others may have changed it
-    ViewChange wanted = change.apply(ViewChange.of(view()));
+    View base = view();
+    ViewChange wanted = change.apply(ViewChange.of(base));
+    try {
+      ViewRules.check(base, wanted);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
     ViewChange.Request request = new ViewChange.Request(wanted, approvals(wanted), words(wanted));
     ViewChange.Result result;
     try {
@@ -131,15 +165,22 @@ public final class GroupManager {
 
   private void await(BooleanSupplier condition, int seconds, String otherwise)
       throws InterruptedException, TimeoutException {
+    if (!poll(condition, seconds)) {
+      throw new TimeoutException(otherwise + " within " + seconds + " s");
+    }
+  }
+
+  private boolean poll(BooleanSupplier condition, int seconds) throws InterruptedException {
     long pause = LOOK_MILLIS;
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > until) {
-        throw new TimeoutException(otherwise + " within " + seconds + " s");
+        return false;
       }
       proxy.loop().look();
       Thread.sleep(pause);
       pause = Math.min(2 * pause, LOOK_MILLIS_MOST);
     }
+    return true;
   }
 }

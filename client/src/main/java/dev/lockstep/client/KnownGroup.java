@@ -61,11 +61,9 @@ final class KnownGroup {
     return ready.get(replica);
   }
 
-  /** Whether so many members have answered since {@link #forgetAnswers} that one is up to date. */
-  boolean isAnswered() {
-    View now = view;
-    long members = now.members().stream().filter(each -> answered.contains(each.replica())).count();
-    return members >= now.size() - now.faults();
+  /** The replicas that have said since {@link #forgetAnswers} that they know no newer view. */
+  Set<Integer> answered() {
+    return Set.copyOf(answered);
   }
 
   void forgetAnswers() {
@@ -108,7 +106,7 @@ final class KnownGroup {
     view = client.view();
   }
 
-  /** The replica said which views it knows. */
+  /** The replica said that it knows no view after the one that it was asked about. */
   void answered(int replica) {
     answered.add(replica);
   }

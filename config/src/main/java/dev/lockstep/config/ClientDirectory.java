@@ -56,7 +56,8 @@ public record ClientDirectory(
           path
               + " holds a certificate that the client authority of "
               + read.cluster()
-              + " did not issue, or that is not in force; 'lockstep client-cert' makes new ones");
+              + " did not issue, or that is not in force; 'lockstep client-cert DIR NAME --renew'"
+              + " renews it");
     }
     return new ClientDirectory(
         path,

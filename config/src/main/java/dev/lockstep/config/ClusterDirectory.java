@@ -144,8 +144,8 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    * @throws IOException with one sentence if the replica's folder is not here
    */
   public void renewTlsKey(int id) throws IOException {
-    ReplicaDirectory replica = ReplicaDirectory.open(replica(id));
-    ReplicaCredentials renewed = replica.credentials().withNewTlsKey();
+    ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(replica(id));
+    ReplicaCredentials renewed = ReplicaCredentials.load(replica.path()).withNewTlsKey();
     renewed.replaceTls(replica.path());
     with(cluster.withTlsPin(id, renewed.tlsPin()));
   }
@@ -380,7 +380,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     return path.resolve(FIRST_CLIENT + "-" + name);
   }
 
-  private ClientAuthority authority() throws IOException {
+  ClientAuthority authority() throws IOException {
     ClientAuthority authority = ClientAuthority.load(path.resolve(AUTHORITY));
     if (!cluster.clientAuthorities().contains(authority.certificate())) {
       throw new ConfigException(

@@ -17,6 +17,7 @@ import java.util.Optional;
  */
 public final class Contact {
   private static final int MOST = 256;
+  private static final int MAX_PORT = 65_535;
 
   private Contact() {}
 
@@ -38,7 +39,8 @@ public final class Contact {
   }
 
   /**
-   * The replica as the view has it.
+   * The replica as the view has it. The view wins wherever it has a value, except for the TLS key:
+   * a view cannot change that, so the configuration wins if it knows the replica.
    *
    * @param configuredOrNull what is known of it besides, for what the view does not say
    * @return empty if nobody says, or the view says nonsense
@@ -50,6 +52,9 @@ public final class Contact {
     }
     try {
       ClusterConfig.Member known = member.key().length() == 0 ? configuredOrNull : withKeys(member);
+      if (configuredOrNull != null && configuredOrNull.signingKey().equals(known.signingKey())) {
+        known = configuredOrNull;
+      }
       return Optional.of(member.address().length() == 0 ? known : moved(known, member.address()));
     } catch (DecodeException | IllegalArgumentException e) {
       return Optional.empty();
@@ -82,11 +87,30 @@ public final class Contact {
 
   private static ClusterConfig.Member moved(ClusterConfig.Member member, Bytes address)
       throws DecodeException {
-    Decoder in = new Decoder(address.array(), CodecLimits.DEFAULTS);
-    int peerPort = in.i32();
-    int clientPort = in.i32();
-    String host = new String(in.bytes(MOST, "host").array(), StandardCharsets.US_ASCII);
-    in.end();
-    return member.at(host, peerPort, clientPort);
+    Address to = Address.decode(address);
+    return member.at(to.host, to.peerPort, to.clientPort);
+  }
+
+  /** Refuses an address at which no replica can be reached, with one sentence. */
+  static void checkAddress(Bytes address) {
+    try {
+      Address decoded = Address.decode(address);
+      Hosts.parse(decoded.host);
+      Rule.range("peer-port", decoded.peerPort, 1, MAX_PORT);
+      Rule.range("client-port", decoded.clientPort, 1, MAX_PORT);
+    } catch (DecodeException e) {
+      throw new IllegalArgumentException("an address must be made by Contact.address", e);
+    }
+  }
+
+  private record Address(int peerPort, int clientPort, String host) {
+    static Address decode(Bytes address) throws DecodeException {
+      Decoder in = new Decoder(address.array(), CodecLimits.DEFAULTS);
+      int peerPort = in.i32();
+      int clientPort = in.i32();
+      String host = new String(in.bytes(MOST, "host").array(), StandardCharsets.US_ASCII);
+      in.end();
+      return new Address(peerPort, clientPort, host);
+    }
   }
 }

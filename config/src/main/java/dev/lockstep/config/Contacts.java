@@ -16,6 +16,7 @@ public final class Contacts {
   private final ClusterTrust trust;
   private final ClusterVerifier verifier;
   private final Map<Integer, ClusterConfig.Member> known = new TreeMap<>();
+  private View followedOrNull;
 
   /**
    * @param trust to be told of new replicas, as {@code verifier} is
@@ -26,19 +27,28 @@ public final class Contacts {
     update(cluster);
   }
 
-  /** The configuration may say anew where somebody is. */
+  /** The configuration may say anew where somebody is, unless the view says it. */
   public void update(ClusterConfig cluster) {
     cluster.everybody().forEach(member -> known.put(member.id(), member));
+    if (followedOrNull != null) {
+      follow(followedOrNull);
+    }
   }
 
   /** Somebody may have joined, or moved; and clients may have been revoked. */
   public void follow(View view) {
+    followedOrNull = view;
     trust.revoke(view.revoked());
     view.everybody()
         .flatMap(each -> Contact.of(each, known.get(each.replica())).stream())
         .forEach(
             member -> {
-              known.put(member.id(), member);
+              ClusterConfig.Member before = known.put(member.id(), member);
+              if (before != null && !before.signingKey().equals(member.signingKey())) {
+                // The file names a replica that never joined, and its id went to another one.
+                trust.remove(before.tlsPin());
+                verifier.remove(member.id());
+              }
               trust.add(member.id(), member.tlsPin());
               verifier.add(member.id(), member.signingKey());
             });

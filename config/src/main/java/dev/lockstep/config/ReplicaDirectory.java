@@ -2,6 +2,7 @@ package dev.lockstep.config;
 
 import dev.lockstep.crypto.ReplicaCredentials;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -22,6 +23,8 @@ public record ReplicaDirectory(
 
   static final String FILE = "replica.yaml";
 
+  private static final String RETIRED = "retired";
+
   /**
    * Reads and checks everything that a replica needs to start.
    *
@@ -29,6 +32,26 @@ public record ReplicaDirectory(
    * @throws IOException with one sentence that names the file and what is wrong
    */
   public static ReplicaDirectory open(Path path) throws IOException {
+    ReplicaDirectory read = openWithoutKeys(path);
+    if (read.isRetired()) {
+      throw new ConfigException(read.retirementNotice());
+    }
+    ReplicaCredentials credentials = ReplicaCredentials.load(path);
+    ClusterConfig.Member member = read.cluster.member(read.settings.id());
+    read.requireSame(member.tlsPin(), credentials.tlsPin(), "tls-pin", "tls-key.pem");
+    read.requireSame(
+        member.signingKey(), credentials.signingPublicKey(), "signing-key", "signing-key.pem");
+    return new ReplicaDirectory(
+        path, read.clusterFile, read.cluster, read.settings, credentials, read.views);
+  }
+
+  /**
+   * Reads everything but the keys, for tools that do not start the replica. This also works on the
+   * folder of a retired replica. {@link #credentials} of the result is null.
+   *
+   * @throws IOException with one sentence that names the file and what is wrong
+   */
+  public static ReplicaDirectory openWithoutKeys(Path path) throws IOException {
     Path file = path.resolve(FILE);
     Folders.require(
         file,
@@ -41,32 +64,51 @@ public record ReplicaDirectory(
     } catch (IllegalArgumentException e) {
       throw new ConfigException(file + ": " + e.getMessage(), e);
     }
-    ReplicaCredentials credentials = ReplicaCredentials.load(path);
-    ClusterConfig.Member member = cluster.member(settings.id());
-    requireSame(member.tlsPin(), credentials.tlsPin(), "tls-pin", path, read, "tls-key.pem");
-    requireSame(
-        member.signingKey(),
-        credentials.signingPublicKey(),
-        "signing-key",
-        path,
-        read,
-        "signing-key.pem");
     RevokedClients revoked = RevokedClients.of(read.cluster().resolveSibling(RevokedClients.FILE));
     KnownViews views = KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE));
     return new ReplicaDirectory(
-        path, read.cluster(), cluster, settings.withRevoked(revoked), credentials, views);
+        path, read.cluster(), cluster, settings.withRevoked(revoked), null, views);
   }
 
-  private static void requireSame(
-      Object published, Object own, String key, Path path, ReplicaFile read, String keyFile)
+  /**
+   * Marks the folder as retired and erases the replica's signing key, because the keys of a quorum
+   * of an old view can mislead clients that missed the changes since. The data stays. To be called
+   * when {@code ServiceReplica.whenRetired()} completes; calling it again does no harm.
+   *
+   * @throws IOException if the key could not be erased
+   */
+  public void retire() throws IOException {
+    try {
+      if (!isRetired()) {
+        DurableFile.write(path.resolve(RETIRED), retirementNotice() + "\n");
+      }
+    } finally { // a full disk must not keep the key alive
+      ReplicaCredentials.eraseSigningKey(path, cluster.member(settings.id()).signingKey());
+    }
+  }
+
+  /** Whether {@link #retire} was called on this folder. */
+  public boolean isRetired() {
+    return Files.exists(path.resolve(RETIRED));
+  }
+
+  /** The sentence that tells an operator why a retired replica does not start. */
+  public String retirementNotice() {
+    return "replica "
+        + settings.id()
+        + " was removed from the group and cannot run again; disable its service, and use"
+        + " 'lockstep view DIR add' for a new replica";
+  }
+
+  private void requireSame(Object published, Object own, String key, String keyFile)
       throws ConfigException {
     if (!published.equals(own)) {
       throw new ConfigException(
           path.resolve(keyFile)
               + " is not the key of replica "
-              + read.settings().id()
+              + settings.id()
               + " in "
-              + read.cluster()
+              + clusterFile
               + " ("
               + key
               + "); both must come from one 'lockstep init'");

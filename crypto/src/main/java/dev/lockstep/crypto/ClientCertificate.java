@@ -5,7 +5,9 @@ import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
+import java.util.List;
 
 /**
  * What an authority says of a client. Public.
@@ -35,6 +37,18 @@ public record ClientCertificate(X509Certificate certificate, Bytes endorsement) 
     if (endorsement.length() > 0) {
       Pem.writePublic(directory.resolve(ENDORSEMENT), Pem.ENDORSEMENT, endorsement.array());
     }
+  }
+
+  /** Writes the files in place of those that are there, each of them atomically. */
+  public void replace(Path directory) throws IOException {
+    Path fresh = Files.createTempDirectory(directory, "renewal");
+    write(fresh);
+    for (String name : List.of(ENDORSEMENT, CERTIFICATE)) {
+      if (Files.exists(fresh.resolve(name))) {
+        Files.move(fresh.resolve(name), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+    Files.delete(fresh);
   }
 
   /**

@@ -37,6 +37,11 @@ public final class ClusterTrust {
     replicas.putIfAbsent(tlsPin, replica);
   }
 
+  /** This TLS key is no replica's after all. */
+  public void remove(Digest tlsPin) {
+    replicas.remove(tlsPin);
+  }
+
   /** These clients may connect no more, nor may clients of these authorities. */
   public void revoke(Collection<Bytes> identities) {
     revoked = Set.copyOf(identities);

@@ -68,6 +68,11 @@ public final class ClusterVerifier implements Verifier {
     replicas.putIfAbsent(replica, provider.ed25519Check(key.toPublicKey()));
   }
 
+  /** The key that was given for this id is not that of the replica which joined under it. */
+  public void remove(int replica) {
+    replicas.remove(replica);
+  }
+
   @Override
   public boolean replica(int replica, byte[] statement, Bytes signature) {
     Check check = replicas.get(replica);

@@ -2,8 +2,12 @@ package dev.lockstep.crypto;
 
 import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -69,6 +73,39 @@ public record ReplicaCredentials(
     Files.delete(directory.resolve(TLS_KEY));
     Files.delete(directory.resolve(TLS_CERTIFICATE));
     writeTls(directory);
+  }
+
+  /**
+   * Overwrites the file of the signing key with zeros and deletes it. A file that is missing or
+   * holds the key of another replica is left alone.
+   *
+   * @param own the public half of the key that is to be erased
+   */
+  public static void eraseSigningKey(Path directory, SigningPublicKey own) throws IOException {
+    Path file = directory.resolve(SIGNING_KEY);
+    if (!Files.exists(file) || holdsAnotherKey(file, own)) {
+      return;
+    }
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      ByteBuffer zeros = ByteBuffer.allocate(Math.toIntExact(channel.size()));
+      while (zeros.hasRemaining()) {
+        channel.write(zeros);
+      }
+      channel.force(true);
+    } catch (AccessDeniedException e) {
+      if (Files.isSymbolicLink(file)) {
+        throw e; // deleting the link would only hide the key
+      }
+    }
+    Files.delete(file);
+  }
+
+  private static boolean holdsAnotherKey(Path file, SigningPublicKey own) {
+    try {
+      return !own.equals(SigningPublicKey.of((EdECPrivateKey) Pem.readPrivateKey(file, "Ed25519")));
+    } catch (IOException e) {
+      return Files.isSymbolicLink(file); // a file of its own may be half overwritten
+    }
   }
 
   /**

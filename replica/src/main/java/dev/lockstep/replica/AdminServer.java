@@ -23,6 +23,7 @@ final class AdminServer implements AutoCloseable {
 
   private final AdminHttp server;
   private final Supplier<ReplicaStatus> status;
+  private final Supplier<GroupStanding> group;
   private final Supplier<String> metrics;
 
   /**
@@ -36,9 +37,11 @@ final class AdminServer implements AutoCloseable {
       InetSocketAddress address,
       Collection<String> hosts,
       Supplier<ReplicaStatus> status,
+      Supplier<GroupStanding> group,
       Supplier<String> metrics)
       throws IOException {
     this.status = status;
+    this.group = group;
     this.metrics = metrics;
     server = new AdminHttp(failStop.threads(name), failStop::failed, address, hosts, this::page);
   }
@@ -111,6 +114,9 @@ final class AdminServer implements AutoCloseable {
     }
     now.connected().forEach(json.putArray("connected")::add);
     now.alsoLost().forEach(json.putArray("alsoLost")::add);
+    if (now.isLive()) {
+      group.get().addTo(json);
+    }
     return new AdminHttp.Answer(200, "application/json", text(json));
   }
 

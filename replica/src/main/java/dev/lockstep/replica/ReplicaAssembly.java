@@ -269,6 +269,7 @@ final class ReplicaAssembly {
                 new InetSocketAddress(settings.adminHost(), settings.adminPort()),
                 List.of(settings.adminHost(), cluster.member(self).host()),
                 status::ask,
+                status::group,
                 metrics::scrape);
         admin.bindTo(metrics.registry());
       }

@@ -15,7 +15,8 @@ import java.util.List;
  * @param lag instances by which at least one correct replica is ahead
  * @param pendingRequests authentic requests that wait for their delivery
  * @param connected replicas to which there is a channel
- * @param needed how many others must be in reach for the group to go on without the f slowest
+ * @param needed how many others must be connected for a vote quorum, given the weights of those
+ *     that are
  * @param hasRightClock whether its clock agrees with those of the others; else it does not propose
  * @param clockRemarkOrNull what is wrong with its clock or the group's time, as a sentence
  * @param service the class of what is replicated
@@ -46,9 +47,12 @@ public record ReplicaStatus(
     List<Integer> alsoLost,
     TransferStatus transfer) {
 
+  /** The lag, in instances, from which a replica is not ready. */
+  static final long FAR_BEHIND = 1000;
+
   /** What a replica does. */
   public enum State {
-    /** Takes part. */
+    /** Takes part: votes if it is a member, follows if it is a learner of the view. */
     RUNNING,
     /** Waits for a leader: between STOP and SYNC. */
     CHANGING_LEADER,
@@ -69,6 +73,9 @@ public record ReplicaStatus(
    * Whether it takes part, with enough others in reach and a right clock, and is not far behind.
    */
   public boolean isHealthy() {
-    return state == State.RUNNING && hasRightClock && lag < 1000 && connected.size() >= needed;
+    return state == State.RUNNING
+        && hasRightClock
+        && lag < FAR_BEHIND
+        && connected.size() >= needed;
   }
 }

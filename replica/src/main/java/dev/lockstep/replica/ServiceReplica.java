@@ -250,6 +250,9 @@ public final class ServiceReplica implements AutoCloseable {
   /**
    * Completes when it was removed from the group and the others have all that they need of it. It
    * may be closed then; as long as it is not, it tells clients who ask where the group is now.
+   *
+   * <p>Destroy its signing key then, with {@link dev.lockstep.config.ReplicaDirectory#retire} if it
+   * is in a folder: the keys of a quorum of an old view can mislead clients that missed the change.
    */
   public CompletableFuture<Void> whenRetired() {
     return parts.retired().copy();

@@ -20,7 +20,7 @@ final class StatusReport {
   private static final long WAIT_MILLIS = 2_000;
 
   private final int self;
-  private final String cluster;
+  private final ClusterConfig cluster;
   private final Durability durability;
   private final String service;
   private final ProtocolLoop protocol;
@@ -36,7 +36,7 @@ final class StatusReport {
       ClientRoutes clients,
       FailStop failStop) {
     this.self = self;
-    this.cluster = cluster.id();
+    this.cluster = cluster;
     this.failStop = failStop;
     this.durability = durability;
     this.service = service;
@@ -58,6 +58,40 @@ final class StatusReport {
       LOG.warn("replica {}: no status: {}", self, e.toString());
       return stopped("its protocol thread does not answer");
     }
+  }
+
+  /** The group as this replica sees it; nobody is available if the protocol thread is silent. */
+  GroupStanding group() {
+    try {
+      return protocol.loop().submit(this::groupNow).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException | RuntimeException e) {
+      LOG.debug("replica {}: no status of the group: {}", self, e.toString());
+    }
+    return new GroupStanding(self, cluster, view(), List.of());
+  }
+
+  /** The view that orders the next instance here. */
+  View view() {
+    return protocol.status().view();
+  }
+
+  private GroupStanding groupNow() {
+    Replica core = protocol.runningOrNull();
+    if (core == null) {
+      return new GroupStanding(self, cluster, view(), List.of());
+    }
+    View view = core.status().view();
+    long recent = core.inspect().highestHeard() - ReplicaStatus.FAR_BEHIND;
+    long needed = Math.max(recent, view.firstInstance() - 1);
+    return new GroupStanding(
+        self,
+        cluster,
+        view,
+        protocol.connected().stream()
+            .filter(peer -> view.contains(peer) && core.inspect().hasReached(peer, needed))
+            .toList());
   }
 
   private ReplicaStatus now() {
@@ -94,10 +128,12 @@ final class StatusReport {
     return status(ReplicaStatus.State.STOPPED, reason, nothing, -1, 0, 0, List.of());
   }
 
-  private static ReplicaStatus.State state(CoreStatus core) {
+  private ReplicaStatus.State state(CoreStatus core) {
+    // A learner of the view never votes, so it has no votes to recover.
+    boolean standby = !core.view().contains(self) && core.view().anyOrNull(self) != null;
     if (core.transfer().phase() != TransferStatus.Phase.NONE) {
       return ReplicaStatus.State.TRANSFERRING;
-    } else if (core.isLearner()) {
+    } else if (standby ? core.isTentative() : core.isLearner()) {
       return ReplicaStatus.State.LEARNING;
     }
     return core.isSynced() ? ReplicaStatus.State.RUNNING : ReplicaStatus.State.CHANGING_LEADER;
@@ -112,9 +148,10 @@ final class StatusReport {
       int connectedClients,
       List<Integer> alsoLost) {
     View view = core.view();
+    List<Integer> connected = protocol.connected();
     return new ReplicaStatus(
         self,
-        cluster,
+        cluster.id(),
         state,
         stopReason,
         view.id(),
@@ -124,8 +161,8 @@ final class StatusReport {
         core.lastDelivered(),
         lag,
         core.pendingRequests(),
-        protocol.connected(),
-        view.size() - view.faults() - 1,
+        connected,
+        GroupStanding.connectionsNeeded(self, view, connected),
         connectedClients,
         durability.name().toLowerCase(Locale.ROOT),
         core.hasRightClock(),

@@ -95,7 +95,8 @@ final class Upkeep {
   /** Each of them says so, since each might be the one that somebody looks at. */
   private void lookForLosses() {
     List<Integer> others = status.ask().alsoLost();
-    boolean tooMany = others.size() + 1 > cluster.faults();
+    int faults = status.view().faults();
+    boolean tooMany = others.size() + 1 > faults;
     lost = tooMany && !others.isEmpty() ? lost + 1 : 0;
     if (lost == LOOKS) {
       LOG.error(
@@ -104,7 +105,7 @@ final class Upkeep {
               + " and put that back; else restore a backup on all (lockstep restore --help)",
           self,
           others,
-          cluster.faults());
+          faults);
     }
   }
 

@@ -31,6 +31,16 @@ public final class Inspection {
     return parts.recovery.isAsking(other);
   }
 
+  /**
+   * Whether a peer has reported recently that it has delivered the instance, and not that it is
+   * recovering its votes.
+   */
+  public boolean hasReached(int peer, long instance) {
+    return parts.peers.isFresh(peer)
+        && parts.peers.lastDelivered(peer) >= instance
+        && !parts.peers.isLearning(peer);
+  }
+
   /** Number of requests held on the word of a peer alone. */
   public int sponsoredRequests(int peer) {
     return parts.pool.sponsoredBy(peer);

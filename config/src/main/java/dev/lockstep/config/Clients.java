@@ -1,0 +1,109 @@
+package dev.lockstep.config;
+
+import dev.lockstep.crypto.ClientCertificate;
+import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.crypto.ClusterTrust;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps the clients in a cluster's folder able to connect. */
+@NullMarked
+public final class Clients {
+  private static final String FIRST = "client";
+  private static final Duration TEMPORARY = Duration.ofDays(1);
+
+  private Clients() {}
+
+  /** The folder of a client; the name {@code client} means the one that {@code init} made. */
+  public static Path folder(ClusterDirectory directory, String name) {
+    Path named = directory.client(name);
+    return name.equals(FIRST) && !Files.exists(named) ? directory.firstClient() : named;
+  }
+
+  /**
+   * Replaces the certificate of a client with one from the current authority. The key stays, and
+   * with it the identity; the private key need not be here.
+   *
+   * @throws IOException with one sentence if the client's certificate or the authority is not here
+   */
+  public static ClientCertificate renew(ClusterDirectory directory, String name, Duration life)
+      throws IOException {
+    if (directory.cluster().isOpen()) {
+      throw new ConfigException(
+          directory.clusterFile() + " is open to everybody, so certificates do not expire");
+    }
+    Path folder = folder(directory, name);
+    if (!ClusterConfig.NAME.matcher(name).matches() || !Files.isDirectory(folder)) {
+      throw new ConfigException("there is no folder " + folder + " with a certificate to renew");
+    }
+    ClientCertificate old = ClientCertificate.load(folder);
+    if (isRevoked(directory, old)) {
+      throw new ConfigException(
+          "client " + name + " is revoked, and would stay so; make a new one under another name");
+    }
+    ClientCertificate renewed =
+        directory
+            .authority()
+            .certify(
+                directory.cluster().clusterDigest(), name, old.certificate().getPublicKey(), life);
+    renewed.replace(folder);
+    return renewed;
+  }
+
+  /**
+   * A client through which the group can be managed. That is the first client. If it is missing,
+   * expired or revoked, it is a temporary one, which is not written to any file.
+   *
+   * @throws IOException with one sentence if a temporary one is needed and cannot be certified
+   */
+  public static ClientDirectory forManagement(ClusterDirectory directory) throws IOException {
+    String problem;
+    try {
+      ClientDirectory first = ClientDirectory.open(directory.firstClient());
+      if (!isRevoked(directory, first.credentials().certified())
+          && isAdmitted(directory, first.credentials())) {
+        return first;
+      }
+      problem = first.path() + " is revoked";
+    } catch (IOException e) {
+      problem = String.valueOf(e.getMessage());
+    }
+    ClusterConfig cluster = directory.cluster();
+    ClientCredentials temporary;
+    try {
+      temporary =
+          cluster.isOpen()
+              ? ClientCredentials.selfSigned("manager")
+              : directory.authority().issue(cluster.clusterDigest(), "manager", TEMPORARY);
+    } catch (IOException e) {
+      throw new ConfigException(problem, e);
+    }
+    if (!isAdmitted(directory, temporary)) {
+      throw new ConfigException(
+          "the client authority is revoked; make a new one with 'lockstep client-authority'");
+    }
+    return new ClientDirectory(
+        directory.path(),
+        directory.clusterFile(),
+        cluster,
+        ClientSettings.defaults(),
+        temporary,
+        directory.views());
+  }
+
+  private static boolean isRevoked(ClusterDirectory directory, ClientCertificate client)
+      throws IOException {
+    return directory.view().revoked().contains(client.id().bytes())
+        || RevokedClients.of(directory.path().resolve(RevokedClients.FILE)).contains(client.id());
+  }
+
+  private static boolean isAdmitted(ClusterDirectory directory, ClientCredentials client) {
+    ClusterTrust trust = directory.cluster().trust();
+    trust.revoke(directory.view().revoked());
+    return trust.isClient(new X509Certificate[] {client.certificate()});
+  }
+}

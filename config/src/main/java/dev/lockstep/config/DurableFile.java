@@ -1,0 +1,32 @@
+package dev.lockstep.config;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.NullMarked;
+
+/** Writes small files so that a crash leaves either the old content or the new one. */
+@NullMarked
+final class DurableFile {
+  private DurableFile() {}
+
+  static void write(Path file, String text) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+    Files.writeString(
+        temporary,
+        text,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.SYNC);
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    // Only POSIX systems can open a directory to sync the new name.
+    if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      try (FileChannel folder = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
+        folder.force(true);
+      }
+    }
+  }
+}
