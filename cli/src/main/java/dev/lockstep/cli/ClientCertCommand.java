@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
@@ -52,6 +53,13 @@ final class ClientCertCommand implements Callable<Integer> {
       description = "How long the client may connect (default: ${DEFAULT-VALUE}).")
   private int days;
 
+  @Option(
+      names = "--renew",
+      description =
+          "Give an existing client a new certificate. Its key and identity stay. The name 'client'"
+              + " means the first client.")
+  private boolean renew;
+
   @Option(names = "--json", description = "Print one JSON object that says what was made.")
   private boolean json;
 
@@ -68,11 +76,18 @@ final class ClientCertCommand implements Callable<Integer> {
     }
     ClusterDirectory cluster = folder.open();
     Duration life = Duration.ofDays(days);
-    ClientId id =
-        request == null
-            ? cluster.issueClient(name, life).credentials().id()
-            : cluster.certifyClient(name, life, request).id();
-    Path made = cluster.client(name);
+    ClientId id;
+    if (renew && request != null) {
+      throw new ParameterException(
+          spec.commandLine(), "--renew keeps the client's key, so it does not go with --csr");
+    } else if (renew) {
+      id = Clients.renew(cluster, name, life).id();
+    } else if (request == null) {
+      id = cluster.issueClient(name, life).credentials().id();
+    } else {
+      id = cluster.certifyClient(name, life, request).id();
+    }
+    Path made = Clients.folder(cluster, name);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       Map<String, Object> summary = new LinkedHashMap<>();

@@ -3,34 +3,38 @@ package dev.lockstep.cli;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.ClientSettings;
+import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
-import dev.lockstep.config.Durability;
-import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.client.ClientConfig.Timing;
+import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
-import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** What the subcommands of {@link ViewCommand} do to a group, and what they say while they do. */
 final class GroupSession implements AutoCloseable {
-  private static final int FIRST_PORT = 7000;
-  private static final int PORTS_PER_REPLICA = 10;
-  private static final int PROGRESS_SECONDS = 5;
+  /** How long replicas that are up get to show it, once a quorum has answered. */
+  private static final int ANSWER_SECONDS = 10;
 
   private final PrintWriter out;
   private final int timeoutSeconds;
   private final ServiceProxy proxy;
   private final GroupManager manager;
+  private final List<ManagerKey> keys;
+  private final DialWarnings dialWarnings = new DialWarnings();
   private ClusterDirectory directory;
 
   /**
@@ -49,18 +53,21 @@ final class GroupSession implements AutoCloseable {
           directory.clusterFile()
               + " names no managers: the replicas of this group were settled when it was made");
     }
-    List<ManagerKey> keys = directory.managerKeys();
-    ClientDirectory client = ClientDirectory.open(directory.firstClient());
+    keys = directory.managerKeys();
+    ClientDirectory client = Clients.forManagement(directory);
+    Timing timing =
+        client.settings().timing().withCallTimeout(TimeUnit.SECONDS.toMicros(timeoutSeconds));
+    dialWarnings.hide();
     proxy =
         ServiceProxy.builder(client.cluster(), client.credentials())
-            .settings(client.settings())
+            .settings(new ClientSettings(timing, client.settings().queuedCalls()))
             .views(client.views())
             .build();
     manager = new GroupManager(directory.cluster(), proxy, keys);
     try {
       manager.refresh(timeoutSeconds);
     } catch (TimeoutException e) {
-      proxy.close();
+      close();
       throw new CommandFailure(
           "too few replicas answer to say who the group is. See 'lockstep status'");
     }
@@ -69,6 +76,7 @@ final class GroupSession implements AutoCloseable {
   @Override
   public void close() {
     proxy.close();
+    dialWarnings.show();
   }
 
   GroupManager manager() {
@@ -80,8 +88,69 @@ final class GroupSession implements AutoCloseable {
     return Contact.of(member, directory.cluster());
   }
 
+  /** The cluster's folder, with the views that the group has shown by now. */
+  ClusterDirectory directory() {
+    return new ClusterDirectory(
+        directory.path(), directory.cluster(), KnownViews.of(manager.chain()));
+  }
+
+  /** {@code cluster.yaml} was written. */
+  void changed(ClusterDirectory written) {
+    directory = written;
+  }
+
+  int timeoutSeconds() {
+    return timeoutSeconds;
+  }
+
+  /** Whether the replica was in an earlier view and is not in the current one. */
+  boolean wasRemoved(int id) {
+    return manager.view().anyOrNull(id) == null
+        && (directory.cluster().view().contains(id)
+            || manager.chain().stream().anyMatch(each -> each.view().anyOrNull(id) != null));
+  }
+
+  /** Refuses a change before anything is prepared for it that the group would not accept. */
+  void requireManagerKey() {
+    List<Bytes> managers = manager.view().managers().keys();
+    if (keys.stream().map(ManagerKey::publicKey).noneMatch(managers::contains)) {
+      throw new CommandFailure(
+          "changing the group needs a manager's key in "
+              + directory.path().resolve("manager").resolve("key.pem"));
+    }
+  }
+
+  /** Refuses a view that could not order anything now, since no further change could undo it. */
+  private void requireOperable(UnaryOperator<ViewChange> change) throws InterruptedException {
+    View base = manager.view();
+    ViewChange wanted = change.apply(ViewChange.of(base));
+    View next;
+    try {
+      next = ViewChangeRule.STANDARD.next(wanted, base, base.firstInstance(), 0);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure("the group refuses: " + e.getMessage());
+    }
+    int leader = wanted.leader();
+    Predicate<Set<Integer>> canLead = up -> leader == ViewChange.SAME || up.contains(leader);
+    Set<Integer> up =
+        manager.answering(
+            canLead.and(replicas -> Quorum.isFormed(next, replicas)),
+            Math.min(timeoutSeconds, ANSWER_SECONDS));
+    if (!Quorum.isFormed(next, up)) {
+      throw new CommandFailure(
+          "nothing was changed: replicas "
+              + Quorum.membersWithout(next, up)
+              + " do not answer, and without them the new view would have no quorum");
+    }
+    if (!canLead.test(up)) {
+      throw new CommandFailure("nothing was changed: replica " + leader + " does not answer");
+    }
+  }
+
   /** Has the group changed, and says what it is then. */
   void change(UnaryOperator<ViewChange> change) throws InterruptedException {
+    requireManagerKey();
+    requireOperable(change);
     View now;
     try {
       now = manager.change(change, timeoutSeconds);
@@ -104,145 +173,48 @@ final class GroupSession implements AutoCloseable {
   }
 
   /**
-   * Makes the folder of a replica that there never was.
-   *
-   * @param hostOrNull where it will run; null for where the replicas on this machine do
-   * @param basePort of its ports; 0 for the next free ones
-   */
-  int make(String hostOrNull, int basePort) throws IOException {
-    List<ClusterConfig.Member> all = new ArrayList<>(directory.cluster().everybody().toList());
-    manager.chain().stream()
-        .flatMap(each -> each.view().everybody())
-        .forEach(member -> all.add(contact(member)));
-    int id = all.stream().mapToInt(ClusterConfig.Member::id).max().orElse(-1) + 1;
-    String host = hostOrNull == null ? all.get(0).host() : hostOrNull;
-    int port =
-        basePort > 0
-            ? basePort
-            : all.stream()
-                    .filter(member -> member.host().equals(host))
-                    .mapToInt(ClusterConfig.Member::peerPort)
-                    .max()
-                    .orElse(FIRST_PORT - PORTS_PER_REPLICA)
-                + PORTS_PER_REPLICA;
-    try {
-      directory = directory.addReplica(id, host, port, durability(), ReplicaLog::create);
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailure(e.getMessage());
-    }
-    say("Replica %d: its folder is %s/", id, directory.replica(id));
-    return id;
-  }
-
-  private Durability durability() throws IOException {
-    List<Path> others = directory.replicas();
-    return others.isEmpty()
-        ? Durability.DURABLE
-        : ReplicaDirectory.open(others.get(0)).settings().durability();
-  }
-
-  /**
-   * Everybody looks for the replica at another place from now on, and {@code cluster.yaml} says so.
+   * Everybody looks for the replica at another place from now on. {@code cluster.yaml} is written
+   * only when the group has decided that.
    *
    * @param hostOrNull null for where it is
    * @param basePort the port for peers; the next one is for clients
    */
   void move(int id, String hostOrNull, int basePort) throws IOException, InterruptedException {
-    ClusterConfig.Member old = contact(manager.view().anyOrNull(id));
-    String host = hostOrNull == null ? old.host() : hostOrNull;
-    ClusterConfig.Member moved;
+    ClusterConfig changed;
     try {
-      ClusterConfig changed = directory.cluster().withAddress(id, host, basePort, basePort + 1);
-      moved = changed.member(id);
-      directory = directory.with(changed);
+      changed = withAddressesOfView();
+      String host = hostOrNull == null ? changed.member(id).host() : hostOrNull;
+      changed = changed.withAddress(id, host, basePort, basePort + 1);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(e.getMessage());
     }
-    change(now -> now.withAddress(id, Contact.address(moved)));
+    Bytes address = Contact.address(changed.member(id));
+    change(now -> now.withAddress(id, address));
+    directory = directory.with(changed);
+    say(
+        "Start replica %d with the new %s. On another machine, check 'bind' in its replica.yaml.",
+        id, directory.clusterFile());
   }
 
-  /** A replica whose folder is made follows the group from now on. */
-  void follow(int id) throws InterruptedException {
-    if (manager.view().anyOrNull(id) == null) {
-      ClusterConfig.Member joiner = directory.cluster().member(id);
-      change(now -> now.withLearner(Contact.toView(joiner)));
+  /** The configuration, with the replicas and addresses that it has missed. */
+  ClusterConfig withAddressesOfView() {
+    ClusterConfig cluster = directory.cluster();
+    for (View.Member member : manager.view().everybody().toList()) {
+      ClusterConfig.Member now = contact(member);
+      cluster =
+          cluster.everybody().anyMatch(each -> each.id() == now.id())
+              ? cluster.withAddress(now.id(), now.host(), now.peerPort(), now.clientPort())
+              : cluster.withJoined(now);
     }
+    return cluster;
   }
 
-  /**
-   * Starts it here.
-   *
-   * @param service the options that say what the group runs
-   */
-  void start(int id, List<String> service) throws IOException {
-    LocalReplica replica = new LocalReplica(ReplicaDirectory.open(directory.replica(id)));
-    if (replica.process().isPresent()) {
-      return;
-    }
-    List<String> arguments = new ArrayList<>(List.of("replica", replica.folder().toString()));
-    arguments.addAll(service);
-    say("Replica %d: started as process %d", id, replica.start(arguments).pid());
-  }
-
-  /** A learner that has the state gets a vote. */
-  void promote(int id) throws InterruptedException {
-    View.Member joiner = manager.view().anyOrNull(id);
-    change(now -> now.withMember(joiner));
-  }
-
-  /** Refuses to let a replica join that runs something else than those which are here. */
-  void requireSame(ServiceOptions service) throws IOException {
-    for (Path folder : directory.replicas()) {
-      LocalReplica.Answer answer = new LocalReplica(ReplicaDirectory.open(folder)).ask();
-      if (answer.statusOrNull() != null && !answer.service().equals(service.className())) {
-        throw new IOException(
-            "the group runs "
-                + answer.service()
-                + ", not "
-                + service.className()
-                + ": say --service");
-      }
-    }
-  }
-
-  /** Waits until a learner has the state of the group. */
-  void awaitReady(int id) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + timeoutSeconds * 1_000_000_000L;
-    while (true) {
-      try {
-        manager.awaitReady(id, PROGRESS_SECONDS);
-        say("Replica %d: has the state", id);
-        return;
-      } catch (TimeoutException e) {
-        if (System.nanoTime() > deadline) {
-          throw new CommandFailure(
-              "replica "
-                  + id
-                  + " has not caught up after "
-                  + timeoutSeconds
-                  + " s. It goes on as a learner; make it a member later with 'lockstep view DIR"
-                  + " promote "
-                  + id
-                  + "'");
-        }
-        say("Replica %d: %s", id, progress(id));
-      }
-    }
-  }
-
-  private String progress(int id) throws IOException {
-    Path folder = directory.replica(id);
-    if (!Files.isDirectory(folder)) {
-      return "catches up";
-    }
-    LocalReplica.Answer answer = new LocalReplica(ReplicaDirectory.open(folder)).ask();
-    if (answer.statusOrNull() == null) {
-      return "does not answer yet; its log is " + folder.resolve("replica.log");
-    }
-    return "at instance "
-        + answer.statusOrNull().path("lastDelivered").asLong()
-        + ", behind by "
-        + answer.statusOrNull().path("lag").asText("?");
+  /** Says what becomes of the signing key of a replica that was removed. */
+  void sayRemoved(int id) {
+    say(
+        "Replica %d erases its signing-key.pem when it learns that it was removed. If it is down,"
+            + " destroy that file yourself. Destroy all copies too.",
+        id);
   }
 
   void say(String format, Object... values) {

@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Hosts;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
@@ -67,6 +68,7 @@ final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--host-list",
       paramLabel = "HOST",
+      converter = HostConverter.class,
       split = ",",
       description = "Names or addresses of the replicas' machines (default: all on this one).")
   private List<String> hosts;
@@ -157,6 +159,13 @@ final class InitCommand implements Callable<Integer> {
       }
     }
     List<ClusterConfig.Member> members = ClusterDirectory.members(join);
+    for (ClusterConfig.Member member : members) {
+      try {
+        Hosts.parse(member.host());
+      } catch (IllegalArgumentException e) {
+        throw bad("replica " + member.id() + ": " + e.getMessage());
+      }
+    }
     ClusterKeys keys = ClusterKeys.generate(0);
     return ClusterDirectory.join(
         directory,

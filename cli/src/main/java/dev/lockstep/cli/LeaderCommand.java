@@ -8,6 +8,7 @@ import java.io.Writer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,6 +28,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class LeaderCommand implements Runnable {
+  private static final int POLL_MILLIS = 50;
+
   @Mixin private ClusterArgument folder;
 
   @Spec private CommandSpec spec;
@@ -68,9 +71,10 @@ final class LeaderCommand implements Runnable {
     ClusterDirectory directory = folder.open();
     PrintWriter progress = new PrintWriter(Writer.nullWriter());
     try (GroupSession group = new GroupSession(directory, progress, timeout)) {
-      int leader = id == null ? next(directory, group.manager().view()) : id;
+      int leader = id == null ? next(group.directory(), group.manager().view()) : id;
       group.change(now -> now.withLeader(leader));
       View view = group.manager().view();
+      awaitLead(group.directory(), leader, timeout);
       if (json) {
         Map<String, Object> result = new LinkedHashMap<>();
         result.put("leader", leader);
@@ -82,6 +86,24 @@ final class LeaderCommand implements Runnable {
         out.flush();
       }
       return 0;
+    }
+  }
+
+  /** Waits until the replicas here that take part, if there are any, follow the new leader. */
+  private static void awaitLead(ClusterDirectory directory, int leader, int seconds)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    for (LocalReplica replica : LocalReplicas.ifAny(directory)) {
+      LocalReplica.Answer answer = replica.ask();
+      while (answer.isHealthy() && answer.statusOrNull().path("leader").asInt() != leader) {
+        if (System.nanoTime() > deadline) {
+          throw new CommandFailure(
+              "the view names replica %d, but replica %s leads now. See 'lockstep status'"
+                  .formatted(leader, answer.statusOrNull().path("leader").asText()));
+        }
+        Thread.sleep(POLL_MILLIS);
+        answer = replica.ask();
+      }
     }
   }
 

@@ -6,18 +6,19 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.ReplicaLog;
-import java.io.File;
+import dev.lockstep.storage.StateCopy;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.management.ManagementFactory;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,18 +28,62 @@ public final class LocalReplica {
   private static final String LOG_FILE = "replica.log";
   private static final int ANSWER_MILLIS = 2_000;
 
-  private static final Path SETSID = Path.of("/usr/bin/setsid");
+  /** Tests replace it to run many groups in one JVM. */
+  static volatile Launcher launcher = new ProcessLauncher();
 
   private final Path folder;
+  private final ReplicaDirectory directory;
   private final String cluster;
   private final ReplicaSettings settings;
   private final PidFile pidFile;
 
+  /** Where the output of the process begins that this object started. */
+  private long logStart;
+
   LocalReplica(ReplicaDirectory directory) {
+    this.directory = directory;
     folder = directory.path();
     cluster = directory.cluster().id();
     settings = directory.settings();
     pidFile = new PidFile(folder.resolve(PID_FILE));
+  }
+
+  /** The replica in a folder. Its keys are not read. */
+  static LocalReplica in(Path folder) throws IOException {
+    return new LocalReplica(ReplicaDirectory.openWithoutKeys(folder));
+  }
+
+  ReplicaDirectory directory() {
+    return directory;
+  }
+
+  /** Whether it was removed from the group and has stopped for good, or is about to. */
+  boolean isRetired() {
+    return directory.isRetired();
+  }
+
+  /** The service that is recorded with its data, else the one that it is running now. */
+  Optional<ServiceRecord> service() throws IOException {
+    Optional<ServiceRecord> recorded =
+        settings.data().isEmpty() ? Optional.empty() : ServiceRecord.read(settings.data().get());
+    if (recorded.isPresent()) {
+      return recorded;
+    }
+    Answer answer = ask();
+    return answer.statusOrNull() == null
+        ? Optional.empty()
+        : Optional.of(new ServiceRecord(answer.service(), ""));
+  }
+
+  /** Whether it is one of the first members, and as {@code init} made it. Lost data is not new. */
+  boolean isNew() throws IOException {
+    View first = directory.cluster().view();
+    if (!first.contains(id()) || !directory.views().chain().isEmpty()) {
+      return false;
+    }
+    return settings.data().isEmpty()
+        || new LogReader(settings.data().get(), first.codecLimits()).header() != null
+            && StateCopy.isUnused(settings.data().get());
   }
 
   /** Its number. */
@@ -52,7 +97,7 @@ public final class LocalReplica {
 
   /** The running process that was started from here. */
   Optional<ProcessHandle> process() throws IOException {
-    return pidFile.process();
+    return launcher.process(this);
   }
 
   /** Whether some process works on its data, whoever started that. */
@@ -66,38 +111,17 @@ public final class LocalReplica {
   }
 
   /**
-   * Starts it, with the Java and the Java options of this process. It does not end with this
-   * process or its terminal. What it prints goes to its log.
+   * Starts it in the background.
    *
    * @param arguments of the {@code lockstep} command that runs it
    */
   ProcessHandle start(List<String> arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    if (Files.isExecutable(SETSID)) {
-      command.add(SETSID.toString());
-    }
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    String classPath = System.getProperty("java.class.path");
-    if (classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator)) {
-      command.addAll(List.of("-jar", Path.of(classPath).toAbsolutePath().toString()));
-    } else {
-      command.addAll(List.of("-cp", classPath, Main.class.getName()));
-    }
-    command.addAll(arguments);
-    ProcessHandle process =
-        new ProcessBuilder(command)
-            .redirectInput(ProcessBuilder.Redirect.from(nothing()))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-            .start()
-            .toHandle();
-    pidFile.write(process);
-    return process;
+    logStart = Files.exists(log()) ? Files.size(log()) : 0;
+    return launcher.start(this, arguments);
   }
 
-  private static File nothing() {
-    return new File(System.getProperty("os.name").startsWith("Windows") ? "NUL" : "/dev/null");
+  PidFile pidFile() {
+    return pidFile;
   }
 
   void forget() throws IOException {
@@ -106,7 +130,7 @@ public final class LocalReplica {
 
   /** What it said last. */
   String lastWords() throws IOException {
-    return ProcessLog.lastWords(log());
+    return ProcessLog.lastWords(log(), logStart);
   }
 
   /**

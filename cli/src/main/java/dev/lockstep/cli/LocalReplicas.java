@@ -16,14 +16,14 @@ public final class LocalReplicas {
 
   /** Whether some process works on the data in the folder of a replica. */
   public static boolean isInUse(Path folder) throws IOException {
-    return new LocalReplica(ReplicaDirectory.open(folder)).isInUse();
+    return LocalReplica.in(folder).isInUse();
   }
 
   /** At least one. */
   static List<LocalReplica> of(ClusterDirectory cluster) throws IOException {
     List<LocalReplica> replicas = new ArrayList<>();
     for (Path folder : cluster.replicas()) {
-      replicas.add(new LocalReplica(ReplicaDirectory.open(folder)));
+      replicas.add(LocalReplica.in(folder));
     }
     if (replicas.isEmpty()) {
       throw new IOException(
@@ -33,6 +33,24 @@ public final class LocalReplicas {
     return replicas;
   }
 
+  /** The replicas of the group that are here, which may be none. */
+  static List<LocalReplica> ifAny(ClusterDirectory cluster) throws IOException {
+    return cluster.replicas().isEmpty() ? List.of() : of(cluster);
+  }
+
+  /** The other replicas of the group whose folders are beside this one's and can be read. */
+  static List<LocalReplica> beside(LocalReplica replica) throws IOException {
+    ReplicaDirectory own = replica.directory();
+    Path above = own.clusterFile().toAbsolutePath().getParent();
+    List<LocalReplica> others = new ArrayList<>();
+    for (Path folder : new ClusterDirectory(above, own.cluster(), own.views()).replicas()) {
+      if (Files.isReadable(folder) && !Files.isSameFile(folder, own.path())) {
+        others.add(LocalReplica.in(folder));
+      }
+    }
+    return others;
+  }
+
   /** All of a service that there are to end: also those that have left the group and still run. */
   static List<LocalReplica> toEnd(ClusterDirectory cluster) throws IOException {
     List<LocalReplica> replicas = new ArrayList<>(ofService(cluster, "down"));
@@ -40,7 +58,7 @@ public final class LocalReplicas {
     for (ClusterConfig.Member member : cluster.cluster().everybody().toList()) {
       Path folder = cluster.replica(member.id());
       if (Files.isDirectory(folder) && !group.contains(folder)) {
-        LocalReplica replica = new LocalReplica(ReplicaDirectory.open(folder));
+        LocalReplica replica = LocalReplica.in(folder);
         if (replica.process().isPresent()) {
           replicas.add(replica);
         }

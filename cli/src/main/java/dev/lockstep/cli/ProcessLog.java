@@ -14,12 +14,17 @@ public final class ProcessLog {
 
   /** The last line in which there is anything; what is no text in it is replaced. */
   public static String lastWords(Path log) throws IOException {
+    return lastWords(log, 0);
+  }
+
+  /** The same, ignoring what earlier processes wrote before this offset. */
+  static String lastWords(Path log, long start) throws IOException {
     if (!Files.exists(log)) {
       return "nothing";
     }
     byte[] tail;
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      long from = Math.max(0, file.length() - TAIL_BYTES);
+      long from = Math.max(start > file.length() ? 0 : start, file.length() - TAIL_BYTES);
       tail = new byte[(int) (file.length() - from)];
       file.seek(from);
       file.readFully(tail);

@@ -3,13 +3,18 @@ package dev.lockstep.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -26,13 +31,18 @@ import picocli.CommandLine.Spec;
     description = {
       "Run one replica of a cluster, until it is told to stop (Ctrl-C, SIGTERM).",
       "The replicas of a cluster may be started in any order. The exit code is 1 if the replica"
-          + " stopped by itself, 2 for bad input, and 3 if the Java machine has no memory left."
+          + " stopped by itself, 2 for bad input, and 3 if the Java machine has no memory left. A"
+          + " replica that is removed from the group erases its signing key and ends with 0; started"
+          + " again, it ends with 4."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class ReplicaCommand implements Callable<Integer> {
   private static final int STOPPED_BY_ITSELF = 1;
+
+  /** A code of its own, so that a supervisor can be told not to try again. */
+  private static final int RETIRED = 4;
 
   /** How long a removed replica tells clients where the group is now. */
   private static final int GRACE_SECONDS = 10;
@@ -56,7 +66,13 @@ final class ReplicaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    ReplicaDirectory opened = ReplicaDirectory.open(directory);
+    ReplicaDirectory found = ReplicaDirectory.openWithoutKeys(directory);
+    if (found.isRetired() && !printConfig) {
+      retire(found); // it may have been stopped before the key was erased
+      report(found.retirementNotice() + ".");
+      return RETIRED;
+    }
+    ReplicaDirectory opened = found.isRetired() ? found : ReplicaDirectory.open(directory);
     DatabaseFolder.refuse(directory, "lockstep sql replica DIR");
     if (FabricFolder.isNode(directory)) {
       throw new ParameterException(
@@ -74,28 +90,65 @@ final class ReplicaCommand implements Callable<Integer> {
     if (System.getenv("LOCKSTEP_LOG") == null) {
       ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);
     }
+    return run(opened, service.choose(new LocalReplica(opened)));
+  }
+
+  /** Records the service before it can write anything, and takes that back if it does not start. */
+  private ServiceReplica start(ReplicaDirectory opened, ChosenService chosen) throws IOException {
     ServiceReplica.Builder builder;
     try {
-      builder = service.replica(opened);
+      builder = chosen.replica(opened);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
-    return run(builder);
+    Path data = opened.settings().data().orElseThrow(); // replica.yaml always names one
+    Optional<ServiceRecord> before = ServiceRecord.read(data);
+    if (before.equals(Optional.of(chosen.named())) || ReplicaLog.isInUse(data)) {
+      return builder.start();
+    }
+    chosen.named().write(data);
+    try {
+      return builder.start();
+    } catch (IOException | RuntimeException e) {
+      if (before.isPresent()) {
+        before.get().write(data);
+      } else {
+        Files.deleteIfExists(data.resolve(ServiceRecord.FILE));
+      }
+      throw e;
+    }
   }
 
-  private int run(ServiceReplica.Builder builder) throws IOException {
+  private void retire(ReplicaDirectory opened) {
+    try {
+      opened.retire();
+    } catch (IOException e) {
+      report(
+          "%s cannot be retired (%s); destroy its signing-key.pem by hand."
+              .formatted(opened.path(), e));
+    }
+  }
+
+  private void report(String sentence) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("lockstep: " + sentence);
+    err.flush();
+  }
+
+  private int run(ReplicaDirectory opened, ChosenService chosen) throws IOException {
     int id;
     String reason;
     boolean retired;
-    try (ServiceReplica replica = builder.start()) {
+    try (ServiceReplica replica = start(opened, chosen)) {
       id = replica.id();
       Thread closing = new Thread(() -> end(replica), "lockstep-shutdown");
       Runtime.getRuntime().addShutdownHook(closing);
       replica
           .whenRetired()
+          .thenRun(() -> retire(opened))
           .thenRunAsync(
               replica::close, CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS));
-      reason = replica.whenStopped().join();
+      reason = awaitStop(replica);
       retired = replica.whenRetired().isDone();
       if (Shutdown.hasBegun(closing)) {
         return 0;
@@ -107,10 +160,21 @@ final class ReplicaCommand implements Callable<Integer> {
       return 0;
     }
     // Last, so that it is what 'lockstep up' shows of the log.
-    PrintWriter err = spec.commandLine().getErr();
-    err.println("lockstep: replica " + id + " stopped: " + reason);
-    err.flush();
+    report("replica " + id + " stopped: " + reason);
     return STOPPED_BY_ITSELF;
+  }
+
+  /** Returns why the replica stopped. An interrupt stops it, as a signal does. */
+  private static String awaitStop(ServiceReplica replica) {
+    try {
+      return replica.whenStopped().get();
+    } catch (InterruptedException e) {
+      end(replica);
+      Thread.currentThread().interrupt();
+      return "it was interrupted";
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a replica always stops with a reason", e);
+    }
   }
 
   private static void end(ServiceReplica replica) {

@@ -41,6 +41,7 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
       names = "--host",
       required = true,
       paramLabel = "HOST",
+      converter = HostConverter.class,
       description = "Name or address at which the other replicas and clients reach it.")
   private String host;
 

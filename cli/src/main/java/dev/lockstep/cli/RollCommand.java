@@ -1,10 +1,14 @@
 package dev.lockstep.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -23,13 +27,15 @@ import picocli.CommandLine.Spec;
       "Restart the replicas of a cluster that are in this folder, one after the other, with this"
           + " version of Lockstep.",
       "Clients go on meanwhile: each replica takes part again before the next one is ended, and the"
-          + " leader hands over first. Stops at the first replica that does not come back."
+          + " leader hands over first. A replica is stopped only while the others, on all machines,"
+          + " form a quorum without it. Stops at the first replica that does not come back."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class RollCommand implements Callable<Integer> {
   private static final int POLL_MILLIS = 100;
+  private static final int SETTLE_SECONDS = 15;
 
   @Mixin private ClusterArgument folder;
 
@@ -51,26 +57,45 @@ final class RollCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClusterDirectory directory = folder.open();
     DatabaseFolder.refuse(directory.path(), "lockstep sql down' and 'lockstep sql up");
-    List<LocalReplica> replicas = new ArrayList<>(LocalReplicas.ofService(directory, "up"));
-    for (LocalReplica replica : replicas) {
-      if (!replica.ask().isHealthy()) {
+    Map<Integer, ChosenService> chosen = new HashMap<>();
+    List<LocalReplica> replicas = new ArrayList<>();
+    // All mistakes are found before anything is stopped.
+    for (LocalReplica replica : LocalReplicas.ofService(directory, "up")) {
+      if (replica.isRetired()) {
+        say("replica %d: has left the group", replica.id());
+      } else if (replica.process().isPresent()) {
+        ReplicaDirectory.open(replica.folder()); // checks its keys
+        chosen.put(replica.id(), service.choose(replica));
+        chosen.get(replica.id()).requireLoadable();
+        replicas.add(replica);
+      } else if (replica.isInUse()) {
         throw new CommandFailure(
             "replica "
                 + replica.id()
-                + " does not take part, and with another one down the group might stand still. See"
-                + " 'lockstep status'");
+                + " was not started by 'lockstep up': restart it where it was");
+      } else {
+        say("replica %d: does not run, and is left so; 'lockstep up' starts it", replica.id());
       }
     }
-    // Who leads goes last: the next one then leads for good.
-    int leader = replicas.get(0).ask().statusOrNull().path("leader").asInt();
-    replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
-    Startup startup = new Startup(spec.commandLine().getOut(), timeout, service.className());
+    if (replicas.isEmpty()) {
+      throw new CommandFailure("no replica runs here; use 'lockstep up'");
+    }
     for (LocalReplica replica : replicas) {
-      int reached = reached(replica.ask());
+      awaitRedundancy(replica, directory);
+    }
+    // Who leads goes last: the next one then leads for good.
+    JsonNode status = replicas.get(0).ask().statusOrNull();
+    int leader = status == null ? -1 : status.path("leader").asInt();
+    replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
+    Startup startup = new Startup(spec.commandLine().getOut(), timeout, chosen);
+    for (LocalReplica replica : replicas) {
+      Redundancy before = awaitRedundancy(replica, directory);
+      if (before.isEssential()) {
+        say("replica %d: every quorum needs it, so clients wait while it restarts", replica.id());
+      }
       end(replica);
-      List<String> arguments = new ArrayList<>(List.of("replica", replica.folder().toString()));
-      arguments.addAll(service.arguments());
-      if (!startup.start(replica, arguments) || !hasCaughtUp(replica, reached)) {
+      if (!startup.start(replica, chosen.get(replica.id()).arguments(replica))
+          || !hasCaughtUp(replica, before)) {
         throw new CommandFailure(
             "replica " + replica.id() + " does not take part again; the others were left alone");
       }
@@ -78,11 +103,36 @@ final class RollCommand implements Callable<Integer> {
     return 0;
   }
 
+  /** Waits until the replica may be stopped: others may be just coming back. */
+  private Redundancy awaitRedundancy(LocalReplica replica, ClusterDirectory directory)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(timeout, SETTLE_SECONDS));
+    while (true) {
+      LocalReplica.Answer answer = replica.ask();
+      Redundancy now = answer.isHealthy() ? Redundancy.of(answer.statusOrNull(), directory) : null;
+      if (now != null && now.mayStop()) {
+        return now;
+      }
+      if (System.nanoTime() > deadline) {
+        throw new CommandFailure(
+            now == null
+                ? "replica " + replica.id() + " runs but does not take part. See 'lockstep status'"
+                : "replica %d is not restarted: replicas %s are down or behind, and the rest would be no quorum"
+                    .formatted(replica.id(), now.unavailable()));
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private void say(String format, Object... values) {
+    spec.commandLine().getOut().println(String.format(format, values));
+    spec.commandLine().getOut().flush();
+  }
+
   private void end(LocalReplica replica) throws IOException, InterruptedException {
     Optional<ProcessHandle> process = replica.process();
     if (process.isEmpty()) {
-      throw new CommandFailure(
-          "replica " + replica.id() + " was not started by 'lockstep up': restart it where it was");
+      return; // it has just stopped by itself
     }
     process.get().destroy();
     try {
@@ -94,22 +144,18 @@ final class RollCommand implements Callable<Integer> {
     }
   }
 
-  /** To how many others it has a channel. */
-  private static int reached(LocalReplica.Answer answer) {
-    return answer.isHealthy() ? answer.statusOrNull().path("connected").size() : 0;
-  }
-
   /**
    * Whether it is soon so close to the others that it can vote with them, and reaches as many as
    * before: when the next one is ended, the group may need each that is left.
    */
-  private boolean hasCaughtUp(LocalReplica replica, int reached)
+  private boolean hasCaughtUp(LocalReplica replica, Redundancy before)
       throws IOException, InterruptedException {
+    List<Integer> members = before.available().stream().filter(before.view()::contains).toList();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
     while (System.nanoTime() < deadline) {
       LocalReplica.Answer answer = replica.ask();
       if (answer.isHealthy()
-          && reached(answer) >= reached
+          && Redundancy.ids(answer.statusOrNull().path("connected")).containsAll(members)
           && answer.statusOrNull().path("lag").asLong() == 0) {
         return true;
       }

@@ -1,136 +1,131 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.api.Executable;
-import dev.lockstep.api.Recoverable;
-import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.services.Services;
 import java.io.File;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** The options that say what is replicated. */
+/** The options that say what is replicated, and what applies when they are left out. */
 final class ServiceOptions {
+  private static final String FOR_NEW_GROUPS = "map";
+
   @Option(
       names = "--service",
       paramLabel = "NAME|CLASS",
-      defaultValue = "map",
       description =
           "What is replicated: map, kv, counter, echo, or a class with a constructor without"
-              + " parameters (default: ${DEFAULT-VALUE}).")
+              + " parameters (default: the one recorded with the data; map in a new group).")
   private String service;
 
   @Option(
       names = "--classpath",
       paramLabel = "PATH",
-      description = "Where that class is: jars and folders, separated as in a class path.")
+      description =
+          "Where that class is: jars and folders, separated as in a class path (default: the one"
+              + " recorded with the data).")
   private String classpath;
+
+  @Option(
+      names = "--change-service",
+      description =
+          "Run --service although the data belongs to another one, for instance after its class was"
+              + " renamed. It must read the old checkpoints and commands, or the data is lost.")
+  private boolean change;
 
   /** Made by picocli. */
   ServiceOptions() {}
 
-  /** The same options for another process, which need not run in the same folder. */
-  List<String> arguments() {
-    List<String> arguments = new ArrayList<>(List.of("--service", service));
-    if (classpath != null) {
-      List<String> absolute =
-          places().stream().map(Path::toAbsolutePath).map(Path::toString).toList();
-      arguments.add("--classpath");
-      arguments.add(String.join(File.pathSeparator, absolute));
+  /**
+   * The service for a replica: the one that it has run, else that of the replicas beside it.
+   *
+   * @throws IOException with one sentence if the options name another one, or none is known
+   */
+  ChosenService choose(LocalReplica replica) throws IOException {
+    Optional<ServiceRecord> own = replica.service();
+    if (own.isPresent()) {
+      return choose(List.of(own.get()), "the data of replica " + replica.id() + " belongs to");
     }
-    return arguments;
-  }
-
-  /** The class of the service, as a replica names it in its status. */
-  String className() {
-    return Services.names().contains(service)
-        ? Services.create(service).getClass().getName()
-        : service;
-  }
-
-  private List<Path> places() {
-    return Pattern.compile(Pattern.quote(File.pathSeparator))
-        .splitAsStream(classpath)
-        .filter(place -> !place.isEmpty())
-        .map(Path::of)
-        .toList();
+    List<LocalReplica> others = LocalReplicas.beside(replica);
+    Optional<ChosenService> chosen = chooseLike(others);
+    if (chosen.isPresent()) {
+      return chosen.get();
+    }
+    boolean isNewGroup = replica.isNew();
+    for (LocalReplica other : others) {
+      isNewGroup &= other.isNew();
+    }
+    if (!isNewGroup) {
+      throw new IOException(
+          replica.folder()
+              + " has no record of the group's service, and a wrong one would damage the data; say"
+              + " --service once, and it is recorded");
+    }
+    return chosen(FOR_NEW_GROUPS, "");
   }
 
   /**
-   * A replica of a new instance of the service.
+   * The service for a replica that has no data yet.
    *
-   * @throws IllegalArgumentException with one sentence if there is no such service
+   * @return empty if neither the options nor the other replicas name one
+   * @throws IOException with one sentence if they name different ones
    */
-  ServiceReplica.Builder replica(ReplicaDirectory directory) {
-    if (Services.names().contains(service)) {
-      return builder(directory, Services.create(service)).another(() -> Services.create(service));
+  Optional<ChosenService> chooseLike(List<LocalReplica> others) throws IOException {
+    List<ServiceRecord> known = new ArrayList<>();
+    for (LocalReplica other : others) {
+      other.service().ifPresent(known::add);
     }
-    Object made = newInstance();
-    if (!(made instanceof Executable && made instanceof Recoverable)) {
-      throw new IllegalArgumentException(
-          "class "
-              + service
-              + " is no service: it must implement dev.lockstep.api.Service (or Executable and"
-              + " Recoverable)");
+    if (known.isEmpty()) {
+      return Optional.ofNullable(service).map(name -> chosen(shortName(name), ""));
     }
-    return builder(directory, made).another(() -> (Recoverable) newInstance());
+    return Optional.of(choose(known, "the group runs"));
   }
 
-  @SuppressWarnings("unchecked") // checked by the caller, which the compiler cannot see
-  private static <S extends Executable & Recoverable> ServiceReplica.Builder builder(
-      ReplicaDirectory directory, Object service) {
-    return ServiceReplica.builder(
-            directory.cluster(), directory.settings(), directory.credentials(), (S) service)
-        .views(directory.views().chain());
+  private ChosenService choose(List<ServiceRecord> known, String subject) throws IOException {
+    List<String> names = known.stream().map(each -> shortName(each.service())).distinct().toList();
+    String all = Text.printable(String.join(" and ", names));
+    if (service == null && names.size() > 1) {
+      throw new IOException(subject + " " + all + ": say --service");
+    }
+    String name = service == null ? names.get(0) : shortName(service);
+    if (!names.contains(name) && !change) {
+      throw new IOException(
+          "%s the service %s, not %s; leave --service out, or add --change-service if %s can take over that data"
+              .formatted(subject, all, name, name));
+    }
+    String recorded =
+        known.stream()
+            .filter(each -> each.service().equals(name) && !each.classpath().isEmpty())
+            .map(ServiceRecord::classpath)
+            .findFirst()
+            .orElse("");
+    return chosen(name, recorded);
   }
 
-  private Object newInstance() {
-    try {
-      return Class.forName(service, true, loader()).getConstructor().newInstance();
-    } catch (ClassNotFoundException e) {
-      throw new IllegalArgumentException(
-          "there is no service or class '"
-              + service
-              + "'; services are "
-              + String.join(", ", Services.names())
-              + ", and classes are looked for where --classpath says",
-          e);
-    } catch (NoSuchMethodException e) {
-      throw new IllegalArgumentException(
-          "class " + service + " needs a public constructor without parameters", e);
-    } catch (ReflectiveOperationException | LinkageError e) {
-      Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new IllegalArgumentException("class " + service + " cannot be made: " + cause, e);
-    }
+  private ChosenService chosen(String name, String recordedClasspath) {
+    String places =
+        classpath == null
+            ? recordedClasspath
+            : ChosenService.places(classpath).stream()
+                .map(Path::toAbsolutePath)
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+    return new ChosenService(
+        new ServiceRecord(name, ChosenService.isBuiltIn(name) ? "" : places), change);
   }
 
-  private ClassLoader loader() {
-    ClassLoader own = ServiceOptions.class.getClassLoader();
-    if (classpath == null) {
-      return own;
-    }
-    List<URL> urls = new ArrayList<>();
-    for (Path place : places()) {
-      if (!Files.exists(place)) {
-        throw new IllegalArgumentException("--classpath names " + place + ", which does not exist");
-      }
-      try {
-        urls.add(place.toUri().toURL());
-      } catch (MalformedURLException e) {
-        throw new IllegalArgumentException("--classpath names " + place + ", which is no path", e);
-      }
-    }
-    // Open as long as the process runs: the service may load classes at any time.
-    URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), own);
-    // The replica's threads inherit it: what a service uses may look for its parts there.
-    Thread.currentThread().setContextClassLoader(loader);
-    return loader;
+  /** A built-in service has one name, also when it is given by its class. */
+  private static String shortName(String service) {
+    return ChosenService.isBuiltIn(service)
+        ? service
+        : Services.names().stream()
+            .filter(name -> ChosenService.className(name).equals(service))
+            .findFirst()
+            .orElse(service);
   }
 }

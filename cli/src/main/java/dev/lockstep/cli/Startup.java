@@ -1,9 +1,11 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,7 @@ public final class Startup {
 
   private final PrintWriter out;
   private final int timeoutSeconds;
-  private final String serviceOrNull;
+  private final Map<Integer, ChosenService> services;
 
   /**
    * A startup.
@@ -27,18 +29,18 @@ public final class Startup {
    * @param out where it tells what it does
    */
   public Startup(PrintWriter out, int timeoutSeconds) {
-    this(out, timeoutSeconds, null);
+    this(out, timeoutSeconds, Map.of());
   }
 
   /**
    * A startup that takes no replicas for its own that run another service.
    *
-   * @param serviceOrNull the class of the service
+   * @param services by the id of the replica
    */
-  Startup(PrintWriter out, int timeoutSeconds, String serviceOrNull) {
+  Startup(PrintWriter out, int timeoutSeconds, Map<Integer, ChosenService> services) {
     this.out = out;
     this.timeoutSeconds = timeoutSeconds;
-    this.serviceOrNull = serviceOrNull;
+    this.services = services;
   }
 
   /**
@@ -49,8 +51,17 @@ public final class Startup {
    */
   public boolean start(ClusterDirectory cluster, Function<LocalReplica, List<String>> arguments)
       throws IOException, InterruptedException {
-    List<LocalReplica> replicas = LocalReplicas.of(cluster);
-    boolean whole = replicas.size() == cluster.group().size();
+    List<LocalReplica> replicas = new ArrayList<>();
+    for (LocalReplica replica : LocalReplicas.of(cluster)) {
+      if (replica.isRetired()) {
+        say("replica %d: has left the group", replica.id());
+      } else {
+        ReplicaDirectory.open(replica.folder()); // checks its keys
+        replicas.add(replica);
+      }
+    }
+    List<Integer> here = replicas.stream().map(LocalReplica::id).toList();
+    boolean whole = Quorum.isFormed(cluster.view(), here);
     Map<LocalReplica, ProcessHandle> waiting = new LinkedHashMap<>();
     for (LocalReplica replica : replicas) {
       Optional<ProcessHandle> running = replica.process();
@@ -77,8 +88,8 @@ public final class Startup {
   }
 
   /**
-   * Without the others, which are on other machines, replicas cannot take part, so then it is
-   * enough that they answer.
+   * If the replicas here are no quorum, they cannot take part before others are started on other
+   * machines. Then it is enough that they answer.
    */
   private boolean await(Map<LocalReplica, ProcessHandle> waiting, boolean whole)
       throws IOException, InterruptedException {
@@ -96,16 +107,20 @@ public final class Startup {
         ProcessHandle process = waiting.get(replica);
         LocalReplica.Answer answer = replica.ask();
         // The process first: at its port somebody else may answer.
-        if (process.isAlive() && answer.isOf(process) && isOther(answer)) {
+        boolean alive = process.isAlive();
+        if (replica.isRetired()) {
+          say("replica %d: has left the group", replica.id());
+          waiting.remove(replica);
+        } else if (alive && answer.isOf(process) && isOther(replica, answer)) {
           say(
               "replica %d: RUNS ANOTHER SERVICE, %s; 'lockstep down' ends it",
               replica.id(), answer.service());
           waiting.remove(replica);
           all = false;
-        } else if (process.isAlive() && answer.isOf(process) && (!whole || answer.isHealthy())) {
+        } else if (alive && answer.isOf(process) && (!whole || answer.isHealthy())) {
           say("replica %d: %s", replica.id(), whole ? "takes part" : "answers");
           waiting.remove(replica);
-        } else if (!process.isAlive()) {
+        } else if (!alive) {
           say(
               "replica %d: ENDED; the last line in %s: %s",
               replica.id(), replica.log(), replica.lastWords());
@@ -131,8 +146,10 @@ public final class Startup {
     return all;
   }
 
-  private boolean isOther(LocalReplica.Answer answer) {
-    return serviceOrNull != null && !serviceOrNull.equals(answer.service());
+  private boolean isOther(LocalReplica replica, LocalReplica.Answer answer) {
+    ChosenService wanted = services.get(replica.id());
+    return wanted != null
+        && !ChosenService.className(wanted.named().service()).equals(answer.service());
   }
 
   private void say(String format, Object... values) {

@@ -5,15 +5,19 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,7 +50,8 @@ public final class StatusCommand implements Callable<Integer> {
     {"DECIDED", "lastDelivered"},
     {"LAG", "lag"},
     {"PENDING", "pendingRequests"},
-    {"CLIENTS", "clients"}
+    {"CLIENTS", "clients"},
+    {"ROLE", "role"}
   };
 
   @Mixin private ClusterArgument folder;
@@ -71,19 +76,53 @@ public final class StatusCommand implements Callable<Integer> {
     List<ObjectNode> rows =
         directory.group().parallelStream()
             .map(member -> row(member, here.get(member.id())))
-            .toList();
+            .collect(Collectors.toCollection(ArrayList::new));
+    int faults = updateFromReplicas(directory, rows);
     long healthy = rows.stream().filter(row -> row.path("healthy").asBoolean()).count();
     if (json) {
       ObjectNode all = JsonNodeFactory.instance.objectNode();
       all.put("cluster", cluster.name());
-      all.put("faults", directory.view().faults());
+      all.put("faults", faults);
       all.put("healthy", healthy);
       all.putArray("replicas").addAll(rows);
       Json.print(spec.commandLine().getOut(), all);
     } else {
-      print(directory, rows, healthy);
+      print(directory, rows, healthy, faults);
     }
-    return healthy == here.size() ? 0 : NOT_ALL;
+    long local = rows.stream().filter(row -> here.containsKey(row.path("replica").asInt())).count();
+    return local > 0 && healthy == local ? 0 : NOT_ALL;
+  }
+
+  /**
+   * Lists the replicas of the newest view, with their roles, and returns its f. On a machine
+   * without clients the file of views is behind, and a replica here knows better.
+   */
+  private static int updateFromReplicas(ClusterDirectory directory, List<ObjectNode> rows) {
+    View known = directory.view();
+    JsonNode newest =
+        rows.stream()
+            .filter(row -> row.has("members") && row.path("view").asInt() > known.id())
+            .max(Comparator.comparingInt(row -> row.path("view").asInt()))
+            .orElse(null);
+    Map<Integer, String> roles = new TreeMap<>();
+    if (newest == null) {
+      known.members().forEach(member -> roles.put(member.replica(), "member"));
+      known.learners().forEach(learner -> roles.put(learner.replica(), "learner"));
+    } else {
+      newest.path("members").forEach(member -> roles.put(member.path("replica").asInt(), "member"));
+      newest.path("learners").forEach(learner -> roles.put(learner.asInt(), "learner"));
+    }
+    rows.removeIf(row -> !roles.containsKey(row.path("replica").asInt()));
+    rows.forEach(row -> row.put("role", roles.remove(row.path("replica").asInt())));
+    roles.forEach(
+        (id, role) ->
+            rows.add(
+                JsonNodeFactory.instance
+                    .objectNode()
+                    .put("replica", id)
+                    .put("state", "elsewhere")
+                    .put("role", role)));
+    return newest == null ? known.faults() : newest.path("faults").asInt();
   }
 
   private static ObjectNode row(ClusterConfig.Member member, LocalReplica replica) {
@@ -100,14 +139,14 @@ public final class StatusCommand implements Callable<Integer> {
       }
       boolean runs = replica.process().isPresent() || replica.isInUse();
       return row.put("healthy", false)
-          .put("state", runs ? "no answer" : "down")
+          .put("state", runs ? "no answer" : replica.isRetired() ? "retired" : "down")
           .put("stranger", answer.strangerOrNull());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void print(ClusterDirectory directory, List<ObjectNode> rows, long healthy) {
+  private void print(ClusterDirectory directory, List<ObjectNode> rows, long healthy, int faults) {
     List<String[]> lines = new ArrayList<>();
     lines.add(Arrays.stream(COLUMNS).map(column -> column[0]).toArray(String[]::new));
     for (ObjectNode row : rows) {
@@ -117,7 +156,7 @@ public final class StatusCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "Cluster %s: %d of %d replicas healthy, %d may be faulty.%n",
-        directory.cluster().name(), healthy, rows.size(), directory.view().faults());
+        directory.cluster().name(), healthy, rows.size(), faults);
     for (String[] line : lines) {
       StringBuilder text = new StringBuilder();
       for (int column = 0; column < line.length; column++) {
@@ -137,12 +176,14 @@ public final class StatusCommand implements Callable<Integer> {
             "Replica %s has stopped: %s%n",
             row.path("replica").asText(), Text.printable(row.path("reason").asText()));
       }
-      if (row.path("clock").isTextual()) {
-        out.printf(
-            "Replica %s: %s.%n",
-            row.path("replica").asText(), Text.printable(row.path("clock").asText()));
+      for (String remark : List.of("clock", "misplaced")) {
+        if (row.path(remark).isTextual()) {
+          out.printf(
+              "Replica %s: %s.%n",
+              row.path("replica").asText(), Text.printable(row.path(remark).asText()));
+        }
       }
-      if (row.path("alsoLost").size() + 1 > Math.max(1, directory.view().faults())) {
+      if (row.path("alsoLost").size() + 1 > Math.max(1, faults)) {
         out.printf(
             "Replica %s has lost its votes, and so have replicas %s: the group cannot go on by itself."
                 + " Put their data back, or restore a backup.%n",

@@ -6,6 +6,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
 import dev.lockstep.testkit.process.FreePorts;
@@ -25,7 +26,8 @@ final class Timeline {
   private static final int CLIENTS = 30;
   private static final int REPLICAS = 4;
   private static final int PATIENCE_SECONDS = 60;
-  private static final List<String> SERVICE = List.of("--service", "map");
+  private static final ChosenService SERVICE =
+      new ChosenService(new ServiceRecord("map", ""), false);
 
   /**
    * What happened at a moment.
@@ -99,14 +101,13 @@ final class Timeline {
     began = System.nanoTime();
     mark("four replicas, thirty clients");
     pause(120);
-    int joiner;
     try (GroupSession group = session()) {
       mark("a replica is added");
-      joiner = group.make(null, 0);
-      group.follow(joiner);
-      group.start(joiner, SERVICE);
-      group.awaitReady(joiner);
-      group.promote(joiner);
+      Joiner joiner = Joiner.prepare(group, "add", null, 0);
+      joiner.follow();
+      joiner.start(SERVICE);
+      joiner.awaitReady();
+      joiner.promote();
       mark("it is a member");
     }
     pause(120);
@@ -134,14 +135,7 @@ final class Timeline {
 
   private void startAll() throws IOException, InterruptedException {
     boolean all =
-        new Startup(out, PATIENCE_SECONDS)
-            .start(
-                ClusterDirectory.open(folder),
-                replica -> {
-                  List<String> arguments = new ArrayList<>(SERVICE);
-                  arguments.addAll(0, List.of("replica", replica.folder().toString()));
-                  return arguments;
-                });
+        new Startup(out, PATIENCE_SECONDS).start(ClusterDirectory.open(folder), SERVICE::arguments);
     if (!all) {
       throw new CommandFailure("not all replicas take part");
     }

@@ -3,8 +3,9 @@ package dev.lockstep.cli;
 import dev.lockstep.sql.client.SqlClusterFile;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,25 +45,26 @@ final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<String> options = service.arguments();
-    LocalReplicas.ofService(folder.open(), "up");
+    List<LocalReplica> replicas = LocalReplicas.ofService(folder.open(), "up");
     if (Files.exists(folder.open().path().resolve(SqlClusterFile.NAME))) {
       throw new IOException(
           folder.open().path()
               + " is a replicated database's folder, and another service would spoil its state; use"
               + " 'lockstep sql up'");
     }
+    // All mistakes are found before anything starts.
+    Map<Integer, ChosenService> chosen = new HashMap<>();
+    for (LocalReplica replica : replicas) {
+      if (!replica.isRetired()) {
+        chosen.put(replica.id(), service.choose(replica));
+        if (replica.process().isEmpty()) {
+          chosen.get(replica.id()).requireLoadable();
+        }
+      }
+    }
     boolean all =
-        new Startup(spec.commandLine().getOut(), timeout, service.className())
-            .start(
-                folder.open(),
-                replica -> {
-                  List<String> arguments = new ArrayList<>();
-                  arguments.add("replica");
-                  arguments.add(replica.folder().toString());
-                  arguments.addAll(options);
-                  return arguments;
-                });
+        new Startup(spec.commandLine().getOut(), timeout, chosen)
+            .start(folder.open(), replica -> chosen.get(replica.id()).arguments(replica));
     return all ? 0 : NOT_ALL;
   }
 }

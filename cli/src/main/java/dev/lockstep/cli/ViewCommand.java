@@ -5,7 +5,6 @@ import dev.lockstep.config.Units;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -14,9 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,12 +31,15 @@ import picocli.CommandLine.Spec;
     description = {
       "Show who is in a group, and change it while it runs.",
       "Clients notice nothing. Changes need the key in DIR/manager. A replica that is removed serves"
-          + " others as long as they need it, and then ends by itself."
+          + " others as long as they need it, and then ends by itself. An interrupted command is"
+          + " finished by running it again."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class ViewCommand implements Runnable {
+  private static final int MAX_BASE_PORT = 65_533;
+
   @Mixin private ClusterArgument folder;
 
   @Option(
@@ -79,66 +81,9 @@ final class ViewCommand implements Runnable {
   int show(@Option(names = "--json", description = "Print one JSON object.") boolean json)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
-      View view = group.manager().view();
-      if (json) {
-        Json.print(out(), summary(group, view));
-        return 0;
-      }
-      out()
-          .printf(
-              "View %d, from instance %d on: %d replicas, of which %d may be faulty.%n",
-              view.id(), view.firstInstance(), view.size(), view.faults());
-      Limits limits = view.limits();
-      out()
-          .printf(
-              "batch-bytes %s, clock-bound %s, request-timeout %s%n",
-              Units.SIZE.format(limits.batchBytes()),
-              Units.DURATION.format(limits.clockBoundMicros()),
-              limits.requestTimeoutMicros() == 0
-                  ? "as each replica has it"
-                  : Units.DURATION.format(limits.requestTimeoutMicros()));
-      for (View.Member member : view.everybody().toList()) {
-        ClusterConfig.Member contact = group.contact(member);
-        out()
-            .printf(
-                "  %-4d %s:%d  %s%n",
-                member.replica(),
-                contact.host(),
-                contact.clientPort(),
-                view.contains(member.replica())
-                    ? "member, weight " + member.weight()
-                    : group.manager().isReady(member.replica())
-                        ? "learner, has the state"
-                        : "learner");
-      }
-      out().flush();
+      ViewReport.show(group, out(), json);
       return 0;
     }
-  }
-
-  private static Map<String, Object> summary(GroupSession group, View view) {
-    Map<String, Object> summary = new LinkedHashMap<>();
-    summary.put("view", view.id());
-    summary.put("first_instance", view.firstInstance());
-    summary.put("faults", view.faults());
-    summary.put("batch_bytes", view.limits().batchBytes());
-    summary.put("clock_bound_us", view.limits().clockBoundMicros());
-    summary.put("request_timeout_us", view.limits().requestTimeoutMicros());
-    List<Map<String, Object>> replicas = new ArrayList<>();
-    for (View.Member member : view.everybody().toList()) {
-      ClusterConfig.Member contact = group.contact(member);
-      Map<String, Object> replica = new LinkedHashMap<>();
-      replica.put("id", member.replica());
-      replica.put("host", contact.host());
-      replica.put("peer_port", contact.peerPort());
-      replica.put("client_port", contact.clientPort());
-      replica.put("member", view.contains(member.replica()));
-      replica.put("weight", member.weight());
-      replicas.add(replica);
-    }
-    summary.put("replicas", replicas);
-    summary.put("revoked", view.revoked().size());
-    return summary;
   }
 
   @Command(
@@ -148,23 +93,7 @@ final class ViewCommand implements Runnable {
   int history(@Option(names = "--json", description = "Print one JSON array.") boolean json)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
-      List<View> views = new ArrayList<>(List.of(folder.open().cluster().view()));
-      group.manager().chain().stream().map(CertifiedView::view).forEach(views::add);
-      if (json) {
-        Json.print(out(), views.stream().map(view -> summary(group, view)).toList());
-        return 0;
-      }
-      for (View view : views) {
-        out()
-            .printf(
-                "view %-4d from instance %-10d f = %d  replicas %s%s%n",
-                view.id(),
-                view.firstInstance(),
-                view.faults(),
-                GroupSession.ids(view.members()),
-                view.learners().isEmpty() ? "" : ", learners " + GroupSession.ids(view.learners()));
-      }
-      out().flush();
+      ViewReport.history(group, out(), json);
       return 0;
     }
   }
@@ -189,6 +118,7 @@ final class ViewCommand implements Runnable {
       @Option(
               names = "--host",
               paramLabel = "HOST",
+              converter = HostConverter.class,
               description = "Name or address of its machine (default: this one).")
           String host,
       @Option(
@@ -197,22 +127,56 @@ final class ViewCommand implements Runnable {
               description =
                   "The port for peers, the next for clients, the next for the admin endpoint"
                       + " (default: the next that no replica has).")
-          int basePort)
+          Integer basePort)
       throws IOException, InterruptedException {
+    int port = basePort == null ? 0 : checked(basePort);
     try (GroupSession group = open()) {
-      group.requireSame(service);
-      int id = group.make(host, basePort);
-      group.follow(id);
+      Optional<ChosenService> chosen = service.chooseLike(LocalReplicas.ifAny(group.directory()));
+      String command =
+          "add"
+              + (learner ? " --learner" : "")
+              + (host == null ? "" : " --host " + host)
+              + (port == 0 ? "" : " --base-port " + port);
       if (host != null) {
+        Joiner joiner = Joiner.prepare(group, command, host, port);
+        if (chosen.isPresent()) {
+          joiner.record(chosen.get());
+        }
+        joiner.follow();
+        joiner.finish();
         return 0;
       }
-      group.start(id, service.arguments());
-      group.awaitReady(id);
-      if (!learner) {
-        group.promote(id);
+      Joiner joiner = learner(group, command, port, chosen);
+      if (learner) {
+        joiner.finish();
+      } else {
+        joiner.promote();
       }
       return 0;
     }
+  }
+
+  /** Returns a new learner on this machine when it has the state. */
+  private static Joiner learner(
+      GroupSession group, String command, int basePort, Optional<ChosenService> chosen)
+      throws IOException, InterruptedException {
+    ChosenService service =
+        chosen.orElseThrow(
+            () -> new IOException("no replica here knows the group's service: say --service"));
+    service.requireLoadable();
+    Joiner joiner = Joiner.prepare(group, command, null, basePort);
+    joiner.follow();
+    joiner.start(service);
+    joiner.awaitReady();
+    return joiner;
+  }
+
+  private int checked(int basePort) {
+    if (basePort < 1 || basePort > MAX_BASE_PORT) {
+      throw new ParameterException(
+          spec.commandLine(), "--base-port is " + basePort + " but must be 1 to " + MAX_BASE_PORT);
+    }
+    return basePort;
   }
 
   @Command(
@@ -222,9 +186,14 @@ final class ViewCommand implements Runnable {
   int promote(@Parameters(paramLabel = "ID", description = "The number of the replica.") int id)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
-      group.follow(id);
-      group.awaitReady(id);
-      group.promote(id);
+      if (group.wasRemoved(id)
+          || group.directory().cluster().everybody().noneMatch(each -> each.id() == id)) {
+        requireThere(group, List.of(id));
+      }
+      Joiner joiner = new Joiner(group, id);
+      joiner.follow();
+      joiner.awaitReady();
+      joiner.promote();
       return 0;
     }
   }
@@ -238,16 +207,29 @@ final class ViewCommand implements Runnable {
           List<Integer> ids)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
-      requireThere(group, ids);
-      group.change(
-          now -> {
-            for (int id : ids) {
-              now = now.without(id);
-            }
-            return now;
-          });
+      List<Integer> leaving = notRemovedYet(group, ids);
+      if (!leaving.isEmpty()) {
+        group.change(
+            now -> {
+              for (int id : leaving) {
+                now = now.without(id);
+              }
+              return now;
+            });
+      }
+      leaving.forEach(group::sayRemoved);
       return 0;
     }
+  }
+
+  /** Leaves out those that an earlier, perhaps interrupted, command has removed. */
+  private List<Integer> notRemovedYet(GroupSession group, List<Integer> ids) {
+    List<Integer> left = ids.stream().distinct().filter(id -> !group.wasRemoved(id)).toList();
+    requireThere(group, left);
+    ids.stream()
+        .filter(group::wasRemoved)
+        .forEach(id -> group.say("Replica %d has left the group already.", id));
+    return left;
   }
 
   private void requireThere(GroupSession group, List<Integer> ids) {
@@ -279,16 +261,11 @@ final class ViewCommand implements Runnable {
       @Mixin ServiceOptions service)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
-      requireThere(group, ids);
-      group.requireSame(service);
-      for (int old : ids) {
-        int id = group.make(null, 0);
-        group.follow(id);
-        group.start(id, service.arguments());
-        group.awaitReady(id);
-        View now = group.manager().view();
-        View.Member joiner = now.anyOrNull(id).withWeight(now.anyOrNull(old).weight());
-        group.change(change -> change.withMember(joiner).without(old));
+      List<Integer> leaving = notRemovedYet(group, ids);
+      Optional<ChosenService> chosen = service.chooseLike(LocalReplicas.ifAny(group.directory()));
+      for (int old : leaving) {
+        learner(group, "replace " + old, 0, chosen).takePlaceOf(old);
+        group.sayRemoved(old);
       }
       return 0;
     }
@@ -307,6 +284,7 @@ final class ViewCommand implements Runnable {
       @Option(
               names = "--host",
               paramLabel = "HOST",
+              converter = HostConverter.class,
               description = "Name or address of its machine (default: the same).")
           String host,
       @Option(
@@ -316,6 +294,7 @@ final class ViewCommand implements Runnable {
               description = "The port for peers; the next is for clients.")
           int basePort)
       throws IOException, InterruptedException {
+    checked(basePort);
     try (GroupSession group = open()) {
       requireThere(group, List.of(id));
       group.move(id, host, basePort);
@@ -353,6 +332,12 @@ final class ViewCommand implements Runnable {
     }
     if (authority != null) {
       identities.add(ClusterTrust.identity(certificate(authority)).bytes());
+      ClusterConfig cluster = folder.open().cluster();
+      if (cluster.view().requestsAreSigned()
+          && cluster.clientAuthorities().equals(List.of(certificate(authority)))) {
+        throw new CommandFailure(
+            "with signed requests the authority cannot be replaced, so nobody could connect again");
+      }
     }
     if (identities.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "say which client, or --authority");

@@ -123,7 +123,7 @@ class ClusterCommandsTest {
     assertThat(json.get("replicas")).hasSize(4);
     assertThat(json.get("replicas").get(1).get("state").asText()).isEqualTo("running");
 
-    up = run("up", dir(), "--service", "kv");
+    up = run("up", dir(), "--service", "kv", "--change-service");
     assertThat(up.code).isEqualTo(1);
     assertThat(up.out).contains("replica 0: RUNS ANOTHER SERVICE", "SilentService");
 

@@ -146,7 +146,7 @@ class InitCommandTest {
     assertBad("window is 0 but must be", "--window", "0");
     assertBad("requests is signed but must be vouched", "--signed", "--crash-only");
     assertBad("name is 'a b' but must be", "--name", "a b");
-    assertBad("replicas[1].host is '' but must be", "--host-list", "a,,b");
+    assertBad("'' is not a valid host name", "--host-list", "a,,b");
     assertBad("--durability", "--durability", "none");
     assertThat(folder.resolve("cluster")).doesNotExist();
     assertThat(run("init", dir()).code).isZero();

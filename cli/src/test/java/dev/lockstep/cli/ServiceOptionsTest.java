@@ -78,8 +78,8 @@ class ServiceOptionsTest {
         .parseArgs("--service", "brought.Along", "--classpath", compile().toString());
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     ClientDirectory client = ClientDirectory.open(cluster.resolve("client"));
-    try (ServiceReplica replica =
-            options.replica(ReplicaDirectory.open(cluster.resolve("replica-0"))).start();
+    ReplicaDirectory zero = ReplicaDirectory.open(cluster.resolve("replica-0"));
+    try (ServiceReplica replica = options.choose(new LocalReplica(zero)).replica(zero).start();
         ServiceProxy proxy = ServiceProxy.builder(client.cluster(), client.credentials()).build()) {
       assertThat(replica.id()).isZero();
       assertThat(proxy.invokeOrdered(new byte[1])).containsExactly(1);

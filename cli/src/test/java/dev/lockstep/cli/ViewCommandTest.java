@@ -250,7 +250,7 @@ class ViewCommandTest {
     assertThat(refused.err()).startsWith("lockstep: the group refuses: ").hasLineCount(1);
     assertThat(Commands.run("view", cluster(), "remove", "9").err()).contains("no replica 9");
     assertThat(Commands.run("view", cluster(), "add", "--service", "kv").err())
-        .contains("say --service");
+        .contains("the group runs the service map, not kv");
     assertThat(does("view", cluster(), "show")).contains("4 replicas, of which 1 may be faulty");
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.fabric;
 
+import dev.lockstep.cli.HostConverter;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.config.Durability;
@@ -68,6 +69,7 @@ final class FabricInitCommand implements Callable<Integer> {
   @Option(
       names = "--host-list",
       paramLabel = "HOST",
+      converter = HostConverter.class,
       split = ",",
       description = "Names or addresses of the nodes' machines (default: all on this one).")
   private List<String> hosts;

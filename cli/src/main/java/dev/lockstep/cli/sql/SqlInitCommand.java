@@ -1,5 +1,6 @@
 package dev.lockstep.cli.sql;
 
+import dev.lockstep.cli.HostConverter;
 import dev.lockstep.cli.Json;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
@@ -84,6 +85,7 @@ public final class SqlInitCommand implements Callable<Integer> {
   @Option(
       names = "--host-list",
       paramLabel = "HOST",
+      converter = HostConverter.class,
       split = ",",
       description = "Names or addresses of the replicas' machines (default: all on this one).")
   private List<String> hosts;

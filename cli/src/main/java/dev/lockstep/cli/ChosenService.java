@@ -1,0 +1,161 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.Recoverable;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.services.Services;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The service that one replica is to run, as {@link ServiceOptions} chose it.
+ *
+ * @param isChange whether the operator allowed it to differ from the recorded one
+ */
+@NullMarked
+record ChosenService(ServiceRecord named, boolean isChange) {
+  /** The entries of a class path. */
+  static List<Path> places(String classpath) {
+    return Pattern.compile(Pattern.quote(File.pathSeparator))
+        .splitAsStream(classpath)
+        .filter(place -> !place.isEmpty())
+        .map(Path::of)
+        .toList();
+  }
+
+  /** The class of a service, as a replica names it in its status. */
+  static String className(String service) {
+    return isBuiltIn(service) ? Services.create(service).getClass().getName() : service;
+  }
+
+  static boolean isBuiltIn(String service) {
+    return Services.names().contains(service);
+  }
+
+  /** The arguments of the {@code lockstep} command that runs the replica with this service. */
+  List<String> arguments(LocalReplica replica) {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("replica", replica.folder().toString(), "--service", named.service()));
+    if (!isBuiltIn(named.service())) {
+      arguments.addAll(List.of("--classpath", named.classpath()));
+    }
+    if (isChange) {
+      arguments.add("--change-service");
+    }
+    return arguments;
+  }
+
+  /**
+   * Checks that the class is there and is a service, without running any of its code.
+   *
+   * @throws IOException with one sentence if it is not
+   */
+  void requireLoadable() throws IOException {
+    if (!isBuiltIn(named.service())) {
+      try (URLClassLoader loader = loader()) {
+        constructor(loader);
+      } catch (IllegalArgumentException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+  }
+
+  /**
+   * A replica of a new instance of the service.
+   *
+   * @throws IllegalArgumentException with one sentence if there is no such service
+   */
+  ServiceReplica.Builder replica(ReplicaDirectory directory) {
+    String service = named.service();
+    if (isBuiltIn(service)) {
+      return builder(directory, Services.create(service)).another(() -> Services.create(service));
+    }
+    return builder(directory, newInstance()).another(() -> (Recoverable) newInstance());
+  }
+
+  @SuppressWarnings("unchecked") // constructor() has checked it
+  private static <S extends Executable & Recoverable> ServiceReplica.Builder builder(
+      ReplicaDirectory directory, Object service) {
+    return ServiceReplica.builder(
+            directory.cluster(), directory.settings(), directory.credentials(), (S) service)
+        .views(directory.views().chain());
+  }
+
+  /** Each instance gets its own loader, which stays open: it may load classes at any time. */
+  private Object newInstance() {
+    ClassLoader loader = loader();
+    // The replica's threads inherit it: libraries of the service look for their parts there.
+    Thread.currentThread().setContextClassLoader(loader);
+    try {
+      return constructor(loader).newInstance();
+    } catch (ReflectiveOperationException | LinkageError e) {
+      throw cannotBeMade(e);
+    }
+  }
+
+  private Constructor<?> constructor(ClassLoader loader) {
+    String service = named.service();
+    try {
+      Class<?> type = Class.forName(service, false, loader);
+      Constructor<?> constructor = type.getConstructor();
+      if (!Executable.class.isAssignableFrom(type) || !Recoverable.class.isAssignableFrom(type)) {
+        throw new IllegalArgumentException(
+            "class "
+                + service
+                + " is no service: it must implement dev.lockstep.api.Service (or Executable and"
+                + " Recoverable)");
+      }
+      return constructor;
+    } catch (ClassNotFoundException e) {
+      throw new IllegalArgumentException(
+          "there is no service or class '"
+              + service
+              + "'; services are "
+              + String.join(", ", Services.names())
+              + ", and classes are looked for where --classpath says",
+          e);
+    } catch (NoSuchMethodException e) {
+      throw new IllegalArgumentException(
+          "class " + service + " needs a public constructor without parameters", e);
+    } catch (LinkageError e) {
+      throw cannotBeMade(e);
+    }
+  }
+
+  private IllegalArgumentException cannotBeMade(Throwable e) {
+    Throwable cause = e.getCause() == null ? e : e.getCause();
+    return new IllegalArgumentException(
+        "class " + named.service() + " cannot be made: " + cause, e);
+  }
+
+  private URLClassLoader loader() {
+    List<URL> urls = new ArrayList<>();
+    for (Path place : places(named.classpath())) {
+      if (!Files.exists(place)) {
+        throw new IllegalArgumentException(
+            "--classpath names "
+                + place
+                + ", which does not exist (without that option, the recorded class path is used)");
+      }
+      try {
+        urls.add(place.toUri().toURL());
+      } catch (MalformedURLException e) {
+        throw new IllegalArgumentException("--classpath names " + place + ", which is no path", e);
+      }
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ChosenService.class.getClassLoader());
+  }
+}

@@ -1,0 +1,209 @@
+package dev.lockstep.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Contact;
+import dev.lockstep.config.Durability;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.ReplicaLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps by which a new replica joins a group. Each step does nothing if it is done already.
+ * Until the last one, a file in the replica's folder names the command that made it, so that the
+ * same command finds the replica again after an interruption.
+ */
+@NullMarked
+final class Joiner {
+  private static final String UNFINISHED = "joining";
+  private static final int FIRST_PORT = 7000;
+  private static final int PORTS_PER_REPLICA = 10;
+  private static final int PROGRESS_SECONDS = 5;
+  private static final int POLL_MILLIS = 50;
+
+  private final GroupSession group;
+  private final int id;
+  private final Path folder;
+
+  Joiner(GroupSession group, int id) {
+    this.group = group;
+    this.id = id;
+    folder = group.directory().replica(id);
+  }
+
+  /**
+   * Finds the replica that this command left unfinished, or makes the folder of a new one.
+   *
+   * @param command what is being done, like {@code replace 0}
+   * @param host where it will run; null for where the replicas on this machine do
+   * @param basePort of its ports; 0 for the next free ones
+   */
+  static Joiner prepare(GroupSession group, String command, @Nullable String host, int basePort)
+      throws IOException {
+    group.requireManagerKey();
+    for (ClusterConfig.Member joined : group.directory().cluster().joined()) {
+      Joiner found = new Joiner(group, joined.id());
+      if (found.unfinishedCommand().equals(command) && !group.wasRemoved(found.id)) {
+        group.say("Replica %d: continuing where an earlier '%s' stopped", found.id, command);
+        return found;
+      }
+    }
+    Joiner made = new Joiner(group, make(group, host, basePort));
+    Files.writeString(made.folder.resolve(UNFINISHED), command + "\n");
+    group.say("Replica %d: its folder is %s/", made.id, made.folder);
+    return made;
+  }
+
+  private String unfinishedCommand() throws IOException {
+    Path file = folder.resolve(UNFINISHED);
+    return Files.exists(file) ? Files.readString(file).strip() : "";
+  }
+
+  private static int make(GroupSession group, @Nullable String hostOrNull, int basePort)
+      throws IOException {
+    ClusterDirectory directory = group.directory();
+    List<ClusterConfig.Member> all = new ArrayList<>(directory.cluster().everybody().toList());
+    group.manager().chain().stream()
+        .flatMap(each -> each.view().everybody())
+        .forEach(member -> all.add(group.contact(member)));
+    int id = all.stream().mapToInt(ClusterConfig.Member::id).max().orElse(-1) + 1;
+    while (Files.exists(directory.replica(id))) {
+      id++; // left by a command that was interrupted before it wrote cluster.yaml
+    }
+    List<LocalReplica> here = LocalReplicas.ifAny(directory);
+    String host = hostOrNull == null ? localHost(directory, here) : hostOrNull;
+    int highest =
+        all.stream()
+            .filter(member -> member.host().equalsIgnoreCase(host))
+            .mapToInt(ClusterConfig.Member::peerPort)
+            .max()
+            .orElse(FIRST_PORT - PORTS_PER_REPLICA);
+    int port = basePort > 0 ? basePort : highest + PORTS_PER_REPLICA;
+    Durability durability =
+        here.isEmpty() ? Durability.DURABLE : here.get(0).directory().settings().durability();
+    try {
+      ClusterDirectory current =
+          new ClusterDirectory(directory.path(), group.withAddressesOfView(), directory.views());
+      group.changed(current.addReplica(id, host, port, durability, ReplicaLog::create));
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(String.valueOf(e.getMessage()));
+    }
+    return id;
+  }
+
+  /** The host of a replica that runs here, else of one whose folder is here, else of any. */
+  private static String localHost(ClusterDirectory directory, List<LocalReplica> here)
+      throws IOException {
+    int like = here.isEmpty() ? directory.group().get(0).id() : here.get(0).id();
+    for (LocalReplica replica : here) {
+      if (replica.ask().statusOrNull() != null) {
+        like = replica.id();
+        break;
+      }
+    }
+    return Contact.of(directory.view().anyOrNull(like), directory.cluster()).host();
+  }
+
+  /** Records the service in a folder that will be started on another machine. */
+  void record(ChosenService service) throws IOException {
+    service.named().write(LocalReplica.in(folder).directory().settings().data().orElseThrow());
+  }
+
+  /** Starts it here, and waits until it listens. */
+  void start(ChosenService service) throws IOException, InterruptedException {
+    LocalReplica replica = LocalReplica.in(folder);
+    if (replica.process().isPresent() || replica.isInUse()) {
+      return;
+    }
+    ProcessHandle process = replica.start(service.arguments(replica));
+    group.say("Replica %d: started as process %d", id, process.pid());
+    long deadline = deadline();
+    while (!replica.ask().isOf(process)) {
+      if (!process.isAlive() || System.nanoTime() > deadline) {
+        throw new CommandFailure(
+            "replica %d does not start; fix the cause and run this command again. The last line in %s: %s"
+                .formatted(id, replica.log(), replica.lastWords()));
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private long deadline() {
+    return System.nanoTime() + TimeUnit.SECONDS.toNanos(group.timeoutSeconds());
+  }
+
+  /** Makes it a learner. */
+  void follow() throws InterruptedException {
+    if (group.manager().view().anyOrNull(id) == null) {
+      ClusterConfig.Member joiner = group.directory().cluster().member(id);
+      group.change(now -> now.withLearner(Contact.toView(joiner)));
+    }
+  }
+
+  /** Waits until it has the state of the group. */
+  void awaitReady() throws IOException, InterruptedException {
+    long deadline = deadline();
+    while (!group.manager().view().contains(id)) {
+      try {
+        group.manager().awaitReady(id, Math.min(PROGRESS_SECONDS, group.timeoutSeconds()));
+        group.say("Replica %d: has the state", id);
+        return;
+      } catch (TimeoutException e) {
+        if (System.nanoTime() > deadline) {
+          throw new CommandFailure(
+              "replica %d has not caught up after %d s and stays a learner; run this command again to continue"
+                  .formatted(id, group.timeoutSeconds()));
+        }
+        group.say("Replica %d: %s", id, progress());
+      }
+    }
+  }
+
+  private String progress() throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return "catches up";
+    }
+    LocalReplica replica = LocalReplica.in(folder);
+    JsonNode status = replica.ask().statusOrNull();
+    if (status == null) {
+      return "does not answer yet; its log is " + replica.log();
+    }
+    return "at instance %d, behind by %s"
+        .formatted(status.path("lastDelivered").asLong(), status.path("lag").asText("?"));
+  }
+
+  /** Gives it a vote. */
+  void promote() throws IOException, InterruptedException {
+    View view = group.manager().view();
+    if (view.contains(id)) {
+      group.say("Replica %d is a member already.", id);
+    } else {
+      group.change(now -> now.withMember(view.anyOrNull(id)));
+    }
+    if (unfinishedCommand().startsWith("add")) {
+      finish();
+    }
+  }
+
+  /** Gives it the role and the weight of another replica, which is removed. */
+  void takePlaceOf(int old) throws IOException, InterruptedException {
+    View view = group.manager().view();
+    View.Member joiner = view.anyOrNull(id).withWeight(view.anyOrNull(old).weight());
+    group.change(now -> (view.contains(old) ? now.withMember(joiner) : now).without(old));
+    finish();
+  }
+
+  /** The next command of the same kind makes another replica. */
+  void finish() throws IOException {
+    Files.deleteIfExists(folder.resolve(UNFINISHED));
+  }
+}
