@@ -2,11 +2,12 @@ package dev.lockstep.histories;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * Decides whether the history of one register is linearizable: the search of Wing and Gong with the
@@ -15,6 +16,16 @@ import java.util.Set;
  * <p>An operation can be placed next when it started before the first unplaced completed operation
  * ended. Operations of unknown outcome need not be placed, so they are tried last, and only where
  * they change the register.
+ *
+ * <p>When values repeat, many orders fit for a while. Four rules leave out orders that cannot
+ * succeed unless another one does:
+ *
+ * <ul>
+ *   <li>An operation that fits and, by its result, changed nothing is placed immediately.
+ *   <li>Equal operations of unknown outcome are placed in the order of their starts.
+ *   <li>A PUT of unknown outcome never directly follows another operation of unknown outcome.
+ *   <li>A state is skipped if it was reached before with only some of its unknown operations.
+ * </ul>
  */
 final class LinearizabilitySearch {
   /** What the search found. */
@@ -36,16 +47,16 @@ final class LinearizabilitySearch {
     }
   }
 
-  /** A set of placed operations and the value of the register after them. */
+  /** A set of placed completed operations and the value of the register after them. */
   private static final class Seen {
-    private final long[] placed;
+    private final int[] key;
     private final long value;
     private final int hash;
 
-    Seen(long[] placed, long value) {
-      this.placed = placed;
+    Seen(int[] key, long value) {
+      this.key = key;
       this.value = value;
-      hash = 31 * Arrays.hashCode(placed) + Long.hashCode(value);
+      hash = 31 * Arrays.hashCode(key) + Long.hashCode(value);
     }
 
     @Override
@@ -55,9 +66,7 @@ final class LinearizabilitySearch {
 
     @Override
     public boolean equals(Object other) {
-      return other instanceof Seen that
-          && value == that.value
-          && Arrays.equals(placed, that.placed);
+      return other instanceof Seen that && value == that.value && Arrays.equals(key, that.key);
     }
   }
 
@@ -68,8 +77,17 @@ final class LinearizabilitySearch {
   private final long maxSteps;
   private long steps;
 
-  private final long[] placed;
-  private final Set<Seen> seen = new HashSet<>();
+  /** The placed operations of unknown outcome, counted from {@link #completed}. */
+  private final BitSet placedUnknown = new BitSet();
+
+  /** For each of those, the last equal one before it, or -1. */
+  private final int[] equalBefore;
+
+  /** For each state that was visited, the sets of unknown operations with which it was reached. */
+  private final Map<Seen, List<BitSet>> seen = new HashMap<>();
+
+  /** A copy of {@link #placedUnknown} that is never changed, so that states can share it. */
+  private BitSet placedUnknownCopy = new BitSet();
 
   /** Completed operations that are not placed, as a doubly linked list through their indices. */
   private final int[] next;
@@ -88,7 +106,12 @@ final class LinearizabilitySearch {
       known++;
     }
     completed = known;
-    placed = new long[(operations.length + 63) / 64];
+    equalBefore = new int[operations.length - completed];
+    Map<KvOperation, Integer> lastEqual = new HashMap<>();
+    for (int i = 0; i < equalBefore.length; i++) {
+      Integer last = lastEqual.put(operations[completed + i].operation, i);
+      equalBefore[i] = last == null ? -1 : last;
+    }
     // Index "completed" is the list's head and end.
     next = new int[completed + 1];
     previous = new int[completed + 1];
@@ -115,7 +138,7 @@ final class LinearizabilitySearch {
     int placedCompleted = 0;
     long value = 0;
     long horizon = horizon();
-    int candidate = first(horizon);
+    int candidate = first(horizon, value);
     while (placedCompleted < completed) {
       if (candidate < 0) {
         noteFurthest(placedCompleted, horizon);
@@ -128,7 +151,7 @@ final class LinearizabilitySearch {
         unplace(undone);
         placedCompleted -= undone < completed ? 1 : 0;
         horizon = horizon();
-        candidate = after(undone, horizon);
+        candidate = after(undone, horizon, value);
         continue;
       }
       if (++steps > maxSteps) {
@@ -138,26 +161,49 @@ final class LinearizabilitySearch {
       long then = KvModel.after(operation.operation, value);
       boolean fits =
           operation.isUnknown()
-              ? then != value
+              ? then != value && !overwritesUnknown(operation, depth == 0 ? -1 : path[depth - 1])
               : operation.result.isEmpty()
                   || KvModel.answer(operation.operation, value) == operation.result.getAsLong();
       if (fits) {
         place(candidate);
-        if (seen.add(new Seen(key(), then))) {
+        if (visit(then)) {
           path[depth] = candidate;
           before[depth] = value;
           depth++;
           placedCompleted += candidate < completed ? 1 : 0;
           value = then;
           horizon = horizon();
-          candidate = first(horizon);
+          candidate = first(horizon, value);
           continue;
         }
         unplace(candidate);
       }
-      candidate = after(candidate, horizon);
+      candidate = after(candidate, horizon, value);
     }
     return Verdict.LINEARIZABLE;
+  }
+
+  private boolean overwritesUnknown(Operation operation, int placedLast) {
+    return placedLast >= completed && operation.operation.code() == KvOperation.Code.PUT;
+  }
+
+  /** Whether the operation fits at this value, and leaves the register alone wherever it fits. */
+  private static boolean onlyObserves(Operation operation, long value) {
+    return operation.result.isPresent()
+        && KvModel.answer(operation.operation, value) == operation.result.getAsLong()
+        && KvModel.after(operation.operation, value) == value;
+  }
+
+  /** Notes the present state. Returns false if it offers nothing that an earlier one did not. */
+  private boolean visit(long value) {
+    List<BitSet> earlier = seen.computeIfAbsent(new Seen(key(), value), any -> new ArrayList<>(1));
+    for (BitSet unknown : earlier) {
+      if (unknown == placedUnknownCopy || unknown.stream().allMatch(placedUnknown::get)) {
+        return false;
+      }
+    }
+    earlier.add(placedUnknownCopy);
+    return true;
   }
 
   /** When the first unplaced completed operation ended: nothing that started later can be next. */
@@ -171,13 +217,21 @@ final class LinearizabilitySearch {
   }
 
   /** First operation that may be next, or -1. */
-  private int first(long horizon) {
+  private int first(long horizon, long value) {
+    for (int i = next[completed]; i != completed && operations[i].start < horizon; i = next[i]) {
+      if (onlyObserves(operations[i], value)) {
+        return i;
+      }
+    }
     int i = next[completed];
     return i != completed && operations[i].start < horizon ? i : unknownFrom(completed, horizon);
   }
 
-  /** The operation to try after {@code i}, or -1. */
-  private int after(int i, long horizon) {
+  /** The operation to try after {@code i} at this value, or -1. */
+  private int after(int i, long horizon, long value) {
+    if (onlyObserves(operations[i], value)) {
+      return -1;
+    }
     if (i >= completed) {
       return unknownFrom(i + 1, horizon);
     }
@@ -187,7 +241,8 @@ final class LinearizabilitySearch {
 
   private int unknownFrom(int from, long horizon) {
     for (int i = from; i < operations.length && operations[i].start < horizon; i++) {
-      if ((placed[i >>> 6] >>> i & 1) == 0) {
+      int equal = equalBefore[i - completed];
+      if (!placedUnknown.get(i - completed) && (equal < 0 || placedUnknown.get(equal))) {
         return i;
       }
     }
@@ -195,35 +250,43 @@ final class LinearizabilitySearch {
   }
 
   private void place(int i) {
-    placed[i >>> 6] |= 1L << i;
     if (i < completed) {
       next[previous[i]] = next[i];
       previous[next[i]] = previous[i];
+    } else {
+      setUnknown(i, true);
     }
   }
 
   private void unplace(int i) {
-    placed[i >>> 6] &= ~(1L << i);
     if (i < completed) {
       // Its own links are as they were: undoing happens in reverse order.
       next[previous[i]] = i;
       previous[next[i]] = i;
+    } else {
+      setUnknown(i, false);
     }
   }
 
-  /** The placed set without the words that are full because everything so long ago is placed. */
-  private long[] key() {
-    int from = 0;
-    while (from < placed.length && placed[from] == -1L) {
-      from++;
+  private void setUnknown(int i, boolean placed) {
+    placedUnknown.set(i - completed, placed);
+    placedUnknownCopy = (BitSet) placedUnknown.clone();
+  }
+
+  /**
+   * Identifies the set of placed completed operations by those that may be next. All others that
+   * started before the horizon are placed, and none that started after it.
+   */
+  private int[] key() {
+    long horizon = horizon();
+    int count = 0;
+    for (int i = next[completed]; i != completed && operations[i].start < horizon; i = next[i]) {
+      count++;
     }
-    int to = placed.length;
-    while (to > from && placed[to - 1] == 0) {
-      to--;
+    int[] key = new int[count];
+    for (int at = 0, i = next[completed]; at < count; at++, i = next[i]) {
+      key[at] = i;
     }
-    long[] key = new long[to - from + 1];
-    key[0] = from;
-    System.arraycopy(placed, from, key, 1, to - from);
     return key;
   }
 

@@ -98,7 +98,7 @@ class LinearizabilitySearchTest {
     SplittableRandom random = new SplittableRandom(1);
     int[] verdicts = new int[2];
     for (int run = 0; run < 20_000; run++) {
-      List<Operation> history = history(random, 6, 4, 0.15, 0.3);
+      List<Operation> history = history(random, 6 + run % 4, 4, 0.15, 0.3);
       boolean expected = bruteForce(history, 0);
       Verdict verdict = new LinearizabilitySearch(history, 1_000_000).run();
       assertThat(verdict)
