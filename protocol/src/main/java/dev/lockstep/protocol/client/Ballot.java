@@ -111,6 +111,16 @@ final class Ballot {
     return !quorums.isVoteQuorum(silent);
   }
 
+  /** Whether a quorum has given results, but no quorum the same one. */
+  boolean isSplit(ReplyComparator comparator) {
+    for (int i = 0; i < replies.length; i++) {
+      if (replies[i] != null && quorums.isVoteQuorum(agreeing(i, comparator))) {
+        return false;
+      }
+    }
+    return hasResults();
+  }
+
   /** Whether a quorum says that this request was executed, whatever its result. */
   boolean isExecuted() {
     return quorums.isVoteQuorum(with(Outcome.EXECUTED) | with(Outcome.FORGOTTEN));

@@ -231,6 +231,20 @@ final class Calls {
             Bytes.EMPTY));
   }
 
+  /**
+   * A read has no result in time. It is ordered, unless replicas are throttling this client: an
+   * ordered read would cost every replica the time that they just refused to spend. Results that
+   * differ are a reason to order it in any case.
+   */
+  void onReadTimeout(Pending read) {
+    if (sender.areReadsThrottled() && !read.ballot.isSplit(read.comparator())) {
+      read.orderAt = sender.after(config.timing().readTimeoutMicros());
+      sender.schedule(read);
+    } else {
+      order(read);
+    }
+  }
+
   /** An unordered read found no quorum: the same call, but ordered. */
   void order(Pending read) {
     Session session = read.session;

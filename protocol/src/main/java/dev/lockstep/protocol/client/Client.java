@@ -24,6 +24,7 @@ import java.util.List;
  *                         quorum, but only of digests: one of them is asked for the result
  * invokeUnordered   all replicas | quorum of equal replies: completed
  *                         no quorum possible, or read timeout: queue
+ *                         BUSY from f+1: all replicas again, with back-off
  * openSession       all replicas | quorum of OPENED: session open
  *                         quorum of EXPIRED (too late): a new OPEN
  * </pre>
@@ -136,7 +137,7 @@ public final class Client {
     } else if (pending.askAt <= now) {
       sender.askNow(pending);
     } else if (pending.orderAt <= now) {
-      calls.order(pending);
+      calls.onReadTimeout(pending);
     } else if (pending.request == null) {
       sessions.launchOpen(pending);
     } else if (pending.kind == Request.Kind.OPEN && sessions.isTooLate(pending)) {
@@ -344,7 +345,7 @@ public final class Client {
       return;
     }
     if (reply.outcome() == Outcome.BUSY) {
-      sender.delay(pending); // and no vote
+      sender.onBusy(pending, position); // and no vote
       return;
     }
     pending.ballot.put(position, reply);

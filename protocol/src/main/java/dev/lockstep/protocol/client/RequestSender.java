@@ -36,6 +36,7 @@ final class RequestSender {
   private View view;
   private QuorumSystem quorums;
   private HeldResults held;
+  private BusyMembers busy;
 
   /** By position in the view. */
   private long[] passedOverUntil;
@@ -83,6 +84,7 @@ final class RequestSender {
     view = next;
     quorums = new QuorumSystem(next, rule);
     held = new HeldResults(next.size());
+    busy = new BusyMembers(quorums);
     passedOverUntil = new long[next.size()];
     Arrays.fill(passedOverUntil, Long.MIN_VALUE);
   }
@@ -306,6 +308,22 @@ final class RequestSender {
       pending.sendAt = sum(pending.sendAt, pending.intervalMicros);
       schedule(pending);
     }
+  }
+
+  /**
+   * The member at this position answered BUSY. After a read, it counts as busy until it has had
+   * time to answer the retry.
+   */
+  void onBusy(Pending pending, int member) {
+    delay(pending);
+    if (pending.kind == Request.Kind.UNORDERED) {
+      busy.add(member, sum(pending.sendAt, config.timing().retransmitMicros()));
+    }
+  }
+
+  /** Whether so many members have answered reads with BUSY that no read finds a quorum in time. */
+  boolean areReadsThrottled() {
+    return busy.leaveNoQuorum(now);
   }
 
   /**
