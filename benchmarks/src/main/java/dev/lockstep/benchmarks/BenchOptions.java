@@ -86,7 +86,7 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
    * @param inFlight calls that each client has outstanding, in a closed loop
    * @param rate operations that are started each second, whatever becomes of the earlier ones; 0
    *     for a closed loop, in which each client starts the next when one is done
-   * @param unordered whether the operations are reads that need not be ordered
+   * @param readPercent how many of a hundred operations, chosen at random, are unordered reads
    */
   public record Load(
       int requestBytes,
@@ -95,7 +95,19 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
       Connections connections,
       int inFlight,
       int rate,
-      boolean unordered) {
+      int readPercent) {
+
+    /** A load in which either all operations or none are unordered reads. */
+    public Load(
+        int requestBytes,
+        int replyBytes,
+        int clients,
+        Connections connections,
+        int inFlight,
+        int rate,
+        boolean unordered) {
+      this(requestBytes, replyBytes, clients, connections, inFlight, rate, unordered ? 100 : 0);
+    }
 
     /** Checks that the options go together. */
     public Load {
@@ -111,6 +123,7 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
       range("--clients", clients, 1, connections == Connections.SHARED ? MOST_SHARED : MOST_OWN);
       range("--in-flight", inFlight, 1, MOST_IN_FLIGHT);
       range("--rate", rate, 0, MOST_RATE);
+      range("--reads", readPercent, 0, 100);
       require(
           rate == 0 || inFlight == 1,
           "--in-flight does not go with --rate, which starts calls by the clock");
@@ -122,15 +135,20 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
               + MOST_CALLS);
     }
 
+    /** Whether all operations are unordered reads. */
+    public boolean unordered() {
+      return readPercent == 100;
+    }
+
     /** The same load with operations and results of this size. */
     public Load withBytes(int bytes) {
-      return new Load(bytes, bytes, clients, connections, inFlight, rate, unordered);
+      return new Load(bytes, bytes, clients, connections, inFlight, rate, readPercent);
     }
 
     /** The same load by other clients. */
     public Load by(int clientsNow, Connections connectionsNow, int inFlightNow) {
       return new Load(
-          requestBytes, replyBytes, clientsNow, connectionsNow, inFlightNow, rate, unordered);
+          requestBytes, replyBytes, clientsNow, connectionsNow, inFlightNow, rate, readPercent);
     }
   }
 

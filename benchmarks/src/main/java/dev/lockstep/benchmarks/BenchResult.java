@@ -163,7 +163,11 @@ public record BenchResult(
             : load.inFlight() + " in flight each",
         load.requestBytes(),
         load.replyBytes(),
-        load.unordered() ? "unordered" : "ordered");
+        switch (load.readPercent()) {
+          case 0 -> "ordered";
+          case 100 -> "unordered";
+          default -> load.readPercent() + "% unordered";
+        });
   }
 
   /** The figures with their names, for scripts. */
@@ -181,6 +185,7 @@ public record BenchResult(
     map.put("in_flight", load.inFlight());
     map.put("rate", load.rate());
     map.put("ordered", !load.unordered());
+    map.put("read_percent", load.readPercent());
     map.put("signed", group.sign());
     map.put("tls", group.tls());
     map.put("durability", group.durability().name().toLowerCase(Locale.ROOT));

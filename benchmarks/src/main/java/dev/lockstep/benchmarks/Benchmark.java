@@ -56,7 +56,7 @@ public final class Benchmark {
           load.rate() > 0
               ? new OpenLoop(clients, load, operation, meter)
               : new ClosedLoop(
-                  clients.callers(load.unordered()),
+                  clients.callers(load.readPercent()),
                   load.inFlight(),
                   operation,
                   load.replyBytes(),

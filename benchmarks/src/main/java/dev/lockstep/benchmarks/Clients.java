@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -72,6 +73,21 @@ public final class Clients implements AutoCloseable {
                 unordered
                     ? (Caller) invoker::invokeUnorderedAsync
                     : (Caller) invoker::invokeOrderedAsync)
+        .toList();
+  }
+
+  /** The same, with so many of a hundred calls, chosen at random, unordered. */
+  List<Caller> callers(int readPercent) {
+    if (readPercent == 0 || readPercent == 100) {
+      return callers(readPercent == 100);
+    }
+    return invokers.stream()
+        .<Caller>map(
+            invoker ->
+                operation ->
+                    ThreadLocalRandom.current().nextInt(100) < readPercent
+                        ? invoker.invokeUnorderedAsync(operation)
+                        : invoker.invokeOrderedAsync(operation))
         .toList();
   }
 

@@ -1,8 +1,6 @@
 package dev.lockstep.benchmarks;
 
-import dev.lockstep.api.Invoker;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -19,7 +17,7 @@ final class OpenLoop implements LoadGenerator {
   private static final long TICK_NANOS = 500_000;
   private static final long SECOND = 1_000_000_000L;
 
-  private final List<Invoker> invokers;
+  private final List<Caller> callers;
   private final BenchOptions.Load load;
   private final byte[] operation;
   private final Meter meter;
@@ -28,7 +26,7 @@ final class OpenLoop implements LoadGenerator {
   private volatile boolean stopping;
 
   OpenLoop(Clients clients, BenchOptions.Load load, byte[] operation, Meter meter) {
-    this.invokers = clients.invokers();
+    this.callers = clients.callers(load.readPercent());
     this.load = load;
     this.operation = operation;
     this.meter = meter;
@@ -51,21 +49,14 @@ final class OpenLoop implements LoadGenerator {
             break;
           }
           long intended = begin + (long) (calls / (double) load.rate() * SECOND);
-          call(invokers.get((int) (calls % invokers.size())), intended);
+          Caller caller = callers.get((int) (calls % callers.size()));
+          caller.call(operation).whenComplete(new Outstanding(intended));
         }
         LockSupport.parkNanos(TICK_NANOS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private void call(Invoker invoker, long intended) {
-    CompletableFuture<byte[]> reply =
-        load.unordered()
-            ? invoker.invokeUnorderedAsync(operation)
-            : invoker.invokeOrderedAsync(operation);
-    reply.whenComplete(new Outstanding(intended));
   }
 
   @Override

@@ -45,6 +45,18 @@ class BenchmarkTest {
   }
 
   @Test
+  void aMixedLoadOrdersOnlyItsShareOfWrites() throws IOException {
+    BenchResult result =
+        run(View.Mode.CRASH, 3, new BenchOptions.Load(0, 0, 20, Connections.SHARED, 1, 0, 90));
+
+    assertThat(result.failures()).isEmpty();
+    long ordered = result.end().get(0).requests() - result.begin().get(0).requests();
+    assertThat(ordered).isBetween(1L, result.operations() / 2);
+    assertThat(result.toMap()).containsEntry("read_percent", 90);
+    assertThat(result.toText()).contains("90% unordered");
+  }
+
+  @Test
   void anOpenLoopKeepsItsRateWhateverTheLatency() throws IOException {
     BenchResult result =
         run(View.Mode.CRASH, 3, new BenchOptions.Load(0, 0, 3, Connections.OWN, 1, 200, true));

@@ -89,6 +89,13 @@ final class BenchCommand implements Callable<Integer> {
   @Option(names = "--unordered", description = "Operations are reads that are not ordered.")
   private boolean unordered;
 
+  @Option(
+      names = "--reads",
+      paramLabel = "PERCENT",
+      description =
+          "Make this share of the operations, chosen at random, unordered reads; default: 0.")
+  private Integer reads;
+
   @Option(names = "--sign", description = "Clients sign their requests.")
   private boolean sign;
 
@@ -199,10 +206,10 @@ final class BenchCommand implements Callable<Integer> {
   }
 
   private int record(BenchOptions options) throws IOException {
-    if (request != 0 || reply != 0 || inFlight != 1 || rate != null || unordered) {
+    if (request != 0 || reply != 0 || inFlight != 1 || rate != null || unordered || reads != null) {
       throw bad(
           "--history has its own operations, one at a time for each client; leave out --request,"
-              + " --reply, --in-flight, --rate and --unordered");
+              + " --reply, --in-flight, --rate, --reads and --unordered");
     }
     HistoryRun run = HistoryRun.record(options, history, this::show);
     clearProgress();
@@ -229,6 +236,10 @@ final class BenchCommand implements Callable<Integer> {
     if (rate != null && rate < 1) {
       throw bad("--rate is " + rate + " but must be at least 1");
     }
+    if (unordered && reads != null) {
+      throw bad("--unordered is the same as --reads 100; give only one of the two");
+    }
+    int readPercent = unordered ? 100 : reads == null ? 0 : reads;
     try {
       return new BenchOptions(
           new BenchOptions.Group(
@@ -240,7 +251,7 @@ final class BenchCommand implements Callable<Integer> {
               durability,
               processes != null && processes == 1),
           new BenchOptions.Load(
-              request, reply, clients, connections, inFlight, rate == null ? 0 : rate, unordered),
+              request, reply, clients, connections, inFlight, rate == null ? 0 : rate, readPercent),
           warmup == null ? 120 : warmup,
           seconds == null ? 20 : seconds);
     } catch (IllegalArgumentException e) {

@@ -37,6 +37,8 @@ class BenchCommandTest {
     refused("Invalid value for option '--reply'", "bench", "--reply", "lots");
     refused("--processes is 3 but must be 1, or 5", "bench", "--processes", "3");
     refused("--rate is 0 but must be at least 1", "bench", "--rate", "0");
+    refused("--reads is 101 but must be 0 to 100", "bench", "--reads", "101");
+    refused("--unordered is the same as --reads 100", "bench", "--reads", "9", "--unordered");
     refused("--sign needs --mode bft", "bench", "--mode", "cft", "--sign");
   }
 
