@@ -24,6 +24,7 @@ import dev.lockstep.protocol.replica.membership.Membership;
 import dev.lockstep.protocol.replica.membership.Retirement;
 import dev.lockstep.protocol.replica.membership.ViewCertifier;
 import dev.lockstep.protocol.replica.ordering.Decisions;
+import dev.lockstep.protocol.replica.ordering.DurableLead;
 import dev.lockstep.protocol.replica.ordering.Proposer;
 import dev.lockstep.protocol.replica.ordering.ValueFetcher;
 import dev.lockstep.protocol.replica.ordering.Voter;
@@ -195,7 +196,8 @@ final class Assembly extends AllFacts {
         incarnations,
         signer,
         rules.entries(),
-        own -> syncLeader.onStopData(self, own));
+        own -> syncLeader.onStopData(self, own),
+        syncLeader::onPromised);
   }
 
   private ViewCertifier certifier() {
@@ -378,6 +380,7 @@ final class Assembly extends AllFacts {
         pool,
         voter,
         stops,
+        new DurableLead(regency, durable, rules.restart(), config.view().id()),
         config.entropy(),
         timing.batchPause(),
         timing.fetchPeriod());

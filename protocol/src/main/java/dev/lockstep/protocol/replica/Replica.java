@@ -129,12 +129,20 @@ public final class Replica {
     if (state.kind() == StartState.Kind.INTACT) {
       parts.reads.start();
     }
-    if (state.kind() != StartState.Kind.FRESH
-        && parts.regency.startersOf(parts.regency.installed()).contains(self)) {
+    if (mayHaveLed(state.kind())) {
       parts.proposer.abdicate("it was this replica before its restart");
     }
     work.touchAll();
     advance();
+  }
+
+  /** A replica that lost its votes is muted in the views that are over. */
+  private boolean mayHaveLed(StartState.Kind kind) {
+    return switch (kind) {
+      case FRESH -> false;
+      case INTACT -> parts.regency.leadsInAnyOpenView();
+      case LOST -> parts.regency.startersOf(parts.regency.installed()).contains(self);
+    };
   }
 
   /**

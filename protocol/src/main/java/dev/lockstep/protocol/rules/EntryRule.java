@@ -7,6 +7,7 @@ import dev.lockstep.protocol.message.Testimony.Decided;
 import dev.lockstep.protocol.message.Testimony.Lock;
 import dev.lockstep.protocol.message.Testimony.Open;
 import dev.lockstep.protocol.message.Testimony.Written;
+import dev.lockstep.protocol.view.View;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -16,6 +17,15 @@ import java.util.Set;
  */
 public interface EntryRule {
   EntryRule STANDARD = new EntryRule() {};
+
+  /**
+   * Whether a replica gives its STOPDATA of a regency to one starter only, also across restarts
+   * (RULES 33). Two SYNCs that settle the same instance then share a sender, so they have the same
+   * starter. Without a WRITE round nothing else keeps two values out of one regency (trace F33).
+   */
+  default boolean hasOneRecipient(View.Mode mode) {
+    return mode == View.Mode.CRASH;
+  }
 
   /** Whether somebody proved that a digest was decided at an instance. */
   interface Proofs {

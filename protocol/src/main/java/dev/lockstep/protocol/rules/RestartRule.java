@@ -72,4 +72,14 @@ public interface RestartRule {
   default boolean isKnownTo(View first, long muteUntil, int window) {
     return first.firstInstance() <= muteUntil - 2L * window;
   }
+
+  /**
+   * Whether a leader may propose (RULES 25). One that forgot that it led would propose another
+   * value for the same instance and regency (trace F34).
+   *
+   * @param isRemembered whether its promise and the decision that made the view are durable
+   */
+  default boolean mayPropose(boolean isRemembered) {
+    return isRemembered;
+  }
 }

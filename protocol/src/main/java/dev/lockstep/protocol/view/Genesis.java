@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.view;
 
 import dev.lockstep.protocol.bytes.Digest;
+import java.util.List;
 
 /**
  * What is the same for the whole life of a group, whatever its view (RULES 1).
@@ -23,5 +24,11 @@ public record Genesis(Domains domains, View.Mode mode, int window) {
   /** Whether replicas may do anything, so that votes are signed and certificates prove. */
   public boolean byzantine() {
     return mode == View.Mode.BYZANTINE;
+  }
+
+  /** Whether the instance was ordered after the founding of the group and its last restore. */
+  public boolean isOfThisGeneration(long instance) {
+    List<Domains.Restored> restored = domains.restored();
+    return instance > (restored.isEmpty() ? 0 : restored.get(restored.size() - 1).after());
   }
 }

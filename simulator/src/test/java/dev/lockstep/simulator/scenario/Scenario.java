@@ -14,6 +14,7 @@ import dev.lockstep.simulator.script.Envelope;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Words that the scenarios share. */
@@ -215,5 +216,20 @@ final class Scenario {
         certificate.regency(),
         certificate.digest(),
         certificate.votes().subList(0, votes));
+  }
+
+  /** The regency that a STOP or STATUS asks for; 0 for other messages. */
+  static long asksFor(Envelope said) {
+    if (said.message() instanceof Message.Stop stop) {
+      return stop.regency();
+    }
+    return said.message() instanceof Message.Status status ? status.nextRegency() : 0;
+  }
+
+  /** Waits up to a second for a step of a trace that a correct protocol may prevent. */
+  static void tryFor(SimCluster cluster, BooleanSupplier condition) {
+    for (int i = 0; i < 10_000 && !condition.getAsBoolean(); i++) {
+      cluster.runFor(100);
+    }
   }
 }

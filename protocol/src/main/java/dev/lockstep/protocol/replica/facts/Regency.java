@@ -33,6 +33,9 @@ public final class Regency {
   /** The highest regency that this replica asked for; never descends. */
   private long asked;
 
+  /** The highest regency whose promise is durable: a restart would know of it. */
+  private long promised;
+
   private boolean synced = true;
 
   /** The highest regency whose SYNC was accepted in this life; 0 needs none. */
@@ -59,6 +62,11 @@ public final class Regency {
   /** Whether this replica has asked for a regency that is not installed. */
   public boolean isAsking() {
     return asked > installed;
+  }
+
+  /** Whether the promise of the installed regency is durable. */
+  public boolean isPromised() {
+    return promised >= installed;
   }
 
   /** Whether the SYNC of the installed regency was accepted. */
@@ -123,6 +131,19 @@ public final class Regency {
         : List.of(acting, pending.leader(regency));
   }
 
+  /**
+   * Whether this replica leads the installed regency in any view that still has instances to be
+   * delivered here.
+   */
+  public boolean leadsInAnyOpenView() {
+    for (int id = views.at(views.lastInstance() + 1).id(); id <= views.newest().id(); id++) {
+      if (views.byIdOrNull(id).leader(installed) == self) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The view that orders the instance. */
   public View viewAt(long instance) {
     return views.at(instance);
@@ -172,6 +193,7 @@ public final class Regency {
   public void restore(long promise) {
     installed = promise;
     asked = promise;
+    promised = promise;
     synced = promise == 0;
   }
 
@@ -191,6 +213,11 @@ public final class Regency {
     installed = regency;
     asked = Math.max(asked, regency);
     synced = false;
+  }
+
+  /** The promise of the regency has become durable. */
+  public void onPromised(long regency) {
+    promised = Math.max(promised, regency);
   }
 
   /** The SYNC of the installed regency is accepted. */

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.replica.kernel.Work;
 import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.protocol.view.Genesis;
+import dev.lockstep.protocol.view.View;
 
 /**
  * What this replica may say. All that silences it is here, and nobody else asks why.
@@ -27,6 +28,7 @@ import dev.lockstep.protocol.view.Genesis;
  * only once it has delivered all that it may have delivered before a restart.
  */
 public final class Voice {
+  private final Genesis genesis;
   private final DecisionLog log;
   private final Regency regency;
   private final Peers peers;
@@ -67,6 +69,7 @@ public final class Voice {
       RestartRule restart,
       Monitor monitor,
       Work work) {
+    this.genesis = genesis;
     this.work = work;
     this.window = genesis.window();
     this.log = log;
@@ -117,7 +120,20 @@ public final class Voice {
         && instance > muteUntil
         && log.last() >= silentUntil
         && rule.isVoter(regency.viewAt(instance), regency.self())
+        && isAdmitted(regency.viewAt(instance))
         && instance <= rule.horizon(log.last(), window);
+  }
+
+  private boolean isAdmitted(View view) {
+    // Regencies count from 0 again after a restore, and every SYNC since knows the older views.
+    return !genesis.isOfThisGeneration(view.firstInstance() - window)
+        || rule.admits(view, regency.installed(), regency.speaksFor(view));
+  }
+
+  /** Whether the installed regency is synced, and yet may never vote on the instance. */
+  public boolean needsNewRegencyFor(long instance) {
+    View view = regency.viewAt(instance);
+    return regency.isSynced() && regency.installed() > view.regencyBase() && !isAdmitted(view);
   }
 
   /**

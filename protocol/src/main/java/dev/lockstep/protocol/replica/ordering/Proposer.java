@@ -52,6 +52,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   private final RequestPool pool;
   private final Voter voter;
   private final Suspicion suspicion;
+  private final DurableLead lead;
   private final Digest entropy;
   private final BatchPace pace;
   private final long fetchMicros;
@@ -91,6 +92,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
       RequestPool pool,
       Voter voter,
       Suspicion suspicion,
+      DurableLead lead,
       Digest entropy,
       long pauseMicros,
       long fetchMicros) {
@@ -107,6 +109,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     this.pool = pool;
     this.voter = voter;
     this.suspicion = suspicion;
+    this.lead = lead;
     this.entropy = entropy;
     pace = new BatchPace(pauseMicros);
     this.fetchMicros = fetchMicros;
@@ -124,8 +127,13 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     if (log.last() < regency.selection().prefix() || !hasFixedValues() || !clocks.agree()) {
       return false;
     }
+    if (instance == log.last() + 1 && voice.needsNewRegencyFor(instance)) {
+      abdicate("its SYNC was made before the view was known");
+      return false;
+    }
     if (!window.isVotable(instance)
         || !voice.mayVote(instance, installed)
+        || !lead.secure(regency.viewAt(instance))
         || hasVoted(instance)
         || clock.now() < fillsUntil(freshRequests())) {
       return false;

@@ -135,6 +135,16 @@ public final class SyncLeader implements RegencyListener, DeliveryListener {
     judgeEarly(regency.installed());
   }
 
+  /** The promise of the installed regency is durable: a SYNC may have waited for that. */
+  public void onPromised() {
+    if (collecting == regency.installed()
+        && !regency.isSynced()
+        && !entries.isEmpty()
+        && !mayHaveLed()) {
+      maybeSync();
+    }
+  }
+
   private void judgeEarly(long installed) {
     for (int from : List.copyOf(early.keySet())) {
       StopData message = early.get(from);
@@ -239,6 +249,9 @@ public final class SyncLeader implements RegencyListener, DeliveryListener {
   }
 
   private void maybeSync() {
+    if (!regency.isPromised()) {
+      return; // after a power cut this replica would not know that it led (trace F36)
+    }
     SoundSet.Found found = sound.findOrNull(List.copyOf(entries.values()), views);
     if (found == null
         || regency.leaderAt(found.outcome().prefix() + 1, regency.installed()) != self) {

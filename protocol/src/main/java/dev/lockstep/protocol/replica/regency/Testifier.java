@@ -44,16 +44,21 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
   private final Signer signer;
   private final EntryRule rule;
   private final Consumer<StopData> collector;
+  private final Runnable onPromised;
 
   /** The last one that was made; of the installed regency or, then without use, a lower one. */
   private StopData own;
 
-  /** The regency up to which the promise not to vote below is durable. */
-  private long promised;
+  /** The leader of the view in force when {@link #own} was made. */
+  private int firstStarter;
+
+  /** Regencies up to here may have had a STOPDATA of this replica before it started again. */
+  private long testifiedBefore;
 
   /**
    * @param signer may be null in crash mode
    * @param collector takes it when this replica leads the regency itself
+   * @param onPromised runs when the promise of the installed regency has become durable
    */
   public Testifier(
       int self,
@@ -67,7 +72,8 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
       Incarnations incarnations,
       Signer signer,
       EntryRule rule,
-      Consumer<StopData> collector) {
+      Consumer<StopData> collector,
+      Runnable onPromised) {
     this.self = self;
     this.genesis = genesis;
     this.out = out;
@@ -80,11 +86,12 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
     this.signer = signer;
     this.rule = rule;
     this.collector = collector;
+    this.onPromised = onPromised;
   }
 
   /** Storage says that this was promised before the restart. */
   public void restore(long promise) {
-    promised = promise;
+    testifiedBefore = promise;
   }
 
   @Override
@@ -93,8 +100,9 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
         new Record.Promised(installed),
         () -> {
           if (regency.installed() == installed) {
-            promised = installed;
+            regency.onPromised(installed);
             send();
+            onPromised.run();
           }
         });
     maybeMake();
@@ -119,6 +127,10 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
     if (isMade() || regency.isSynced() || regency.installed() == 0 || !voice.mayTestify()) {
       return;
     }
+    if (rule.hasOneRecipient(genesis.mode()) && regency.installed() <= testifiedBefore) {
+      return; // the earlier one may have gone to another starter
+    }
+    firstStarter = regency.leader();
     long last = log.last();
     int w = genesis.window();
     List<Testimony.Decided> prefix = new ArrayList<>();
@@ -166,14 +178,20 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
   }
 
   private boolean isSendable() {
-    return isMade() && promised >= regency.installed() && !regency.isSynced();
+    return isMade() && regency.isPromised() && !regency.isSynced();
+  }
+
+  private List<Integer> recipients() {
+    return rule.hasOneRecipient(genesis.mode())
+        ? List.of(firstStarter)
+        : regency.startersOf(regency.installed());
   }
 
   private void send() {
     if (!isSendable()) {
       return;
     }
-    for (int starter : regency.startersOf(regency.installed())) {
+    for (int starter : recipients()) {
       if (starter == self) {
         collector.accept(own);
       } else {
@@ -184,7 +202,7 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
 
   @Override
   public void resend(Lack lack) {
-    if (isSendable() && regency.startersOf(regency.installed()).contains(lack.peer())) {
+    if (isSendable() && recipients().contains(lack.peer())) {
       out.send(lack.peer(), own);
       out.count(Event.RESENT, lack.peer());
     }

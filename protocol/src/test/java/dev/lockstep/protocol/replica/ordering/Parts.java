@@ -9,6 +9,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.BodyIntake;
+import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.rules.ValidityRule;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ final class Parts {
             facts.pool,
             voter,
             facts.suspicions::add,
+            new DurableLead(facts.regency, facts.durable, RestartRule.STANDARD, 0),
             new Digest(1, 1, 1, 1),
             PAUSE_MICROS,
             FETCH_MICROS);

@@ -32,7 +32,7 @@ class SyncLeaderTest {
 
   @Test
   void aVoteQuorumOfEntriesMakesASync() {
-    parts.stops.install(1);
+    install(1);
     state(0, 1);
     assertThat(syncs()).isZero();
     state(0);
@@ -51,10 +51,10 @@ class SyncLeaderTest {
   @Test
   void aRegencyIsNotStartedAgainAfterARestart() {
     leader.restore(1);
-    parts.stops.install(1);
+    install(1);
     state(0, 2, 3);
     assertThat(syncs()).isZero();
-    parts.stops.install(5);
+    install(5);
     for (int replica : new int[] {0, 2, 3}) {
       leader.onStopData(replica, parts.nothing(replica, 5));
     }
@@ -65,7 +65,7 @@ class SyncLeaderTest {
   @Test
   void norByOneThatLostItsVotes() {
     parts.facts.voice.learn();
-    parts.stops.install(1);
+    install(1);
     state(0, 2, 3);
     assertThat(syncs()).isZero();
   }
@@ -74,7 +74,7 @@ class SyncLeaderTest {
   void whatComesBeforeTheRegencyIsKept() {
     state(0, 3);
     StopData own = parts.nothing(1, 1);
-    parts.stops.install(1);
+    install(1);
     assertThat(syncs()).isZero();
     leader.onStopData(1, own);
     assertThat(syncs()).isEqualTo(1);
@@ -84,7 +84,7 @@ class SyncLeaderTest {
   void keepsNothingForRegenciesThatOthersLead() {
     leader.onStopData(0, parts.nothing(0, 2));
     assertThat(parts.facts.counted).containsExactly(Event.NOT_LEADER);
-    parts.stops.install(2);
+    install(2);
     state(0);
     leader.onStopData(0, parts.nothing(0, 2));
     assertThat(parts.facts.counted).endsWith(Event.STALE_REGENCY, Event.NOT_LEADER);
@@ -92,7 +92,7 @@ class SyncLeaderTest {
 
   @Test
   void refusesWhatIsNotSoundAndCountsIt() {
-    parts.stops.install(1);
+    install(1);
     parts.facts.counted.clear();
     // Of another sender than it says.
     leader.onStopData(0, parts.nothing(2, 1));
@@ -134,7 +134,7 @@ class SyncLeaderTest {
       bound.add(
           new Testimony.Open(t, null, lock, List.of(new Testimony.Written(0, large.digest()))));
     }
-    parts.stops.install(1);
+    install(1);
     for (int replica : List.of(0, 1, 3)) {
       leader.onStopData(
           replica, parts.stated(replica, new Testimony(1, replica, 0, 0, List.of(), bound)));
@@ -150,7 +150,7 @@ class SyncLeaderTest {
   /** RULES 27: another entry shows that its sender has forgotten what it stated. */
   @Test
   void whoLostItsVotesCountsNoMore() {
-    parts.stops.install(1);
+    install(1);
     state(0, 1);
     leader.onStopData(3, parts.nothing(3, 1, 0, parts.facts.claim(0, 1)));
     assertThat(syncs()).isZero();
@@ -165,14 +165,14 @@ class SyncLeaderTest {
   @Test
   void onlyWhatEntriesShowCounts() {
     parts.facts.incarnations.acknowledge(parts.facts.claim(0, 1));
-    parts.stops.install(1);
+    install(1);
     state(0, 1, 3);
     assertThat(syncs()).isEqualTo(1);
   }
 
   @Test
   void aNewerLifeReplacesAnOlderOne() {
-    parts.stops.install(1);
+    install(1);
     state(0, 1);
     leader.onStopData(0, parts.nothing(0, 1, 1));
     leader.onStopData(3, parts.nothing(3, 1, 0, parts.facts.claim(0, 1)));
@@ -187,7 +187,7 @@ class SyncLeaderTest {
    */
   @Test
   void whoShowsWhatNobodyAcknowledgedIsLeftOutIfNothingFollowsElse() {
-    parts.stops.install(1);
+    install(1);
     leader.onStopData(3, parts.nothing(3, 1, 0, parts.facts.claim(0, 5)));
     leader.onStopData(0, parts.nothing(0, 1, 4));
     state(1);
@@ -199,7 +199,7 @@ class SyncLeaderTest {
 
   @Test
   void aClaimThatItsClaimantDidNotSignIsRefused() {
-    parts.stops.install(1);
+    install(1);
     leader.onStopData(
         3, parts.nothing(3, 1, 0, new Claim(0, 1, parts.facts.claim(3, 1).signature())));
     assertThat(parts.facts.counted).contains(Event.BAD_STOPDATA);
@@ -208,11 +208,28 @@ class SyncLeaderTest {
   /** What was collected for one regency says nothing in the next that this replica leads. */
   @Test
   void anotherRegencyBeginsAnew() {
-    parts.stops.install(1);
+    install(1);
     state(0, 1);
-    parts.stops.install(5);
+    install(5);
     leader.onStopData(3, parts.nothing(3, 5));
     assertThat(leader.describe()).isEqualTo(" entries of [3]");
     assertThat(syncs()).isZero();
+  }
+
+  @Test
+  void theSyncWaitsForTheOwnPromise() {
+    parts.stops.install(1);
+    state(0, 2, 3);
+    assertThat(syncs()).isZero();
+
+    parts.facts.regency.onPromised(1);
+    leader.onPromised();
+
+    assertThat(syncs()).isEqualTo(1);
+  }
+
+  private void install(long regency) {
+    parts.stops.install(regency);
+    parts.facts.regency.onPromised(regency);
   }
 }

@@ -30,7 +30,8 @@ class TestifierTest {
           facts.incarnations,
           facts.crypto.signer(facts.self),
           EntryRule.STANDARD,
-          collected::add);
+          collected::add,
+          () -> {});
 
   private void install(long regency) {
     facts.regency.install(regency);
