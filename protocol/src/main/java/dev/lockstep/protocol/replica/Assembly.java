@@ -289,6 +289,7 @@ final class Assembly extends AllFacts {
         ports,
         codecLimits,
         schedule,
+        rules.transfer(),
         config.checkpointing().pieceBytes(),
         PINNED_PERIODS * timing.statusPeriod());
   }

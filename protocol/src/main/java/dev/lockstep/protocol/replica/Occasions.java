@@ -48,6 +48,11 @@ final class Occasions {
           public void onKnown(View view) {
             group.follow(view);
           }
+
+          @Override
+          public void onCertified(View view) {
+            parts.work.touchAll(); // votes may have waited for it
+          }
         });
   }
 }

@@ -1,5 +1,8 @@
 package dev.lockstep.protocol.rules;
 
+import dev.lockstep.protocol.view.QuorumSystem;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewHistory;
 import dev.lockstep.protocol.view.VoteSet;
 
 /** When the state of others is taken for true. */
@@ -20,5 +23,27 @@ public interface TransferRule {
    */
   default boolean mayBegin(VoteSet offering) {
     return !offering.isEmpty();
+  }
+
+  /**
+   * Whether a state of others may be taken up that comes with this view. A view that is not
+   * certified here may be an invention of the sender, and would choose who proves the state (trace
+   * F39).
+   */
+  default boolean mayAdopt(View newest, ViewHistory views) {
+    return views.isCertified(newest.id());
+  }
+
+  /** Whose word proves or refutes a state: nothing that came with the state has a say in it. */
+  default QuorumSystem provers(ViewHistory views) {
+    return views.ofCertified();
+  }
+
+  /**
+   * Whether a checkpoint may be taken now. Nobody adopts one with a view that is not certified, and
+   * the replica whose signature is missing may need a state before it can sign (trace F40).
+   */
+  default boolean mayCheckpoint(ViewHistory views) {
+    return views.isCertified(views.newestDecided().id());
   }
 }

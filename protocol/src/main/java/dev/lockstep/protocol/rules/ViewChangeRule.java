@@ -5,6 +5,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Managers;
 import dev.lockstep.protocol.view.View.Member;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -59,6 +60,9 @@ public interface ViewChangeRule {
     }
     if (change.base() != base.id()) {
       return "it was made for view " + change.base() + ", but view " + base.id() + " is in force";
+    }
+    if (base.id() + 1 >= ViewHistory.MOST) {
+      return "the group has had " + ViewHistory.MOST + " views, and a checkpoint holds no more";
     }
     for (Member member : change.members()) {
       String refusal = refusalOrNull(member, given);

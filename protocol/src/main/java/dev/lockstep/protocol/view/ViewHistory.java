@@ -31,8 +31,8 @@ import java.util.function.IntFunction;
 public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
   private static final int VERSION = 1;
 
-  /** Most views that are read: each takes a signature of managers, so there are few. */
-  private static final int MOST = 1 << 16;
+  /** Most views that a group can have: more are neither decided nor read. */
+  public static final int MOST = 1 << 16;
 
   /** What the shortest view takes. */
   private static final int VIEW_LEAST = 64;
@@ -70,9 +70,6 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
   private List<Integer> peers = List.of();
   private final List<PeerTable<?>> tables = new ArrayList<>();
 
-  /** Whether it only tries out what others sent. */
-  private final boolean trying;
-
   /**
    * @param self id of this replica, which need not be a member
    * @param first a view that this replica trusts without proof
@@ -90,7 +87,6 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     this.restored = restored;
     this.self = self;
     this.rule = rule;
-    trying = false;
     views.add(new Known(first, rule));
     updatePeers();
   }
@@ -99,7 +95,6 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     self = known.self;
     rule = known.rule;
     restored = known.restored;
-    trying = true;
     views.addAll(known.views);
     decided = known.decided;
   }
@@ -202,6 +197,11 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     return views.get(actingPosition()).quorums;
   }
 
+  /** Those of the newest certified view: no state that is not proved has a say in them. */
+  public QuorumSystem ofCertified() {
+    return views.get(certifiedPosition()).quorums;
+  }
+
   /** Whether the replica is or was a member or learner of a view that was decided here. */
   public boolean hasHad(int replica) {
     return views.subList(0, decided).stream()
@@ -271,6 +271,13 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     return true;
   }
 
+  /** Forgets the views that are not certified: they came of a state that is wrong. */
+  public void dropUncertified() {
+    views.subList(certifiedPosition() + 1, views.size()).clear();
+    decided = Math.min(decided, views.size());
+    updatePeers();
+  }
+
   /** The view before says that this one is in force. It must be the next one, or a known one. */
   public void certify(CertifiedView certified) {
     int position = certified.view().id() - views.get(0).view.id();
@@ -326,9 +333,7 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     List<View> found = in.list(MOST, VIEW_LEAST, "views", View::decode);
     in.end();
     refuseUnfit(found, instance, in);
-    for (int i = certifiedPosition() + 1; i < views.size(); ) {
-      views.remove(i);
-    }
+    views.subList(certifiedPosition() + 1, views.size()).clear();
     for (int i = views.size(); i < found.size(); i++) {
       views.add(new Known(found.get(i), rule));
     }
@@ -338,9 +343,8 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
   }
 
   /**
-   * What is certified must be there. What others sent may have one view more, the pending one, and
-   * that is believed like all else in their state; but not a view that nobody certified and that
-   * would be in force.
+   * What is certified must be there, and what follows must be a chain. Whether a state of others
+   * may have views that are not certified is for {@code TransferRule} to say.
    */
   private void refuseUnfit(List<View> found, long instance, Decoder in) throws DecodeException {
     if (found.isEmpty() || instance < 0) {
@@ -348,14 +352,12 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     }
     for (int i = 0; i < found.size(); i++) {
       View view = found.get(i);
-      boolean isKnown = i <= certifiedPosition() || (trying && i < views.size());
       boolean fits =
-          isKnown
+          i <= certifiedPosition()
               ? view.equals(views.get(i).view)
               : view.id() == found.get(i - 1).id() + 1
                   && view.firstInstance() > found.get(i - 1).firstInstance()
-                  && view.firstInstance() <= instance + view.window()
-                  && (!trying || view.firstInstance() > instance);
+                  && view.firstInstance() <= instance + view.window();
       if (!fits) {
         throw in.refuse("view " + view.id() + " from instance " + view.firstInstance());
       }

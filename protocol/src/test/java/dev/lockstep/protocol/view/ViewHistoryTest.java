@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.view.View.Member;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
@@ -188,16 +189,15 @@ class ViewHistoryTest {
       assertThat(views.newestDecided()).isEqualTo(first);
     }
 
-    /** F3: a state from others can bring a pending view, and none that nobody certified. */
+    /** Trace F39. */
     @Test
-    void whatOthersSentMayBringThePendingViewOnly() throws DecodeException {
+    void whatOthersSentMayBringCertifiedViewsOnly() throws DecodeException {
       decide(views, second);
-      Bytes pending = after(12);
-      Bytes passed = after(13);
-      other.blank().restore(pending);
-      assertThatThrownBy(() -> other.blank().restore(passed)).hasMessageContaining("view 1");
+      ViewHistory tried = other.blank();
+      tried.restore(after(12));
+      assertThat(TransferRule.STANDARD.mayAdopt(tried.newest(), other)).isFalse();
       other.certify(certified(second));
-      other.blank().restore(passed);
+      assertThat(TransferRule.STANDARD.mayAdopt(tried.newest(), other)).isTrue();
       assertThat(other.lastInstance()).isZero();
     }
 

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * Answers clients: whole from the replica that the client named, and when the answer is small; else
@@ -29,7 +30,10 @@ public final class Replies implements ViewListener {
   /** Answers that wait for a certificate; of more their clients ask again. */
   private static final int WAITING = 4096;
 
-  private record Waiting(ClientId client, int replier, Message.Reply reply) {}
+  /** The bytes of their results. */
+  private static final long WAITING_BYTES = 16 << 20;
+
+  private record Waiting(ClientId client, Message.Reply reply) {}
 
   private final int self;
   private final ViewHistory views;
@@ -43,6 +47,8 @@ public final class Replies implements ViewListener {
    * quorum of the old one might still answer reads without knowing of them (RULES 35, F7).
    */
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+  private long waitingBytes;
 
   public Replies(
       int self,
@@ -68,18 +74,24 @@ public final class Replies implements ViewListener {
     if (!voice.mayReply()) {
       return;
     }
-    if (!views.isCertified(reply.view())) {
-      if (waiting.size() < WAITING) {
-        waiting.add(new Waiting(client, replier, reply));
-      }
-      return;
-    }
     boolean whole =
         replier < 0
             || replier == self
             || reply.result() == null
             || reply.result().length() <= SMALL_RESULT;
-    transport.reply(client, whole ? reply : reply.asDigest());
+    send(client, whole ? reply : reply.asDigest());
+  }
+
+  private void send(ClientId client, Message.Reply reply) {
+    if (views.isCertified(reply.view())) {
+      transport.reply(client, reply);
+      return;
+    }
+    int bytes = reply.result() == null ? 0 : reply.result().length();
+    if (waiting.size() < WAITING && waitingBytes + bytes <= WAITING_BYTES) {
+      waiting.add(new Waiting(client, reply));
+      waitingBytes += bytes;
+    }
   }
 
   /** Answers what was executed, or can never be, from what is held. */
@@ -130,9 +142,11 @@ public final class Replies implements ViewListener {
 
   @Override
   public void onCertified(View view) {
-    for (int i = waiting.size(); i > 0; i--) {
-      Waiting next = waiting.poll();
-      answer(next.client, next.replier, next.reply);
+    List<Waiting> all = List.copyOf(waiting);
+    waiting.clear();
+    waitingBytes = 0;
+    if (voice.mayReply()) {
+      all.forEach(each -> send(each.client, each.reply));
     }
   }
 

@@ -15,6 +15,7 @@ import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.state.CheckpointSchedule;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.Collection;
@@ -50,6 +51,7 @@ public final class Checkpoints implements DeliveryListener {
   private final VoteStorage votes;
   private final CodecLimits codecLimits;
   private final CheckpointSchedule schedule;
+  private final TransferRule rule;
   private final int pieceBytes;
   private final long pinnedMicros;
   private final TreeMap<Long, KeptCheckpoint> kept = new TreeMap<>();
@@ -82,6 +84,7 @@ public final class Checkpoints implements DeliveryListener {
       VoteStorage votes,
       CodecLimits codecLimits,
       CheckpointSchedule schedule,
+      TransferRule rule,
       int pieceBytes,
       long pinnedMicros) {
     this.self = self;
@@ -96,6 +99,7 @@ public final class Checkpoints implements DeliveryListener {
     this.votes = votes;
     this.codecLimits = codecLimits;
     this.schedule = schedule;
+    this.rule = rule;
     this.pieceBytes = pieceBytes;
     this.pinnedMicros = pinnedMicros;
   }
@@ -111,7 +115,8 @@ public final class Checkpoints implements DeliveryListener {
    * @param wanted take one although it is not due: to compare it with another replica's
    */
   public void onDelivered(long instance, boolean wanted) {
-    if (taking != 0 || !(wanted || (!voice.isTentative() && isDue(self)))) {
+    boolean own = !voice.isTentative() && isDue(self) && rule.mayCheckpoint(views);
+    if (taking != 0 || !(wanted || own)) {
       return;
     }
     taking = instance;

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.ReplicatedPart;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,11 +76,16 @@ public final class ReplicatedState {
     views.onDelivered(log.last());
   }
 
-  /** Refuses a state that could not be adopted; changes nothing. */
-  public void refuseUnfit(CheckpointHead head) throws DecodeException {
+  /**
+   * Refuses a state that could not be adopted; changes nothing.
+   *
+   * @return the newest view that would be known after its adoption
+   */
+  public View refuseUnfit(CheckpointHead head) throws DecodeException {
     List<ReplicatedPart> blank = parts().stream().map(ReplicatedPart::blank).toList();
     restore(blank, head);
     Digest spine = null;
+    View newest = views.newest();
     for (ReplicatedPart part : blank) {
       if (part.lastInstance() != head.instance()) {
         throw new DecodeException(
@@ -91,7 +97,11 @@ public final class ReplicatedState {
             "parts of the checkpoint of " + head.instance() + " do not belong together");
       }
       spine = own == null ? spine : own;
+      if (part instanceof ViewHistory history) {
+        newest = history.newest();
+      }
     }
+    return newest;
   }
 
   private List<ReplicatedPart> parts() {

@@ -24,6 +24,12 @@ import java.util.TreeMap;
  * start.
  */
 public final class Regency {
+  /**
+   * Instances of a view that are voted on before it is certified. No checkpoint is taken until
+   * then, so this bounds the log.
+   */
+  private static final int UNCERTIFIED_INSTANCES = 1024;
+
   private final int self;
   private final ViewHistory views;
 
@@ -147,6 +153,13 @@ public final class Regency {
   /** The view that orders the instance. */
   public View viewAt(long instance) {
     return views.at(instance);
+  }
+
+  /** Whether the instance lies too far within a view that is not certified (RULES 35). */
+  public boolean outrunsCertificate(long instance) {
+    View view = views.at(instance);
+    return !views.isCertified(view.id())
+        && instance - view.firstInstance() >= UNCERTIFIED_INSTANCES;
   }
 
   /** What is valid under the newest view. */

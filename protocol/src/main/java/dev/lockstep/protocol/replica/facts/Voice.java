@@ -45,6 +45,9 @@ public final class Voice {
 
   private boolean tentative;
 
+  /** What contradicts the tentative state, or null. */
+  private String contradiction;
+
   /** This replica's own incarnation: how often it lost its votes. */
   private long incarnation;
 
@@ -121,6 +124,7 @@ public final class Voice {
         && log.last() >= silentUntil
         && rule.isVoter(regency.viewAt(instance), regency.self())
         && isAdmitted(regency.viewAt(instance))
+        && !regency.outrunsCertificate(instance)
         && instance <= rule.horizon(log.last(), window);
   }
 
@@ -180,6 +184,11 @@ public final class Voice {
     return halted;
   }
 
+  /** Whether its tentative state has turned out not to fit what the group has certified. */
+  public boolean isContradicted() {
+    return contradiction != null;
+  }
+
   /** Whether its state came from others and is not proved yet. */
   public boolean isTentative() {
     return tentative;
@@ -216,6 +225,18 @@ public final class Voice {
   public void halt(String reason) {
     halted = true;
     monitor.halt(reason);
+  }
+
+  /**
+   * What the group has certified does not fit this replica's state. A tentative state is wrong
+   * then, and will be given up; any other one means that more than f replicas are faulty.
+   */
+  public void contradict(String reason) {
+    if (tentative) {
+      contradiction = reason;
+    } else {
+      halt(reason);
+    }
   }
 
   /** It lost its votes. */
@@ -264,5 +285,9 @@ public final class Voice {
   /** Its state is that of others from now on, and is not proved; or it is. */
   public void setTentative(boolean tentative) {
     this.tentative = tentative;
+    if (!tentative && contradiction != null) {
+      halt(contradiction); // the state was right after all
+    }
+    contradiction = null;
   }
 }

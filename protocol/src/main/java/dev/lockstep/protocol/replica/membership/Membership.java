@@ -81,7 +81,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     }
     View next = rule.next(asked.change(), base, instance, header.proposedInRegency());
     if (!views.decide(next)) {
-      voice.halt("view " + next.id() + " is certified as another one than was decided here");
+      voice.contradict("view " + next.id() + " is certified as another one than was decided here");
     }
     out.trace("view", next);
     return new ViewChange.Result("", next.id(), next.firstInstance()).encode();
@@ -170,6 +170,12 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   @Override
   public void onInstance(long instance) {
     review();
+  }
+
+  /** The count is in no checkpoint, and the same instance may be delivered again. */
+  @Override
+  public void onAdopted(long instance) {
+    checked = 0;
   }
 
   @Override

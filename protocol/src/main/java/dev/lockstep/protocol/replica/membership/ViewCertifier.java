@@ -174,7 +174,8 @@ public final class ViewCertifier implements DeliveryListener, Resends {
 
   public void onCertify(int from, Message.Certify message) {
     View view = views.byIdOrNull(message.view());
-    if (view == null || views.isCertified(view.id())) {
+    // A tentative state may have led to another view than the one that was signed.
+    if (view == null || views.isCertified(view.id()) || voice.isTentative()) {
       return; // this replica is behind, or the sender: STATUS will tell
     }
     if (!before(view).contains(from)) {
@@ -207,6 +208,14 @@ public final class ViewCertifier implements DeliveryListener, Resends {
   }
 
   private void take(CertifiedView certified) {
+    View decided = views.byIdOrNull(certified.view().id());
+    if (decided != null && !decided.equals(certified.view())) {
+      voice.contradict("view " + decided.id() + " was decided here and another one is certified");
+      if (voice.isHalted()) {
+        return;
+      }
+      views.dropUncertified();
+    }
     durable.persist(new Record.Certified(certified));
     views.certify(certified);
     votes.headMap(certified.view().id(), true).clear();
@@ -232,12 +241,10 @@ public final class ViewCertifier implements DeliveryListener, Resends {
         out.count(Event.BAD_CERTIFICATE, from);
         return;
       }
-      View decided = views.byIdOrNull(each.view().id());
-      if (decided != null && !decided.equals(each.view())) {
-        voice.halt("view " + decided.id() + " was decided here and another one is certified");
+      take(each);
+      if (voice.isHalted()) {
         return;
       }
-      take(each);
     }
   }
 

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.port.CheckpointStorage;
 import dev.lockstep.protocol.port.Execution;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.replica.checkpoint.ReplicatedState;
+import dev.lockstep.protocol.view.View;
 import java.util.List;
 
 /**
@@ -42,11 +43,12 @@ public final class Adoption {
   /**
    * The protocol's state is whole.
    *
+   * @return the newest view that would be known with it
    * @throws DecodeException if it is none; nothing has changed then
    */
-  void read(Manifest manifest, Bytes state, List<Certificate> certificates) throws DecodeException {
+  View read(Manifest manifest, Bytes state, List<Certificate> certificates) throws DecodeException {
     CheckpointHead read = CheckpointHead.decode(state, certificates, codecLimits);
-    protocolState.refuseUnfit(read);
+    View newest = protocolState.refuseUnfit(read);
     head = read;
     checkpoint =
         new Checkpoint(
@@ -54,6 +56,7 @@ public final class Adoption {
             CheckpointHead.encode(state, certificates),
             manifest.contentBytes(),
             manifest.contentPieces());
+    return newest;
   }
 
   /** Has storage make room for what was read. Pieces of an earlier attempt may be there. */

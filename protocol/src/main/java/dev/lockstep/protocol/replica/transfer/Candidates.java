@@ -312,11 +312,11 @@ final class Candidates {
 
   /** Of how many replicas one must be correct. */
   private int provers() {
-    return views.inForce().oneCorrect();
+    return rule.provers(views).oneCorrect();
   }
 
   private boolean mayBegin(Offer offer) {
-    VoteSet same = views.inForce().none();
+    VoteSet same = rule.provers(views).none();
     offering.forEach(
         (peer, source) -> {
           if (source.claims(offer.instance(), offer.hash())) {
@@ -328,7 +328,7 @@ final class Candidates {
 
   /** Whether there are claims enough at or after the candidate. */
   boolean canBeProved(Candidate candidate) {
-    VoteSet claiming = views.inForce().none();
+    VoteSet claiming = rule.provers(views).none();
     claiming.add(candidate.source());
     offering.forEach(
         (peer, source) -> {

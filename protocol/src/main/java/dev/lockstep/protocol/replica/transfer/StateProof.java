@@ -127,7 +127,7 @@ final class StateProof {
   }
 
   private VoteSet those(Predicate<Judged> which) {
-    VoteSet set = views.inForce().none();
+    VoteSet set = rule.provers(views).none();
     for (int i = 0; i < judged.size(); i++) {
       if (which.test(judged.at(i))) {
         set.add(judged.idAt(i));
@@ -195,6 +195,6 @@ final class StateProof {
 
   /** Up to here what was offered tells at which instances there are checkpoints. */
   private long known() {
-    return views.inForce().reachedByOneCorrect(candidates::highestClaim);
+    return rule.provers(views).reachedByOneCorrect(candidates::highestClaim);
   }
 }

@@ -23,6 +23,7 @@ import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.transfer.TransferStatus.Phase;
 import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.view.Genesis;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.BitSet;
 import java.util.List;
@@ -45,6 +46,8 @@ import java.util.List;
  */
 public final class Transfer implements DeliveryListener, DeliveryGate {
   private final Genesis genesis;
+  private final ViewHistory views;
+  private final TransferRule rule;
   private final Clock clock;
   private final Outbox out;
   private final DecisionLog log;
@@ -99,6 +102,8 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       long patienceMicros,
       int pieceBytes) {
     this.genesis = genesis;
+    this.views = views;
+    this.rule = rule;
     this.clock = clock;
     this.out = out;
     this.log = log;
@@ -133,7 +138,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   /** Nothing while the service changes its state, nor past a state whose hash is wanted. */
   @Override
   public boolean mayDeliver(long instance) {
-    return !phases.is(Phase.INSTALLING) && !(checkpoints.isTaking() && wantsHash(instance));
+    return !phases.is(Phase.INSTALLING)
+        && !voice.isContradicted()
+        && !(checkpoints.isTaking() && wantsHash(instance));
   }
 
   @Override
@@ -194,6 +201,10 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       return;
     }
     pieces.expire();
+    if (phases.is(Phase.PROVING) && voice.isContradicted()) {
+      candidates.noteFailure(candidate);
+      giveUp("what the group has certified contradicts it");
+    }
     if (phases.isFetching() && pace.isTooSlow()) {
       abandon("it comes too slowly");
     }
@@ -329,11 +340,17 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   private final class Fetched implements PieceFetcher.Host {
     @Override
     public void onState(Bytes state, List<Certificate> certificates) {
+      View newest;
       try {
-        adoption.read(pieces.manifestOrNull(), state, certificates);
+        newest = adoption.read(pieces.manifestOrNull(), state, certificates);
       } catch (DecodeException e) {
         candidates.blameClaiming(candidate, e.getMessage());
         look("its state is none");
+        return;
+      }
+      if (!rule.mayAdopt(newest, views)) {
+        // Nobody is blamed: the certificate may be on its way.
+        abandon("view " + newest.id() + " is not certified here");
         return;
       }
       phases.moveTo(Phase.RECEIVING, "the protocol's state is whole");
@@ -429,6 +446,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     proof.drop();
     checkpoints.forget();
     voice.setTentative(false);
+    if (voice.isHalted()) {
+      return;
+    }
     end("it is proved");
     checkpoints.adopt(published);
     out.count(Event.TRANSFER_DONE);

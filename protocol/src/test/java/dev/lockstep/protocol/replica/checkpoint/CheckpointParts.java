@@ -2,6 +2,7 @@ package dev.lockstep.protocol.replica.checkpoint;
 
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.state.CheckpointSchedule;
 import java.util.List;
 
@@ -28,6 +29,7 @@ final class CheckpointParts {
           facts,
           facts.view.codecLimits(),
           schedule,
+          TransferRule.STANDARD,
           PIECE,
           PINNED);
   final CheckpointServer server =

@@ -37,6 +37,7 @@ class StateProofTest {
           parts.facts,
           CodecLimits.DEFAULTS,
           new CheckpointSchedule(0, 1),
+          TransferRule.STANDARD,
           TransferParts.PIECE,
           1);
 

@@ -54,6 +54,7 @@ class TransferTest {
               facts,
               facts.view.codecLimits(),
               schedule,
+              TransferRule.STANDARD,
               PIECE,
               1);
     }
