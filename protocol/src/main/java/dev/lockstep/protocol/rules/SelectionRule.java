@@ -213,4 +213,12 @@ public interface SelectionRule {
     }
     return best.isNone() ? new Choice(Kind.FREE, null) : new Choice(Kind.BOUND, best.digest());
   }
+
+  /**
+   * Whether a SYNC with this prefix settles only instances of views that are over. Their keys may
+   * be in any hands by now, so its signatures do not show that its regency exists (trace F41).
+   */
+  default boolean isOfPastViews(long prefix, View certified) {
+    return prefix < certified.firstInstance() - certified.window();
+  }
 }

@@ -161,7 +161,7 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
         regency.asked(),
         regency.isSynced(),
         log.last(),
-        voice.learnUntil(),
+        Math.max(voice.learnUntil(), voice.joinsAfter()),
         peers.highestWish(),
         clockMicros);
   }

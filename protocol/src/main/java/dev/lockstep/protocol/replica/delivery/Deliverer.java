@@ -130,6 +130,12 @@ public final class Deliverer implements DeliveryListener {
       lacking.lacks(slot);
       return false;
     }
+    if (!value.header().ancestor().equals(log.header(slot.instance - slot.view.window()))) {
+      // Keys of a view that is over can certify another past (RULES 6, trace F42).
+      voice.contradict(
+          "instance " + slot.instance + " was decided after another past than this replica has");
+      return false;
+    }
     durable.persist(new Record.Decided(value, slot.consensus.decision(), pool.bodies(value)));
     late.onDecided(slot, clock.now());
     if (slot.acceptedSince >= 0) {

@@ -219,6 +219,17 @@ public final class Voice {
     return !isLearner() && log.last() < until ? until : 0;
   }
 
+  /**
+   * The instance that it must deliver before it says that it is ready to become a member, or 0. The
+   * first W values of the view in force name all that came before them (RULES 6, 34).
+   */
+  public long joinsAfter() {
+    View view = regency.view();
+    long last = view.firstInstance() + window - 1;
+    boolean joins = !view.contains(regency.self()) && view.anyOrNull(regency.self()) != null;
+    return joins && view.byzantine() && view.id() > 0 && log.last() < last ? last : 0;
+  }
+
   // -------- what changes it
 
   /** More than f replicas are faulty, or this replica contradicts itself: it stops for good. */

@@ -281,6 +281,7 @@ public final class ViewCertifier implements DeliveryListener, Resends {
         && voice.mayReply()
         && !voice.isLearner()
         && voice.learnUntil() == 0
+        && voice.joinsAfter() == 0
         && log.last() >= acting.firstInstance() - 1
         && !peers.isLagging();
   }

@@ -26,7 +26,7 @@ import dev.lockstep.protocol.view.ViewHistory;
  */
 public final class Stops implements Suspicion, DeliveryListener, Resends {
   /** Beyond this no regency is wanted in earnest, and numbers above it could overflow. */
-  private static final long HIGHEST = Long.MAX_VALUE / 4;
+  static final long HIGHEST = Long.MAX_VALUE / 4;
 
   private static final class Wanted {
     /** The highest regency that the replica asked for. */

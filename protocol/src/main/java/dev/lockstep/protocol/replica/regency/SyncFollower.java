@@ -26,6 +26,7 @@ import dev.lockstep.protocol.rules.SelectionRule.Outcome;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.ViewHistory;
+import dev.lockstep.protocol.view.VoteSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ import java.util.Set;
 public final class SyncFollower implements Resends, DeliveryListener {
   private static final class Held {
     Sync sync;
+
+    /** The regency of the last SYNC of past views that the peer passed on. */
+    long witnessed;
   }
 
   private final Genesis genesis;
@@ -96,7 +100,8 @@ public final class SyncFollower implements Resends, DeliveryListener {
     long wanted = sync.regency();
     if (wanted < regency.installed()
         || (wanted == regency.installed() && regency.isSynced())
-        || wanted < 1) {
+        || wanted < 1
+        || wanted > Stops.HIGHEST) {
       out.count(Event.STALE_REGENCY, from);
       return;
     }
@@ -106,6 +111,10 @@ public final class SyncFollower implements Resends, DeliveryListener {
       return;
     }
     long prefix = highestDelivered(sync);
+    // It cannot just be refused: a regency spans views, and whoever joins or restarts needs it.
+    if (rule.isOfPastViews(prefix, views.certified()) && !isWitnessed(from, wanted)) {
+      return;
+    }
     if (!views.isKnown(prefix + genesis.window())) {
       hold(from, sync);
       return;
@@ -120,7 +129,7 @@ public final class SyncFollower implements Resends, DeliveryListener {
     if (result == null) {
       costs.charge(from, Cost.FALSE_PROOF, 1L + sync.certificates().size());
       out.count(Event.BAD_SYNC, leader);
-      if (wanted == regency.installed()) {
+      if (wanted == regency.installed() && regency.startersOf(wanted).contains(leader)) {
         stops.suspect("its SYNC is invalid");
       }
       return;
@@ -129,6 +138,19 @@ public final class SyncFollower implements Resends, DeliveryListener {
       stops.install(wanted);
     }
     process(sync, result);
+  }
+
+  /** Whether a correct member of the view in force has passed on a SYNC of the regency. */
+  private boolean isWitnessed(int from, long wanted) {
+    held.of(from).witnessed = wanted;
+    VoteSet witnesses = views.inForce().none();
+    held.forEach(
+        (peer, its) -> {
+          if (its.witnessed == wanted) {
+            witnesses.add(peer);
+          }
+        });
+    return witnesses.hasOneCorrect();
   }
 
   /** It waits unchecked: so not if it is long, and without the values, which can be asked for. */
@@ -244,7 +266,7 @@ public final class SyncFollower implements Resends, DeliveryListener {
   /**
    * What this replica holds decided above the prefix in a lower regency must be chosen: a vote
    * quorum accepted it, and meets the one behind the SYNC in a correct replica that would have said
-   * so. Anything else means more than f faults.
+   * so. Anything else means more than f faults; but of a view that is over that proves nothing.
    */
   private String contradictionOrNull(Outcome result) {
     for (Map.Entry<Long, Choice> each : result.choices().entrySet()) {
@@ -252,6 +274,7 @@ public final class SyncFollower implements Resends, DeliveryListener {
       Certificate decision = window.decisionOrNull(t);
       Choice choice = each.getValue();
       if (decision != null
+          && t >= views.certified().firstInstance()
           && decision.regency() < regency.installed()
           && !((choice.kind() == Kind.BOUND || choice.kind() == Kind.DECIDED)
               && decision.digest().equals(choice.digest()))) {
