@@ -68,6 +68,7 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
   private long delivered;
 
   private List<Integer> peers = List.of();
+  private boolean hasLeavers;
   private final List<PeerTable<?>> tables = new ArrayList<>();
 
   /**
@@ -219,6 +220,25 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     return peers;
   }
 
+  /** Whether a peer is missing from the newest view. */
+  public boolean hasLeavers() {
+    return hasLeavers;
+  }
+
+  /** The last instance that the peer may know of: that of the last view which has it (RULES 34). */
+  public long lastInstanceOf(int peer) {
+    long last = Long.MAX_VALUE;
+    for (int i = views.size() - 1; i >= 0 && views.get(i).view.anyOrNull(peer) == null; i--) {
+      last = views.get(i).view.firstInstance() - 1;
+    }
+    return last;
+  }
+
+  /** Whether the peer is neither in the view in force nor in a later one. */
+  public boolean isRemoved(int peer) {
+    return hasLeavers && lastInstanceOf(peer) < acting().firstInstance();
+  }
+
   /** State for each peer, which comes and goes with it. */
   public <T> PeerTable<T> perPeer(IntFunction<? extends T> make) {
     PeerTable<T> table = new PeerTable<>(peers, make);
@@ -234,6 +254,7 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
       views.get(i).view.learners().forEach(learner -> ids.add(learner.replica()));
     }
     List<Integer> now = List.copyOf(ids);
+    hasLeavers = now.stream().anyMatch(id -> id != self && newest().anyOrNull(id) == null);
     if (!now.equals(peers)) {
       peers = now;
       tables.forEach(table -> table.retain(now));

@@ -64,6 +64,7 @@ public final class DecisionServer {
     long counted;
   }
 
+  private final ViewHistory views;
   private final Outbox out;
   private final DecisionLog log;
   private final PeerCosts costs;
@@ -72,6 +73,7 @@ public final class DecisionServer {
 
   public DecisionServer(
       ViewHistory views, Outbox out, DecisionLog log, PeerCosts costs, VoteStorage storage) {
+    this.views = views;
     this.out = out;
     this.log = log;
     this.costs = costs;
@@ -97,7 +99,7 @@ public final class DecisionServer {
       return;
     }
     for (long t = Math.max(1, Math.max(from, peer.pushedUpTo) + 1);
-        t <= log.last() && peer.pushesLeft > 0 && mayHave(other);
+        t <= lastFor(other) && peer.pushesLeft > 0 && mayHave(other);
         t++, peer.pushesLeft--) {
       DecisionLog.Entry entry = log.entryOrNull(t);
       if (entry == null || peer.pushedBytes + entry.bytes() > PUSHED_BYTES) {
@@ -107,6 +109,10 @@ public final class DecisionServer {
       send(other, entry, entry.bodies().stream().filter(Request::isShort).toList());
       peer.pushedUpTo = t;
     }
+  }
+
+  private long lastFor(int other) {
+    return Math.min(log.last(), views.lastInstanceOf(other));
   }
 
   private boolean mayHave(int other) {
@@ -174,7 +180,7 @@ public final class DecisionServer {
     long from = fetch.from();
     // Written so that no sum can overflow.
     long to = fetch.to() - from < RANGE ? fetch.to() : from + RANGE - 1;
-    to = Math.min(to, log.last());
+    to = Math.min(to, lastFor(sender));
     int bytes = Math.max(1, Math.min(fetch.bytes(), BYTES));
     if (!mayHave(sender)) {
       out.count(Event.OVER_BUDGET, sender);
@@ -234,6 +240,6 @@ public final class DecisionServer {
   }
 
   private void finish(int to, long from, long next) {
-    out.send(to, new Message.Fetched(from, next, log.firstGivable(), log.last()));
+    out.send(to, new Message.Fetched(from, next, log.firstGivable(), lastFor(to)));
   }
 }

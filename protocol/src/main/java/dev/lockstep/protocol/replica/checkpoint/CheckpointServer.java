@@ -27,6 +27,7 @@ public final class CheckpointServer {
   /** What a question costs whose answer is empty: the message alone. */
   private static final int EMPTY_BYTES = 64;
 
+  private final ViewHistory views;
   private final Clock clock;
   private final Outbox out;
   private final DecisionLog log;
@@ -50,6 +51,7 @@ public final class CheckpointServer {
       CheckpointStorage storage,
       Checkpoints checkpoints,
       int pieceBytes) {
+    this.views = views;
     this.clock = clock;
     this.out = out;
     this.log = log;
@@ -66,7 +68,9 @@ public final class CheckpointServer {
     }
     List<Message.Offer> offers = new ArrayList<>();
     for (KeptCheckpoint each : checkpoints.kept()) {
-      offers.add(new Message.Offer(each.instance, each.hash, each.manifest.bytes()));
+      if (each.instance <= views.lastInstanceOf(from)) {
+        offers.add(new Message.Offer(each.instance, each.hash, each.manifest.bytes()));
+      }
     }
     out.send(from, new Message.Offers(offers, log.firstGivable(), log.last()));
   }
@@ -105,7 +109,10 @@ public final class CheckpointServer {
   private void give(int to, FetchPiece fetch) {
     KeptCheckpoint one = checkpoints.keptOrNull(fetch.instance());
     int index = fetch.piece();
-    if (one == null || index < FetchPiece.MANIFEST || index >= one.manifest.size()) {
+    if (one == null
+        || one.instance > views.lastInstanceOf(to)
+        || index < FetchPiece.MANIFEST
+        || index >= one.manifest.size()) {
       costs.charge(to, Cost.ANSWERED_BYTES, EMPTY_BYTES);
       out.send(to, new Message.Piece(fetch.instance(), index, Bytes.EMPTY));
       return;

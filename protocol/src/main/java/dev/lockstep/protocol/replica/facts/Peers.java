@@ -65,8 +65,9 @@ public final class Peers {
     Peer peer = peers.of(from);
     peer.lastDelivered = status.lastDelivered();
     peer.view = status.view();
-    peer.learnUntil = status.learnUntil();
-    peer.othersLearnUntil = status.othersLearnUntil();
+    boolean removed = views.isRemoved(from);
+    peer.learnUntil = removed ? 0 : status.learnUntil();
+    peer.othersLearnUntil = removed ? 0 : status.othersLearnUntil();
     peer.heardAt = clock.now();
     if (nobodyWaited) {
       waitingSince = clock.now();

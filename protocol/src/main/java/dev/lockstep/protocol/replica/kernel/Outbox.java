@@ -55,12 +55,18 @@ public final class Outbox {
 
   /** To one other replica. */
   public void send(int to, Message.ReplicaMessage message) {
-    transport.send(to, message);
+    if (Disclosure.isAllowed(views, to, message)) {
+      transport.send(to, message);
+    }
   }
 
   /** To all others. */
   public void broadcast(Message.ReplicaMessage message) {
-    transport.broadcast(others(), message);
+    List<Integer> to = others();
+    if (views.hasLeavers()) {
+      to = to.stream().filter(peer -> Disclosure.isAllowed(views, peer, message)).toList();
+    }
+    transport.broadcast(to, message);
   }
 
   /** Counts what a replica did, or what was done because of it. */
