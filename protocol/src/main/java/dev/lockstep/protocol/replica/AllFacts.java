@@ -117,7 +117,18 @@ abstract class AllFacts {
     values = new Values(pool, work);
     InstanceHost host =
         new InstanceHost(
-            self, genesis, clock, out, durable, work, regency, voice, pool, rules.voting(), ports);
+            self,
+            genesis,
+            clock,
+            out,
+            durable,
+            work,
+            regency,
+            voice,
+            pool,
+            timeouts,
+            rules.voting(),
+            ports);
     window = new Window(genesis.window(), rules.voting(), log, regency, views, host);
     early = new Early(genesis.window(), views.peers().size(), log);
     codecLimits = view.codecLimits();

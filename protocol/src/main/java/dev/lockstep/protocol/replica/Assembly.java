@@ -12,6 +12,7 @@ import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.replica.admission.RequestChecks;
 import dev.lockstep.protocol.replica.catchup.DecisionFetcher;
 import dev.lockstep.protocol.replica.catchup.DecisionServer;
+import dev.lockstep.protocol.replica.catchup.RoundTrips;
 import dev.lockstep.protocol.replica.catchup.StatusExchange;
 import dev.lockstep.protocol.replica.catchup.ValueServer;
 import dev.lockstep.protocol.replica.catchup.VoteResender;
@@ -67,6 +68,7 @@ final class Assembly extends AllFacts {
   final DecisionServer server;
   final DecisionFetcher fetcher;
   final StatusExchange status;
+  final RoundTrips roundTrips;
   final ValueServer valueServer;
   final Recovery recovery;
   final ReadGate reads;
@@ -114,6 +116,7 @@ final class Assembly extends AllFacts {
     server = new DecisionServer(views, out, log, costs, ports);
     fetcher = fetcher();
     status = status();
+    roundTrips = new RoundTrips(self, views, clock, out, window, timeouts, timing.statusPeriod());
     valueServer = new ValueServer(views, out, log, window, costs, carrier, pool, server);
     recovery = recovery();
     reads = reads();

@@ -218,6 +218,7 @@ final class Inbox implements MessageHandler {
 
   @Override
   public void onPiece(int from, Message.Piece piece) {
+    parts.roundTrips.onPiece(from, piece);
     parts.transfer.onPiece(from, piece);
   }
 

@@ -50,6 +50,7 @@ final class Schedule {
 
   private void onStatusTime() {
     parts.status.onTime();
+    parts.roundTrips.onTime();
     parts.fetcher.onTime();
     if (parts.fetcher.isOutOfReach()) {
       parts.transfer.onOutOfReach();

@@ -59,6 +59,9 @@ public final class Deliverer implements DeliveryListener {
   /** When the last instance was delivered, in microseconds. */
   private long deliveredAt;
 
+  /** Since when the next decision waits for the service, in microseconds. */
+  private long serviceBusySince = Long.MAX_VALUE;
+
   /**
    * @param answerLost told of requests that a delivery leaves without effect
    */
@@ -122,7 +125,7 @@ public final class Deliverer implements DeliveryListener {
         || slot.consensus.decision() == null
         || voice.isHalted()
         || !gate.mayDeliver(slot.instance)
-        || executing.isFull()) {
+        || waitsForService()) {
       return false;
     }
     Batch value = slot.decidedValueOrNull();
@@ -139,7 +142,7 @@ public final class Deliverer implements DeliveryListener {
     durable.persist(new Record.Decided(value, slot.consensus.decision(), pool.bodies(value)));
     late.onDecided(slot, clock.now());
     if (slot.acceptedSince >= 0) {
-      timeouts.onTook(clock.now() - slot.acceptedSince);
+      noteWait(slot);
     }
     if (slot.acceptedSince >= deliveredAt) {
       timeouts.onRound(clock.now() - slot.acceptedSince);
@@ -151,6 +154,27 @@ public final class Deliverer implements DeliveryListener {
     }
     life.onInstance(slot.instance);
     return true;
+  }
+
+  private boolean waitsForService() {
+    if (executing.isFull()) {
+      serviceBusySince = Math.min(serviceBusySince, clock.now());
+      return true;
+    }
+    if (serviceBusySince != Long.MAX_VALUE) {
+      timeouts.onServiceBusy(clock.now() - serviceBusySince);
+      serviceBusySince = Long.MAX_VALUE;
+    }
+    return false;
+  }
+
+  private void noteWait(Slot slot) {
+    long micros = clock.now() - slot.acceptedSince;
+    if (slot.view.byzantine()) {
+      timeouts.onWaited(micros);
+    } else {
+      timeouts.onTook(micros);
+    }
   }
 
   /** Delivers a decision that storage has: the next one. */
@@ -248,6 +272,7 @@ public final class Deliverer implements DeliveryListener {
   @Override
   public void onAdopted(long instance) {
     executing.clear();
+    serviceBusySince = Long.MAX_VALUE;
     window.copy().stream().filter(slot -> slot.instance <= instance).forEach(this::drop);
     window.onMoved();
     voice.onLowered(window.highest());

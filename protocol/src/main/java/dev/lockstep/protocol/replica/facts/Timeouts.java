@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
  * <ul>
  *   <li>Slowness. What the last round of an instance took, and how late this replica's own timers
  *       are, show how much the machines have to do: nobody is at fault for that. The slowest of
- *       late counts, half of it after {@link #HALVED_MICROS}. No f replicas can make the last round
- *       slow: it needs no leader.
+ *       late counts, half of it after {@link #HALVED_MICROS}. A round counts only as far as the
+ *       network, the disk and the service explain it.
  *   <li>Regencies that change without progress: doubles, and falls back step by step afterwards.
  *       Gradually, because a network that is slower than the base timeout would otherwise depose
  *       every second leader.
@@ -35,7 +35,8 @@ public final class Timeouts {
   /** Rounds over which the usual one is a mean, roughly. */
   private static final int USUAL_MEMORY = 8;
 
-  private final Clock clock;
+  /** A round shorter than this part of the base timeout changes no timer. */
+  private static final int NOTICEABLE = 16;
 
   private final LongSupplier baseMicros;
 
@@ -50,11 +51,11 @@ public final class Timeouts {
   /** Whether anything was executed in this regency. */
   private boolean progressed = true;
 
-  /** The slowest round of late as of {@link #slowestAt}, in microseconds. */
-  private long slowest;
-
-  private long slowestAt;
-
+  private final RecentPeak slowest;
+  private final RecentPeak waited;
+  private final RecentPeak roundTrip;
+  private final RecentPeak disk;
+  private final RecentPeak service;
   private long usual;
 
   /**
@@ -62,7 +63,11 @@ public final class Timeouts {
    * @param maxDoublings how often it may double
    */
   public Timeouts(Clock clock, LongSupplier baseMicros, int maxDoublings) {
-    this.clock = clock;
+    slowest = new RecentPeak(clock, HALVED_MICROS);
+    waited = new RecentPeak(clock, HALVED_MICROS);
+    roundTrip = new RecentPeak(clock, HALVED_MICROS);
+    disk = new RecentPeak(clock, HALVED_MICROS);
+    service = new RecentPeak(clock, HALVED_MICROS);
     this.baseMicros = baseMicros;
     this.maxDoublings = maxDoublings;
   }
@@ -92,28 +97,55 @@ public final class Timeouts {
     return Math.max(leastMicros, ROUNDS_TO_LOSS * slowness());
   }
 
-  /** What is left of the slowest round: halved, and in between in a straight line. */
   private long slowness() {
-    long age = clock.now() - slowestAt;
-    long halvings = age / HALVED_MICROS;
-    if (slowest == 0 || halvings >= Long.SIZE - 1) {
-      return 0;
+    long round = waited.micros();
+    long known = slowest.micros();
+    if (round <= known) {
+      return known;
     }
-    long left = slowest >> halvings;
-    return left - left / 2 * (age % HALVED_MICROS) / HALVED_MICROS;
+    long explained = 2 * (known + roundTrip.micros() + disk.micros() + service.micros());
+    return Math.max(known, Math.min(round, explained));
+  }
+
+  /** No more than timeouts can follow, or they would be over before anything counts as lost. */
+  private long counted(long micros) {
+    return Math.min(micros, Math.min(MOST_SLOWER * base(), longest()) / PER_ROUND);
   }
 
   /**
-   * Something took so long that no single replica can delay: the last round of an instance, or the
-   * time by which an own timer was late.
+   * Something took so long that no faulty replica can stretch: an own timer was late by this, or a
+   * round took it in crash mode.
    */
   public void onTook(long micros) {
-    // No more than timeouts can follow, or they would be over before anything counts as lost.
-    long counted = Math.min(micros, Math.min(MOST_SLOWER * base(), longest()) / PER_ROUND);
-    if (counted > slowness()) {
-      slowest = counted;
-      slowestAt = clock.now();
-    }
+    slowest.add(counted(micros));
+  }
+
+  /**
+   * An instance took so long from its lock to its delivery. A leader can stretch that, so it counts
+   * only up to twice the sum of the delays that no leader controls (trace F38).
+   */
+  public void onWaited(long micros) {
+    waited.add(counted(micros));
+  }
+
+  /** A quorum took so long to answer a probe. */
+  public void onRoundTrip(long micros) {
+    roundTrip.add(counted(micros));
+  }
+
+  /** The record of a vote took so long to become durable. */
+  public void onStored(long micros) {
+    disk.add(counted(micros));
+  }
+
+  /** A decision waited so long for this replica's service. */
+  public void onServiceBusy(long micros) {
+    service.add(counted(micros));
+  }
+
+  /** Whether instances take long enough for the round trip to matter, given one that is so old. */
+  public boolean needsRoundTrip(long lockedForMicros) {
+    return Math.max(lockedForMicros, waited.micros()) > base() / NOTICEABLE;
   }
 
   /** The last round of an instance took so long, in which it did not wait for an earlier one. */

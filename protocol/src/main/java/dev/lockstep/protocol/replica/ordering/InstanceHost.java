@@ -13,6 +13,7 @@ import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.facts.Instances;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Slot;
+import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Durable;
@@ -36,6 +37,7 @@ public final class InstanceHost implements Instances {
   private final Regency regency;
   private final Voice voice;
   private final RequestPool pool;
+  private final Timeouts timeouts;
   private final VotingRule rule;
   private final Signatures signatures;
 
@@ -49,6 +51,7 @@ public final class InstanceHost implements Instances {
       Regency regency,
       Voice voice,
       RequestPool pool,
+      Timeouts timeouts,
       VotingRule rule,
       Signatures signatures) {
     this.self = self;
@@ -60,6 +63,7 @@ public final class InstanceHost implements Instances {
     this.regency = regency;
     this.voice = voice;
     this.pool = pool;
+    this.timeouts = timeouts;
     this.rule = rule;
     this.signatures = signatures;
   }
@@ -90,8 +94,14 @@ public final class InstanceHost implements Instances {
 
     @Override
     public void persistLock(long instance, long inRegency, Digest digest, Runnable then) {
-      slot.acceptedSince = clock.now();
-      durable.persist(new Record.Locked(instance, inRegency, digest), then);
+      long since = clock.now();
+      slot.acceptedSince = since;
+      durable.persist(
+          new Record.Locked(instance, inRegency, digest),
+          () -> {
+            timeouts.onStored(clock.now() - since);
+            then.run();
+          });
     }
 
     @Override
