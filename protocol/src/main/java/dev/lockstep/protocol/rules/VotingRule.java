@@ -44,17 +44,15 @@ public interface VotingRule {
   }
 
   /**
-   * Whether a regency may vote on the instances of a view that a change has made (RULES 33). In
-   * crash mode a single vote is a lock, and the highest lock wins. So no regency may vote there
-   * without knowing what lower ones have decided (trace F35). The regency in which the change was
-   * proposed knows it, because no lower one votes there. A higher one needs a SYNC that asked the
-   * members of the view.
+   * Whether a regency may vote on the instances of a view that a change has made (RULES 33). It
+   * must know what lower regencies have decided there: a single fresh vote can outrank a decided
+   * value in the next SYNC (traces F28, F35). The regency in which the change was proposed knows
+   * it, because no lower one votes there. A higher one needs a SYNC that asked the members of the
+   * view.
    *
    * @param settled whether the SYNC of the regency settles an instance of the view or a later one
    */
   default boolean admits(View view, long regency, boolean settled) {
-    return view.byzantine()
-        || regency == view.regencyBase()
-        || (regency > view.regencyBase() && settled);
+    return regency == view.regencyBase() || (regency > view.regencyBase() && settled);
   }
 }

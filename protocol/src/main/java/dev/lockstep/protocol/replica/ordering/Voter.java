@@ -263,8 +263,7 @@ public final class Voter implements RegencyListener {
         || proposal.regency() != installed
         || slot.consensus.decision() != null
         || slot.consensus.votedIn() >= regency.installed()
-        || !voice.mayVote(slot.instance, installed)
-        || !isFree(slot)) {
+        || !voice.mayVote(slot.instance, installed)) {
       return;
     }
     judgeTime(slot);
@@ -285,14 +284,6 @@ public final class Voter implements RegencyListener {
         lacking.lacks(slot);
       }
     }
-  }
-
-  /**
-   * Whether nothing can have been decided there in a lower regency that this replica voted in: SYNC
-   * would have said so, if those who order the instance now were asked (trace F28).
-   */
-  private boolean isFree(Slot slot) {
-    return slot.consensus.state() == null || regency.speaksFor(slot.quorums.view());
   }
 
   private ProposalCheck check(Slot slot) {

@@ -79,8 +79,8 @@ class VotesAcrossViewsTest {
   }
 
   @Test
-  void whoNeverVotedThereIsFree() {
+  void norDoesWhoNeverVotedThere() {
     sync(1, 0);
-    assertThat(propose(second, 3, 1).consensus.votedIn()).isEqualTo(1);
+    assertThat(propose(second, 3, 1).consensus.votedIn()).isEqualTo(-1);
   }
 }
