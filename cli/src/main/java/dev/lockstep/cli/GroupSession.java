@@ -128,7 +128,7 @@ final class GroupSession implements AutoCloseable {
     try {
       next = ViewChangeRule.STANDARD.next(wanted, base, base.firstInstance(), 0);
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure("the group refuses: " + e.getMessage());
+      throw refusal(e);
     }
     int leader = wanted.leader();
     Predicate<Set<Integer>> canLead = up -> leader == ViewChange.SAME || up.contains(leader);
@@ -151,13 +151,24 @@ final class GroupSession implements AutoCloseable {
   void change(UnaryOperator<ViewChange> change) throws InterruptedException {
     requireManagerKey();
     requireOperable(change);
+    try {
+      submit(change);
+    } catch (IllegalStateException e) {
+      throw refusal(e);
+    }
+  }
+
+  private static CommandFailure refusal(RuntimeException reason) {
+    return new CommandFailure("the group refuses: " + reason.getMessage());
+  }
+
+  /** Throws {@link IllegalStateException} if it is certain that nothing has changed. */
+  private void submit(UnaryOperator<ViewChange> change) throws InterruptedException {
     View now;
     try {
       now = manager.change(change, timeoutSeconds);
     } catch (TimeoutException e) {
       throw new CommandFailure(e.getMessage() + "; see 'lockstep view DIR show' later");
-    } catch (IllegalStateException e) {
-      throw new CommandFailure("the group refuses: " + e.getMessage());
     }
     say(
         "View %d from instance %d on: replicas %s%s, %d may be faulty.",
@@ -174,7 +185,7 @@ final class GroupSession implements AutoCloseable {
 
   /**
    * Everybody looks for the replica at another place from now on. {@code cluster.yaml} is written
-   * only when the group has decided that.
+   * first: if the group needs the replica, the change may only complete once it runs at that place.
    *
    * @param hostOrNull null for where it is
    * @param basePort the port for peers; the next one is for clients
@@ -189,8 +200,21 @@ final class GroupSession implements AutoCloseable {
       throw new CommandFailure(e.getMessage());
     }
     Bytes address = Contact.address(changed.member(id));
-    change(now -> now.withAddress(id, address));
+    UnaryOperator<ViewChange> change = now -> now.withAddress(id, address);
+    requireManagerKey();
+    requireOperable(change);
+    ClusterConfig before = directory.cluster();
     directory = directory.with(changed);
+    View view = manager.view();
+    if (!Quorum.isFormed(view, Quorum.membersWithout(view, List.of(id)))) {
+      say("Every quorum needs replica %d: the group pauses until it runs at its new address.", id);
+    }
+    try {
+      submit(change);
+    } catch (IllegalStateException e) {
+      directory = directory.with(before);
+      throw refusal(e);
+    }
     say(
         "Start replica %d with the new %s. On another machine, check 'bind' in its replica.yaml.",
         id, directory.clusterFile());

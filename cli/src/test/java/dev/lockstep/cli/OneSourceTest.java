@@ -87,6 +87,19 @@ class OneSourceTest {
 
   @Test
   @Tag("slow")
+  void aReplicaThatEveryQuorumNeedsMovesWhileItRuns() {
+    group.init("--replicas 2");
+    group.ok("up @g --service kv");
+    String move = "view @g --timeout 5 set-address 0 --base-port " + (group.basePort() + 50);
+    group.run(move); // the group may pause before the view is in force
+    group.ok("down @g --replica 0");
+    group.ok("up @g --timeout 30");
+    group.ok(move);
+    group.ok("kv @g put a 1");
+  }
+
+  @Test
+  @Tag("slow")
   void aNewTlsKeyOfAReplicaThatJoinedEndsTheOldOne() throws Exception {
     group.init("--replicas 1");
     group.ok("up @g --service kv");
