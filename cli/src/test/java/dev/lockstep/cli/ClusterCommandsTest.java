@@ -23,7 +23,7 @@ import picocli.CommandLine;
 /** Real processes: up, status, down. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class ClusterCommandsTest {
-  private static final int PORTS = 40;
+  private static final int PORTS = 100;
 
   @TempDir private Path folder;
 

@@ -10,22 +10,25 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What docs/operating.md tells operators to type does what it says: the blocks of each chapter are
- * run as they stand, with other ports.
+ * What the README and docs/operating.md tell operators to type does what it says: the blocks of
+ * each chapter are run as they stand, with other ports.
  */
 @Tag("slow")
-@Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Timeout(value = 600, unit = TimeUnit.SECONDS)
 class OperatingGuideTest {
   private static final Path GUIDE = Path.of("..", "docs", "operating.md");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
+  private static final Path README = Path.of("..", "README.md");
 
   @TempDir private Path folder;
 
@@ -48,14 +51,24 @@ class OperatingGuideTest {
     assertThat(script.toFile().setExecutable(true)).isTrue();
   }
 
-  /** Every line must succeed, or fail where a '!' says so. */
-  private static String script(String chapter, int basePort) throws IOException {
-    String guide = Files.readString(GUIDE);
-    int from = guide.indexOf("\n## " + chapter + "\n");
-    assertThat(from).as(chapter).isPositive();
-    int to = guide.indexOf("\n## ", from + 1);
-    StringBuilder script = new StringBuilder("set -e\n");
-    Matcher blocks = BLOCK.matcher(guide.substring(from, to < 0 ? guide.length() : to));
+  /** The README's walk-through, and every chapter of the guide that has commands. */
+  static Stream<Named<String>> chapters() throws IOException {
+    List<String> walkThrough =
+        split(README).filter(text -> text.contains("./lockstep init ")).toList();
+    assertThat(walkThrough).isNotEmpty().allMatch(text -> BLOCK.matcher(text).find());
+    return Stream.concat(walkThrough.stream(), split(GUIDE))
+        .filter(text -> BLOCK.matcher(text).find())
+        .map(text -> Named.of(text.lines().findFirst().orElseThrow(), text));
+  }
+
+  private static Stream<String> split(Path page) throws IOException {
+    return Stream.of(Files.readString(page).split("\n## "));
+  }
+
+  /** Every line must succeed, or fail where a '!' says so. An interactive shell gets no input. */
+  private static String script(String chapter, int basePort) {
+    StringBuilder script = new StringBuilder("set -e\nexec </dev/null\n");
+    Matcher blocks = BLOCK.matcher(chapter);
     while (blocks.find()) {
       script.append(blocks.group(1));
     }
@@ -67,14 +80,7 @@ class OperatingGuideTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "On one machine",
-        "Changing the group",
-        "Replicas of different owners",
-        "Keys",
-        "Backup and restore"
-      })
+  @MethodSource("chapters")
   void whatTheGuideSaysIsSo(String chapter) throws Exception {
     int basePort = ClusterCommandsTest.freePorts();
     install(basePort);
