@@ -135,7 +135,13 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   }
 
   void onPush(PushListener listener) {
-    executes(() -> pushListener = listener);
+    executes(() -> guarded(() -> listen(listener)));
+  }
+
+  private void listen(PushListener listener) {
+    pushListener = listener;
+    enter();
+    client.listenForPushes();
   }
 
   void closeSession(Lane lane) {

@@ -11,9 +11,9 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.replica.ServiceExecutor.Executed;
-import dev.lockstep.replica.ServiceExecutor.Push;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -182,7 +182,7 @@ final class BatchExecution {
 
   /** Collects the pushes of one batch. */
   private static final class Outbox implements Replier.Outbox {
-    private final List<Push> pushes = new ArrayList<>();
+    private final List<ClientPush> pushes = new ArrayList<>();
     private final Map<UUID, Integer> counts = new HashMap<>();
     private MessageContext context;
 
@@ -195,7 +195,7 @@ final class BatchExecution {
     public void push(UUID client, byte[] message) {
       int index = counts.merge(client, 1, Integer::sum) - 1;
       pushes.add(
-          new Push(
+          new ClientPush(
               new ClientId(client.getMostSignificantBits(), client.getLeastSignificantBits()),
               new Message.Push(context.instance(), context.position(), index, bytes(message))));
     }

@@ -110,13 +110,6 @@ final class LoopPorts implements Actions {
     }
   }
 
-  /** What the service has for clients besides replies. */
-  void push(List<ServiceExecutor.Push> pushes) {
-    for (ServiceExecutor.Push push : pushes) {
-      clients.reply(push.client(), push.message());
-    }
-  }
-
   /** See {@link PeerLinks#setRead}. */
   void setRead(int peer, boolean read) {
     peers.setRead(peer, read);

@@ -333,8 +333,7 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
         core -> {
           for (ServiceExecutor.Result result : results) {
             if (result instanceof ServiceExecutor.Executed executed) {
-              core.onExecuted(executed.instance(), executed.results());
-              ports.push(executed.pushes());
+              core.onExecuted(executed.instance(), executed.results(), executed.pushes());
             } else if (result instanceof ServiceExecutor.Read read) {
               core.onRead(read.client(), read.request(), read.replier(), read.result());
             } else if (result instanceof ServiceExecutor.Installed installed) {

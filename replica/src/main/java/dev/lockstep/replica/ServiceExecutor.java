@@ -9,9 +9,9 @@ import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.storage.CheckpointReader;
 import java.io.IOException;
@@ -63,15 +63,13 @@ final class ServiceExecutor {
   /** What came of it. */
   sealed interface Result {}
 
-  record Executed(long instance, List<ServiceResult> results, List<Push> pushes)
+  record Executed(long instance, List<ServiceResult> results, List<ClientPush> pushes)
       implements Result {}
 
   record Read(ClientId client, Request request, int replier, ServiceResult result)
       implements Result {}
 
   record Installed(long instance, boolean done) implements Result {}
-
-  record Push(ClientId client, Message.Push message) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(ServiceExecutor.class);
 

@@ -43,7 +43,7 @@ public final class Client {
   private final ReplyQuorum quorum;
   private final Calls calls;
   private final ClientSessions sessions;
-  private final PushVotes pushes = new PushVotes();
+  private final PushVotes pushes;
   private final ViewFollower follower;
   private final long usualTimeout;
 
@@ -65,6 +65,7 @@ public final class Client {
     quorum = new ReplyQuorum(sender);
     calls = new Calls(config, sender, quorum, actions);
     sessions = new ClientSessions(config, sender, quorum, calls, actions);
+    pushes = new PushVotes(sender.view(), rule);
     follower = new ViewFollower(config, sender, rule, verifier, actions);
   }
 
@@ -113,6 +114,7 @@ public final class Client {
       onDue(due);
     }
     calls.sendWaiting();
+    follower.onTime();
   }
 
   /**
@@ -125,7 +127,15 @@ public final class Client {
 
   /** When {@link #onTime} wants to be called again, or {@link Long#MAX_VALUE}. */
   public long nextDeadline() {
-    return sender.nextDeadline();
+    return Math.min(sender.nextDeadline(), follower.nextDeadline());
+  }
+
+  /**
+   * The host wants pushes. From now on the client asks for newer views every few seconds: a push
+   * names no view, so a client that makes no calls would not notice that the members change.
+   */
+  public void listenForPushes() {
+    follower.startPolling();
   }
 
   private void onDue(Pending pending) {
@@ -312,18 +322,18 @@ public final class Client {
     }
     sender.install(next);
     sessions.all().forEach(calls::sendQueued);
+    pushes.enter(next).forEach(actions::pushed);
   }
 
   /** A message on the authenticated channel of a replica. */
   public void onReply(int replica, Message.ToClient message) {
-    int position = view().indexOf(replica);
     if (message instanceof Message.Reply reply) {
-      onReply(replica, position, reply);
+      onReply(replica, view().indexOf(replica), reply);
       calls.sendWaiting();
     } else if (message instanceof Message.Push push) {
-      if (position < 0) {
+      if (view().anyOrNull(replica) == null) {
         actions.ignored(replica, Ignored.NOT_A_MEMBER);
-      } else if (pushes.add(position, push, sender.quorums())) {
+      } else if (pushes.add(replica, push)) {
         actions.pushed(push);
       }
     } else if (message instanceof Message.Views views) {

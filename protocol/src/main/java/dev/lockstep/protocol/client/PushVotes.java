@@ -2,48 +2,67 @@ package dev.lockstep.protocol.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.VoteSet;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Which replicas pushed what. A push counts once members among which one is correct have sent the
- * same bytes for its place. What is open burdens the member that opened it, so a faulty one that
- * makes places up pushes out its own only; what is done stays remembered apart, because no faulty
- * replica alone can add to that.
+ * Which replicas pushed what. A push is accepted once members of the current view, among which one
+ * is correct, have sent the same bytes for its place. Votes are kept by replica id, so they outlast
+ * a view change. A learner's votes are kept too, and count once it is a member.
+ *
+ * <p>Each replica has its own budget for open votes, so a faulty one can evict only its own.
+ * Accepted places are remembered apart, because no faulty replica alone can add to them.
  */
 final class PushVotes {
-  /** Most places that one member may have opened, and that are remembered as done. */
+  /** Most open votes of one replica, and most places that are remembered as done. */
   private static final int PLACES = 4096;
 
-  /** Most bytes that one member may have opened. */
+  /** Most bytes in the open votes of one replica. */
   private static final long BYTES = 16L << 20;
 
-  private record Place(long instance, int position, int index) {}
+  private static final Comparator<Message.Push> IN_ORDER =
+      Comparator.comparingLong(Message.Push::instance)
+          .thenComparingInt(Message.Push::position)
+          .thenComparingInt(Message.Push::index);
 
-  private static final class Votes {
-    final Map<Bytes, Long> masks = new HashMap<>(4);
-    final int opener;
-    long spoken;
-    long bytes;
-
-    Votes(int opener) {
-      this.opener = opener;
+  private record Place(long instance, int position, int index) {
+    static Place of(Message.Push push) {
+      return new Place(push.instance(), push.position(), push.index());
     }
   }
 
-  private static final class Opened {
+  /** The pushes of one replica that are not accepted yet. */
+  private static final class OpenVotes {
     /** The oldest first. */
-    final LinkedHashMap<Place, Votes> places = new LinkedHashMap<>();
+    final LinkedHashMap<Place, Message.Push> pushes = new LinkedHashMap<>();
 
     long bytes;
+
+    void remove(Place place) {
+      Message.Push removed = pushes.remove(place);
+      bytes -= removed == null ? 0 : removed.payload().length();
+    }
+
+    void makeRoom() {
+      while (pushes.size() > PLACES || bytes > BYTES) {
+        remove(pushes.keySet().iterator().next());
+      }
+    }
   }
 
-  private final Map<Place, Votes> open = new HashMap<>();
-  private final List<Opened> openedBy = new ArrayList<>();
+  private final QuorumRule rule;
+  private QuorumSystem quorums;
+
+  /** By replica id. */
+  private Map<Integer, OpenVotes> open = new TreeMap<>();
 
   private final LinkedHashMap<Place, Boolean> done =
       new LinkedHashMap<>() {
@@ -55,54 +74,67 @@ final class PushVotes {
         }
       };
 
-  /** Returns true when this one makes enough; once for each place. */
-  boolean add(int member, Message.Push push, QuorumSystem quorums) {
-    Place place = new Place(push.instance(), push.position(), push.index());
-    if (done.containsKey(place)) {
+  PushVotes(View view, QuorumRule rule) {
+    this.rule = rule;
+    quorums = new QuorumSystem(view, rule);
+  }
+
+  /**
+   * Returns true when this vote makes enough; once for each place.
+   *
+   * @param replica id of a member or a learner of the current view
+   */
+  boolean add(int replica, Message.Push push) {
+    Place place = Place.of(push);
+    OpenVotes votes = open.computeIfAbsent(replica, id -> new OpenVotes());
+    if (done.containsKey(place) || votes.pushes.putIfAbsent(place, push) != null) {
+      return false; // the first vote of each replica counts
+    }
+    votes.bytes += push.payload().length();
+    boolean accepted = accept(place, push.payload());
+    votes.makeRoom();
+    return accepted;
+  }
+
+  /** Counts by the next view from now on. Returns the pushes that have enough votes in it. */
+  List<Message.Push> enter(View next) {
+    Map<Integer, OpenVotes> kept = new TreeMap<>();
+    List<Message.Push> candidates = new ArrayList<>();
+    open.forEach(
+        (replica, votes) -> {
+          int voter = rule.voterIn(next, quorums.view(), replica);
+          if (voter >= 0) {
+            kept.put(voter, votes);
+            candidates.addAll(votes.pushes.values());
+          }
+        });
+    open = kept;
+    quorums = new QuorumSystem(next, rule);
+    candidates.sort(IN_ORDER);
+    List<Message.Push> accepted = new ArrayList<>();
+    for (Message.Push push : candidates) {
+      if (accept(Place.of(push), push.payload())) {
+        accepted.add(push);
+      }
+    }
+    return accepted;
+  }
+
+  /** Closes the place if enough members have sent this payload for it. */
+  private boolean accept(Place place, Bytes payload) {
+    VoteSet agreeing = quorums.none();
+    open.forEach(
+        (replica, votes) -> {
+          Message.Push vote = votes.pushes.get(place);
+          if (vote != null && vote.payload().equals(payload)) {
+            agreeing.add(replica);
+          }
+        });
+    if (!agreeing.hasOneCorrect()) {
       return false;
     }
-    Votes votes = open.get(place);
-    if (votes == null) {
-      votes = new Votes(member);
-      open.put(place, votes);
-      opened(member).places.put(place, votes);
-    }
-    if ((votes.spoken & 1L << member) != 0) {
-      return false; // the first word of each counts
-    }
-    votes.spoken |= 1L << member;
-    long mask = votes.masks.getOrDefault(push.payload(), 0L) | 1L << member;
-    if (quorums.hasOneCorrect(mask)) {
-      close(place, votes);
-      done.put(place, true);
-      return true;
-    }
-    if (votes.masks.put(push.payload(), mask) == null) {
-      votes.bytes += push.payload().length();
-      opened(votes.opener).bytes += push.payload().length();
-    }
-    makeRoom(opened(votes.opener));
-    return false;
-  }
-
-  private void makeRoom(Opened opened) {
-    while (opened.places.size() > PLACES || opened.bytes > BYTES) {
-      Map.Entry<Place, Votes> oldest = opened.places.entrySet().iterator().next();
-      close(oldest.getKey(), oldest.getValue());
-    }
-  }
-
-  private void close(Place place, Votes votes) {
-    open.remove(place);
-    Opened opened = opened(votes.opener);
-    opened.places.remove(place);
-    opened.bytes -= votes.bytes;
-  }
-
-  private Opened opened(int member) {
-    while (openedBy.size() <= member) {
-      openedBy.add(new Opened());
-    }
-    return openedBy.get(member);
+    open.values().forEach(votes -> votes.remove(place));
+    done.put(place, true);
+    return true;
   }
 }

@@ -21,6 +21,9 @@ import java.util.List;
  * </pre>
  */
 final class ViewFollower {
+  /** How often a client that listens for pushes asks for newer views. */
+  static final long POLL_MICROS = 5_000_000;
+
   private final RequestSender sender;
   private final QuorumRule rule;
   private final ViewChain chain;
@@ -35,6 +38,9 @@ final class ViewFollower {
 
   /** Before this time, in microseconds, nobody is asked again. */
   private long nextAsk = Long.MIN_VALUE;
+
+  /** When the members are asked without a reason, in microseconds. */
+  private long nextPoll = Long.MAX_VALUE;
 
   ViewFollower(
       ClientConfig config,
@@ -72,6 +78,25 @@ final class ViewFollower {
   /** Too few answer: perhaps others would. */
   void onSilence() {
     ask();
+  }
+
+  /** From now on the members are asked regularly, if the group can change. */
+  void startPolling() {
+    if (sender.view().managers().needed() > 0) {
+      nextPoll = Math.min(nextPoll, sender.after(POLL_MICROS));
+    }
+  }
+
+  /** When {@link #onTime} wants to be called, or {@link Long#MAX_VALUE}. */
+  long nextDeadline() {
+    return nextPoll;
+  }
+
+  void onTime() {
+    if (sender.now() >= nextPoll) {
+      nextPoll = sender.after(POLL_MICROS);
+      ask();
+    }
   }
 
   private void ask() {

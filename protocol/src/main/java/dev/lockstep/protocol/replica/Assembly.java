@@ -140,7 +140,7 @@ final class Assembly extends AllFacts {
     decisions = decisions();
     executing = new ExecutionQueue(views, held, replies);
     deliverer = deliverer();
-    comparison = new ResultComparison(views, out);
+    comparison = new ResultComparison(views, voice, out);
 
     startup = startup();
     inbox = new Inbox(this);

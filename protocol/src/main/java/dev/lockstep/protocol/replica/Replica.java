@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.Checkpoint;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
@@ -237,13 +238,22 @@ public final class Replica {
     handle(() -> parts.admission.onVerified(sender, request, valid));
   }
 
-  /** The service executed a delivery; results in the order of its commands. */
+  /** The service executed a delivery and pushed nothing. */
   public void onExecuted(long instance, List<ServiceResult> results) {
+    onExecuted(instance, results, List.of());
+  }
+
+  /**
+   * The service executed a delivery; results in the order of its commands.
+   *
+   * @param pushes sent after the replies, if this replica may answer clients
+   */
+  public void onExecuted(long instance, List<ServiceResult> results, List<ClientPush> pushes) {
     if (voice.isHalted()) {
       return;
     }
     boolean wasFull = parts.executing.isFull();
-    Runnable answer = parts.executing.onExecuted(instance, results);
+    Runnable answer = parts.executing.onExecuted(instance, results, pushes);
     parts.checkpoints.onExecuted(instance);
     parts.readBarrier.release();
     parts.comparison.onExecuted(instance, results);

@@ -21,4 +21,12 @@ public interface QuorumRule {
   default int install(View view) {
     return view.byzantine() ? 2 * view.faults() + 1 : view.faults() + 1;
   }
+
+  /**
+   * Whose vote, in the next view, is one that the replica cast in the view before; -1 if it is
+   * void. Positions move with a view change, ids do not.
+   */
+  default int voterIn(View next, View before, int replica) {
+    return next.anyOrNull(replica) == null ? -1 : replica;
+  }
 }

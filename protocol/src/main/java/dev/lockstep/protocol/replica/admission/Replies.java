@@ -9,6 +9,7 @@ import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -91,6 +92,15 @@ public final class Replies implements ViewListener {
     if (waiting.size() < WAITING && waitingBytes + bytes <= WAITING_BYTES) {
       waiting.add(new Waiting(client, reply));
       waitingBytes += bytes;
+    }
+  }
+
+  /**
+   * Sends a push of the service. One that may not leave now is dropped: pushes are not repeated.
+   */
+  public void push(ClientPush push) {
+    if (voice.mayReply()) {
+      transport.reply(push.client(), push.message());
     }
   }
 

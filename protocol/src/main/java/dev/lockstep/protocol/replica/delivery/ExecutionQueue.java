@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.replica.delivery;
 
 import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.state.Answer;
 import dev.lockstep.protocol.state.Effects;
@@ -61,9 +62,13 @@ public final class ExecutionQueue {
   /**
    * The service executed the oldest batch: what it answers is held, and not sent yet.
    *
-   * @return sends it
+   * <p>Whether it may be sent is asked only then. That is enough, because the service works in
+   * order: all results of a state that is given up come back before the next state is installed,
+   * and the replica is tentative until that one is proved.
+   *
+   * @return sends it, and the pushes
    */
-  public Runnable onExecuted(long instance, List<ServiceResult> results) {
+  public Runnable onExecuted(long instance, List<ServiceResult> results, List<ClientPush> pushes) {
     Waiting done = waiting.poll();
     if (done == null || done.effects.instance() != instance) {
       throw new IllegalStateException(
@@ -73,6 +78,7 @@ public final class ExecutionQueue {
     return () -> {
       if (instance > replayedUpTo) {
         send(done, answers.iterator());
+        pushes.forEach(replies::push);
       }
     };
   }

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.delivery;
 import dev.lockstep.protocol.message.Message.Results;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Event;
+import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.ViewHistory;
@@ -14,7 +15,7 @@ import java.util.List;
  * differs, and nobody else before a replica needs the state of the others and can prove none. So
  * each replica tells the others a checksum of its results, once in {@link #EVERY} instances.
  * Against mistakes, not against liars: these may say what they like, and f of them are not
- * believed.
+ * believed. Results of a state that is not proved are left out: they may be those of a forgery.
  */
 public final class ResultComparison {
   /** Instances whose results are summed up. */
@@ -25,6 +26,7 @@ public final class ResultComparison {
   }
 
   private final ViewHistory views;
+  private final Voice voice;
   private final Outbox out;
   private final PeerTable<Said> others;
   private Results own = new Results(0, 0);
@@ -35,8 +37,9 @@ public final class ResultComparison {
   private boolean whole;
   private long last;
 
-  public ResultComparison(ViewHistory views, Outbox out) {
+  public ResultComparison(ViewHistory views, Voice voice, Outbox out) {
     this.views = views;
+    this.voice = voice;
     this.out = out;
     others = views.perPeer(id -> new Said());
   }
@@ -49,6 +52,7 @@ public final class ResultComparison {
     } else if (instance != last + 1) {
       whole = false;
     }
+    whole &= voice.mayReply();
     last = instance;
     for (ServiceResult result : results) {
       checksum = 31 * checksum + result.digest().a();

@@ -114,7 +114,7 @@ class DelivererTest implements DeliveryListener {
   void theServiceAnswersInOrder() {
     decide(1, true);
     deliverer.advance();
-    assertThatThrownBy(() -> executing.onExecuted(2, List.of()))
+    assertThatThrownBy(() -> executing.onExecuted(2, List.of(), List.of()))
         .hasMessageContaining("executed 2 but expected");
   }
 
@@ -126,7 +126,7 @@ class DelivererTest implements DeliveryListener {
     }
     assertThat(facts.deliveries).as("no further than the bound").hasSize(64);
     assertThat(executing.isFull()).isTrue();
-    executing.onExecuted(1, List.of()).run();
+    executing.onExecuted(1, List.of(), List.of()).run();
     deliverer.advance();
     assertThat(facts.deliveries).hasSize(65);
   }

@@ -2,12 +2,14 @@ package dev.lockstep.protocol.replica.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.state.Effects;
@@ -44,7 +46,7 @@ class ExecutionQueueTest {
   @Test
   void eachIsAnsweredWhoseTurnItWas() {
     deliver(1);
-    Runnable send = executing.onExecuted(1, List.of());
+    Runnable send = executing.onExecuted(1, List.of(), List.of());
     assertThat(facts.replies).as("its checkpoint may come first").isEmpty();
     send.run();
     assertThat(facts.replies)
@@ -59,10 +61,30 @@ class ExecutionQueueTest {
     executing.onReplayed(1);
     deliver(1);
     deliver(2);
-    executing.onExecuted(1, List.of()).run();
+    executing.onExecuted(1, List.of(), List.of()).run();
     assertThat(facts.replies).isEmpty();
     assertThat(held.lastInstance()).isEqualTo(1);
-    executing.onExecuted(2, List.of()).run();
+    executing.onExecuted(2, List.of(), List.of()).run();
     assertThat(facts.replies).hasSize(1);
+  }
+
+  @Test
+  void pushesLeaveOnlyFromAProvedStateAndNotAgainAfterARestart() {
+    executing.onReplayed(1);
+    executeWithPush(1);
+    facts.voice.setTentative(true);
+    executeWithPush(2);
+    assertThat(facts.replies).isEmpty();
+
+    facts.voice.setTentative(false);
+    Message.Push push = executeWithPush(3);
+    assertThat(facts.replies).hasSize(2).endsWith(push);
+  }
+
+  private Message.Push executeWithPush(long instance) {
+    Message.Push push = new Message.Push(instance, 0, 0, Bytes.EMPTY);
+    deliver(instance);
+    executing.onExecuted(instance, List.of(), List.of(new ClientPush(CLIENT, push))).run();
+    return push;
   }
 }

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 /** Whoever executes something else than the others hears of it; f liars frighten nobody. */
 class ResultComparisonTest {
   private final PartFixture facts = new PartFixture(0);
-  private final ResultComparison comparison = new ResultComparison(facts.views, facts.out);
+  private final ResultComparison comparison =
+      new ResultComparison(facts.views, facts.voice, facts.out);
 
   private void execute(long from, long to, int answer) {
     for (long t = from; t <= to; t++) {
@@ -51,6 +52,22 @@ class ResultComparisonTest {
     comparison.onResults(2, said());
     comparison.onResults(3, new Results(2 * EVERY, 7));
     assertThat(facts.counted).hasSize(1);
+  }
+
+  @Test
+  void resultsOfAnUnverifiedStateAreNeitherSentNorCompared() {
+    comparison.onResults(1, new Results(EVERY, 5));
+    comparison.onResults(2, new Results(EVERY, 5));
+    facts.voice.setTentative(true);
+    execute(1, EVERY + 1, 1);
+    // A forged state can become the true one, when what was forged is overwritten.
+    facts.voice.setTentative(false);
+    execute(EVERY + 2, 2 * EVERY, 1);
+    assertThat(facts.sent).isEmpty();
+    assertThat(facts.counted).isEmpty();
+
+    execute(2 * EVERY + 1, 3 * EVERY, 1);
+    assertThat(said().instance()).isEqualTo(3 * EVERY);
   }
 
   /** What a replica did not execute itself it cannot compare. */
