@@ -20,7 +20,8 @@ import java.nio.ByteBuffer;
  * </ul>
  *
  * @param value PUT, CAS: the new value; ADD: the summand; GET: 0
- * @param expected CAS only, else 0
+ * @param expected CAS: the value that it expects; else 0, or a tag that tells equal operations
+ *     apart
  * @param replyPadding zero bytes after the result
  * @param padding bytes that make the request itself larger
  */

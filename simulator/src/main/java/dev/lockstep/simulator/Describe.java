@@ -1,5 +1,6 @@
 package dev.lockstep.simulator;
 
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
@@ -53,6 +54,15 @@ public final class Describe {
       return "VALUE " + m.batch().digest();
     } else if (message instanceof Message.ClientRequest m) {
       return "REQUEST " + m.request() + " replier " + m.replier();
+    } else if (message instanceof Message.Push m) {
+      return "PUSH i"
+          + m.instance()
+          + " p"
+          + m.position()
+          + " #"
+          + m.index()
+          + " "
+          + Digest.hash(m.payload().array());
     } else if (message instanceof Message.Reply m) {
       return "REPLY s"
           + m.session()

@@ -95,6 +95,9 @@ public sealed interface Sighting {
   /** A correct client was told, or concluded, that the outcome of an operation stays unknown. */
   record Unknown(ClientId client, long call) implements Sighting {}
 
+  /** A correct client accepts a push and hands it to its application. */
+  record Pushed(ClientId client, Message.Push push) implements Sighting {}
+
   /** A correct replica knows that this view orders the instances from its first on. */
   record ViewKnown(int replica, View view) implements Sighting {}
 

@@ -36,6 +36,13 @@ public interface Adversary {
     return true;
   }
 
+  /**
+   * A correct replica sends a reply to a client, and the adversary reads it on the wire. Only in
+   * runs whose values repeat.
+   */
+  default void onOverhear(
+      AdversaryContext context, int from, ClientId client, Message.Reply reply) {}
+
   /** Called about every 20 ms of virtual time. */
   default void onTimer(AdversaryContext context) {}
 

@@ -29,6 +29,7 @@ public final class Checkers {
         new NeedlessChangeChecker(context.settleMicros(), context.changeAllowance()),
         new ResultChecker(context),
         new ReplyChecker(context),
+        new PushChecker(),
         new WorkChecker(),
         new LinearizabilityChecker());
   }

@@ -22,6 +22,7 @@ import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -55,6 +56,9 @@ final class ClientHost implements ClientActions {
 
   private final Lane[] lanes = new Lane[LANES];
   private final Set<Digest> issued = new HashSet<>();
+
+  /** Instance, position and index of each push that was accepted. */
+  private final Set<List<Number>> pushed = new HashSet<>();
 
   /** By handle: the session of an earlier process that is closed with the OPEN, or 0. */
   private final long[] closes;
@@ -136,6 +140,10 @@ final class ClientHost implements ClientActions {
    * @param earlier those of an earlier process, which are closed; 0 for none
    */
   void open(long[] earlier) {
+    if (world.config().workload().pushes()) {
+      before();
+      client.listenForPushes();
+    }
     for (int handle = FIRST; handle < closes.length; handle++) {
       open(handle, earlier[handle]);
     }
@@ -258,6 +266,14 @@ final class ClientHost implements ClientActions {
   @Override
   public void follow(View view) {
     world.saw(new Sighting.Followed(id, view));
+  }
+
+  @Override
+  public void pushed(Message.Push push) {
+    world.saw(new Sighting.Pushed(id, push));
+    if (!pushed.add(List.of(push.instance(), push.position(), push.index()))) {
+      throw new Violation("PUSH", id + " was told twice of " + push);
+    }
   }
 
   @Override

@@ -47,6 +47,10 @@ public final class ClientNode implements SimClient {
   private final SplittableRandom random;
   private final RunConfig.Workload workload;
   private final long callTimeout;
+
+  /** Null unless written values repeat. */
+  private final RepeatingWork repeating;
+
   private final TreeMap<Long, Call> pending = new TreeMap<>();
 
   /** Results for the script, by call. */
@@ -75,6 +79,7 @@ public final class ClientNode implements SimClient {
     this.random = random;
     id = World.clientId(place);
     workload = world.config().workload();
+    repeating = workload.repeats() ? new RepeatingWork(world.config(), place, random) : null;
     // More than planned, since faults may leave time for more: the group must not fall idle.
     quota = 2 * workload.operations();
     // Call ids are unique in the run.
@@ -149,6 +154,10 @@ public final class ClientNode implements SimClient {
     if (scripted) {
       return;
     }
+    if (repeating != null && !healed) {
+      world.schedule(repeating.nextCallAt(world.now()), this::ready);
+      return;
+    }
     long mean =
         !healed
             ? workload.thinkMicros()
@@ -196,6 +205,9 @@ public final class ClientNode implements SimClient {
   }
 
   private KvOperation draw() {
+    if (repeating != null) {
+      return repeating.draw(nextCall);
+    }
     long key = random.nextInt(workload.keys());
     KvOperation operation;
     if (random.nextInt(100) < workload.readPercent()) {

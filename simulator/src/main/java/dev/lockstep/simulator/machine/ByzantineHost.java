@@ -103,6 +103,10 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
     active().onTimer(this);
   }
 
+  void overhear(int from, ClientId client, Message.Reply reply) {
+    active().onOverhear(this, from, client, reply);
+  }
+
   // ---- between the network and the cores
 
   @Override

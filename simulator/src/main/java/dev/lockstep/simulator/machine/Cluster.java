@@ -241,6 +241,15 @@ public final class Cluster {
     }
 
     @Override
+    public void overhear(int from, int to, Message.Reply reply) {
+      for (ByzantineHost host : hosts) {
+        if (host != null) {
+          host.overhear(from, World.clientId(to - nodes.length), reply);
+        }
+      }
+    }
+
+    @Override
     public void reconnected(int endpoint, int peer, EventQueue.Event event) {
       if (peer >= nodes.length) {
         return;

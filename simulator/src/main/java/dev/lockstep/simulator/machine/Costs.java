@@ -45,6 +45,8 @@ final class Costs {
       return SHORT_BYTES;
     } else if (message instanceof Message.Reply m) {
       return SHORT_BYTES + (m.result() == null ? 0 : m.result().length());
+    } else if (message instanceof Message.Push m) {
+      return SHORT_BYTES + m.payload().length();
     } else if (message instanceof Message.ClientRequest m) {
       return m.request().weight();
     } else if (message instanceof Message.Propose m) {

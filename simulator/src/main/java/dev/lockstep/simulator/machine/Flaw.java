@@ -66,6 +66,11 @@ public interface Flaw {
     return message;
   }
 
+  /** Whether the core decides if the service's pushes leave; if not, they always do. */
+  default boolean pushesThroughCore() {
+    return true;
+  }
+
   /** Something that is done with a message before the core gets it. */
   default void receives(Replica core, Message.ReplicaMessage message) {}
 

@@ -77,7 +77,8 @@ public final class ReplicaNode {
     SimService service =
         new SimService(
             world.config().network().stateBytes(),
-            world.config().view().limits().replyCacheBytes());
+            world.config().view().limits().replyCacheBytes(),
+            world.config().workload().pushes());
     if (newest != null && !service.restore(newest.content())) {
       throw new IllegalStateException("a checkpoint of replica " + id + " cannot be read");
     }

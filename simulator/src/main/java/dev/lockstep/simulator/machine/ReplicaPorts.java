@@ -99,24 +99,17 @@ final class ReplicaPorts implements Actions {
 
   @Override
   public void signAccept(Message.Accept unsigned, byte[] statement) {
-    signatures.sign(
-        () ->
-            process
-                .replica()
-                .onAcceptSigned(
-                    new Message.Accept(
-                        unsigned.instance(),
-                        unsigned.regency(),
-                        unsigned.digest(),
-                        signer.sign(statement))));
+    Message.Accept signed =
+        new Message.Accept(
+            unsigned.instance(), unsigned.regency(), unsigned.digest(), signer.sign(statement));
+    process.spend(world.config().network().crypto() * 1_000L);
+    process.atEndOfTurn(() -> process.replica().onAcceptSigned(signed));
   }
 
   @Override
   public void verifyAccept(int sender, Message.Accept accept, byte[] statement) {
     boolean genuine = world.crypto().replica(sender, statement, accept.signature());
-    process.checksElsewhere();
-    signatures.checkAccept(
-        sender,
+    process.atEndOfTurn(
         () -> process.replica().onAcceptVerified(sender, accept, world.flaw().isGenuine(genuine)));
   }
 

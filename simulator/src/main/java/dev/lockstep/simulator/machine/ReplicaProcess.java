@@ -17,6 +17,7 @@ import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayDeque;
 import java.util.List;
 
 /**
@@ -41,6 +42,12 @@ final class ReplicaProcess implements SimReplica {
 
   private final Replica replica;
   private final SimLoop loop;
+  private final SimExecution execution;
+  private final ReplicaPorts ports;
+
+  /** ACCEPTs that were signed or checked, of which the core was not told yet. */
+  private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
+
   private final boolean checksClients;
   private final int bundle;
 
@@ -80,7 +87,8 @@ final class ReplicaProcess implements SimReplica {
     checksClients = config.view().requestsAreSigned();
     Signer signer = world.crypto().replicaSigner(id);
     loop = new SimLoop(world, this);
-    SimExecution execution = new SimExecution(world, this, service);
+    execution = new SimExecution(world, this, service);
+    ports = new ReplicaPorts(world, network, machine, this, output, execution, signer);
     replica =
         new Replica(
             new ReplicaConfig(
@@ -94,7 +102,7 @@ final class ReplicaProcess implements SimReplica {
             world.rules(),
             signer,
             world.flaw().verifier(world.crypto()),
-            new ReplicaPorts(world, network, machine, this, output, execution, signer));
+            ports);
   }
 
   void start(StartState state) {
@@ -133,6 +141,10 @@ final class ReplicaProcess implements SimReplica {
     return replica;
   }
 
+  ReplicaPorts ports() {
+    return ports;
+  }
+
   int id() {
     return id;
   }
@@ -157,6 +169,11 @@ final class ReplicaProcess implements SimReplica {
    */
   void at(long time, Runnable action) {
     world.schedule(time, new Step(action));
+  }
+
+  /** Tells the core something that the protocol's thread has done itself. */
+  void atEndOfTurn(Runnable answer) {
+    answers.add(answer);
   }
 
   /** Lets something happen on another thread of the process, which the core does not notice. */
@@ -275,7 +292,7 @@ final class ReplicaProcess implements SimReplica {
       return;
     }
     if (bundle == 0) {
-      flush();
+      work(0, this::flush);
       if (isRunning()) {
         arm();
       }
@@ -286,7 +303,14 @@ final class ReplicaProcess implements SimReplica {
   }
 
   private void flush() {
-    work(0, replica::endTurn);
+    replica.endTurn();
+    while (isRunning() && !answers.isEmpty()) {
+      answers.poll().run();
+      if (isRunning() && answers.isEmpty()) {
+        replica.endTurn();
+      }
+    }
+    execution.endTurn();
     if (isCorrect() && isRunning() && ++flushes % HOLDINGS_REPORTED_EVERY == 0) {
       reportHoldings();
     }

@@ -3,20 +3,39 @@ package dev.lockstep.simulator.machine;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.simulator.Sighting;
+import java.util.ArrayList;
 import java.util.List;
 
-/** The executing thread of one process: does one thing after the other, behind the protocol. */
+/**
+ * The executing thread of one process: does one thing after the other, behind the protocol. While
+ * it is idle, the protocol's thread executes the batches of a quick service at the end of its turn.
+ */
 final class SimExecution {
   /** Hashing the table of sessions takes time. */
   private static final int SESSIONS_COMPARED_EVERY = 8;
+
+  /** Most commands of one turn that the protocol's thread executes, and most bytes of them. */
+  private static final int COMMANDS_IN_PLACE = 1024;
+
+  private static final int BYTES_IN_PLACE = 64 << 10;
 
   private final World world;
   private final ReplicaProcess process;
   private final SimService service;
 
+  private final boolean quick;
+
+  /** Batches of this turn that the protocol's thread will execute, unless other work follows. */
+  private final List<Delivery> inPlace = new ArrayList<>();
+
+  /** When the last work is done, on either thread. */
   private long busyUntil;
+
+  /** When the service's own thread is idle. */
+  private long idleAt;
 
   /** The state after this instance is wanted for a checkpoint; 0 for none. */
   private long snapshotAt;
@@ -27,24 +46,33 @@ final class SimExecution {
     this.world = world;
     this.process = process;
     this.service = service;
+    quick = world.config().network().quick() && !world.config().workload().pushes();
   }
 
   /** When so many requests will be executed, after everything before them. */
-  long slot(int requests) {
+  private long slot(int requests) {
+    return occupy(micros(requests));
+  }
+
+  private long occupy(long micros) {
+    busyUntil = Math.max(busyUntil, world.now()) + micros;
+    idleAt = busyUntil;
+    return busyUntil;
+  }
+
+  private long micros(int requests) {
     long time = 1;
     int mean = world.flaw().executes(world.config().network().execution());
     for (int i = 0; i < requests; i++) {
       time += SimStorage.around(world.hardware(), mean);
     }
-    busyUntil = Math.max(busyUntil, world.now()) + time;
-    return busyUntil;
+    return time;
   }
 
   /** When the service will have taken up a state, after everything before. */
   long whenInstalled() {
-    int mean = world.config().network().install();
-    busyUntil = Math.max(busyUntil, world.now()) + SimStorage.around(world.hardware(), mean);
-    return busyUntil;
+    handOver();
+    return occupy(SimStorage.around(world.hardware(), world.config().network().install()));
   }
 
   void deliver(Delivery delivery) {
@@ -65,22 +93,64 @@ final class SimExecution {
               + " "
               + delivery.commands().stream().map(Delivery.Command::request).toList());
     }
-    process.at(slot(delivery.size()), () -> executed(delivery));
+    inPlace.add(delivery);
+    if (!quick || idleAt > world.now()) {
+      handOver();
+    }
+  }
+
+  /** The batches of this turn go to the service's thread. */
+  private void handOver() {
+    for (Delivery delivery : inPlace) {
+      process.at(slot(delivery.size()), () -> executed(delivery));
+    }
+    inPlace.clear();
+  }
+
+  /** The protocol's thread executes what is left to it; the results are an event of their own. */
+  void endTurn() {
+    if (isTooMuchInPlace()) {
+      handOver();
+    }
+    for (Delivery delivery : inPlace) {
+      process.spend(1_000 * micros(delivery.size()));
+      busyUntil = Math.max(busyUntil + 1, process.whenDone());
+      process.at(busyUntil, () -> executed(delivery));
+    }
+    inPlace.clear();
+  }
+
+  private boolean isTooMuchInPlace() {
+    long commands = 0;
+    long bytes = 0;
+    for (Delivery delivery : inPlace) {
+      for (Delivery.Command each : delivery.commands()) {
+        commands += each.request().commands();
+        bytes += each.request().operation().length();
+      }
+    }
+    return commands > COMMANDS_IN_PLACE || bytes > BYTES_IN_PLACE;
   }
 
   private void executed(Delivery delivery) {
+    List<ClientPush> pushes = new ArrayList<>();
     List<ServiceResult> results =
-        service.execute(delivery).stream().map(ServiceResult::of).toList();
+        service.execute(delivery, pushes).stream().map(ServiceResult::of).toList();
     if (process.reportsState()) {
       world.saw(new Sighting.Executed(process.id(), delivery.instance(), service.stateHash()));
     }
     if (snapshotAt == delivery.instance()) {
       snapshot = service.snapshot();
     }
-    process.replica().onExecuted(delivery.instance(), results);
+    if (!world.flaw().pushesThroughCore()) {
+      pushes.forEach(push -> process.ports().reply(push.client(), push.message()));
+      pushes.clear();
+    }
+    process.replica().onExecuted(delivery.instance(), results, pushes);
   }
 
   void read(ClientId client, Request request, int replier) {
+    handOver();
     process.at(
         slot(request.commands()),
         () ->
@@ -90,6 +160,7 @@ final class SimExecution {
   }
 
   void snapshot(long instance) {
+    handOver();
     snapshotAt = instance;
     snapshot = null;
   }

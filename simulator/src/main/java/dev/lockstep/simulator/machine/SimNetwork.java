@@ -59,6 +59,9 @@ public final class SimNetwork {
   interface Endpoints {
     void arrive(int from, int to, Message message, EventQueue.Event event);
 
+    /** A correct replica's reply is on its way to a client. */
+    void overhear(int from, int to, Message.Reply reply);
+
     /** The channel to the peer was made anew. */
     void reconnected(int endpoint, int peer, EventQueue.Event event);
   }
@@ -177,6 +180,11 @@ public final class SimNetwork {
     if (isHit(link.duplication)) {
       transmit(link, carried, at);
     }
+    if (world.config().workload().repeats()
+        && carried instanceof Message.Reply reply
+        && world.isCorrect(from)) {
+      receivers.overhear(from, to, reply);
+    }
   }
 
   /** Puts a message on its way, whatever the faults. */
@@ -199,6 +207,7 @@ public final class SimNetwork {
     if (link.delay > 0) {
       delay += random.nextLong(link.delay);
     }
+    delay += LinkLags.micros(world, link.from, link.to);
     long at = Math.max(link.sentBy, link.heldUntil) + delay;
     if (link.reordering > 0) {
       at += random.nextInt(link.reordering);

@@ -5,7 +5,10 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.Bundle;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Delivery.Command;
 import dev.lockstep.simulator.SimCrypto;
@@ -20,6 +23,9 @@ import java.util.TreeMap;
  * The replicated service of the simulation: registers (see {@link KvOperation}). Everything that a
  * delivery tells it goes into its state, so that a difference between replicas anywhere shows in
  * the hash.
+ *
+ * <p>In some runs it pushes the result of each write to a register of correct clients: to the first
+ * client for even registers, to the second for odd ones.
  */
 final class SimService {
   private final Map<Long, Long> registers = new HashMap<>();
@@ -27,19 +33,28 @@ final class SimService {
   private long contents;
   private long executed;
 
+  /** How often a result is pushed: 0 or 1, unless the state is forged. First byte of a snapshot. */
+  private int copies;
+
+  /** Of the next command within its batch. */
+  private int position;
+
   /** What a state has beside its registers: it makes transfers long. */
   private final int ballast;
 
   /** Of the longest result that can be sent. */
   private final int resultBytes;
 
-  SimService(int ballast, int resultBytes) {
+  SimService(int ballast, int resultBytes, boolean pushes) {
+    copies = pushes ? 1 : 0;
     this.resultBytes = resultBytes;
     this.ballast = ballast;
   }
 
-  /** Executes all commands of a batch. */
-  List<Bytes> execute(Delivery delivery) {
+  /** Executes all commands of a batch, and adds what they push to the list. */
+  List<Bytes> execute(Delivery delivery, List<ClientPush> pushes) {
+    executed = delivery.instance();
+    position = 0;
     note(delivery.instance());
     note(delivery.timestampMicros());
     note(delivery.nonceSeed().a() ^ delivery.nonceSeed().d());
@@ -52,9 +67,9 @@ final class SimService {
       note(command.sequence());
       note(command.index());
       results.add(
-          Bundle.execute(command.request(), each -> apply(new Bytes(each)).array(), resultBytes));
+          Bundle.execute(
+              command.request(), each -> apply(new Bytes(each), pushes).array(), resultBytes));
     }
-    executed = delivery.instance();
     return results;
   }
 
@@ -62,7 +77,8 @@ final class SimService {
     history = SimCrypto.mix(history, value);
   }
 
-  private Bytes apply(Bytes encoded) {
+  private Bytes apply(Bytes encoded, List<ClientPush> pushes) {
+    int at = position++;
     KvOperation operation = KvOperation.decodeOrNull(encoded);
     if (operation == null) {
       return Bytes.EMPTY;
@@ -84,7 +100,14 @@ final class SimService {
       }
       case GET -> {}
     }
-    return result(result, operation.replyPadding());
+    Bytes answer = result(result, operation.replyPadding());
+    if (!operation.isRead() && operation.key() < KvOperation.FIRST_BYZANTINE_KEY) {
+      ClientId subscriber = World.clientId(Math.floorMod(operation.key(), 2));
+      for (int index = 0; index < copies; index++) {
+        pushes.add(new ClientPush(subscriber, new Message.Push(executed, at, index, answer)));
+      }
+    }
+    return answer;
   }
 
   private void set(long key, long old, long value) {
@@ -112,7 +135,7 @@ final class SimService {
   /** The whole state, in one form only. */
   byte[] snapshot() {
     Encoder out = new Encoder(64 + 16 * registers.size());
-    out.i64(history).i64(contents).i64(executed).i32(registers.size());
+    out.u8(copies).i64(history).i64(contents).i64(executed).i32(registers.size());
     out.raw(ballast());
     new TreeMap<>(registers).forEach((key, value) -> out.i64(key).i64(value));
     return out.toByteArray();
@@ -131,9 +154,10 @@ final class SimService {
   boolean restore(byte[] snapshot) {
     ByteBuffer in = ByteBuffer.wrap(snapshot);
     registers.clear();
-    if (snapshot.length < 28) {
+    if (snapshot.length < 29) {
       return false;
     }
+    copies = in.get();
     history = in.getLong();
     contents = in.getLong();
     executed = in.getLong();
@@ -149,6 +173,6 @@ final class SimService {
   }
 
   Digest stateHash() {
-    return new Digest(history, contents, executed, registers.size());
+    return new Digest(history, contents, executed, (long) copies << 32 | registers.size());
   }
 }

@@ -5,81 +5,50 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The thread of one process that makes and checks signatures beside the protocol: own ones first,
- * then those of ACCEPTs, then those on requests; those of each peer in turn. What it has done is
- * told in bundles.
+ * The thread of one process that checks clients' signatures on the requests that peers bring, for
+ * each peer in turn. What it has done is told in bundles. ACCEPTs are signed and checked on the
+ * protocol's thread ({@link ReplicaPorts}).
  */
 final class SimSignatures {
   private static final int MOST_AT_ONCE = 16;
 
-  /** Work of many, who are served in turn. */
-  private static final class Turns {
-    private final ArrayDeque<Runnable>[] queues;
-    private int turn;
-    private int waiting;
-
-    @SuppressWarnings({"unchecked", "rawtypes"})
-    Turns(int peers) {
-      queues = new ArrayDeque[peers];
-      for (int i = 0; i < peers; i++) {
-        queues[i] = new ArrayDeque<>();
-      }
-    }
-
-    void add(int peer, Runnable told) {
-      queues[peer].add(told);
-      waiting++;
-    }
-
-    Runnable pollOrNull() {
-      if (waiting == 0) {
-        return null;
-      }
-      do {
-        turn = (turn + 1) % queues.length;
-      } while (queues[turn].isEmpty());
-      waiting--;
-      return queues[turn].poll();
-    }
-  }
-
   private final World world;
   private final ReplicaProcess process;
-  private final ArrayDeque<Runnable> own = new ArrayDeque<>();
-  private final Turns accepts;
-  private final Turns requests;
+
+  /** Of each replica by its id. */
+  private final ArrayDeque<Runnable>[] queues;
+
+  private int turn;
+  private int waiting;
   private long busyUntil;
   private boolean workDue;
 
+  @SuppressWarnings({"unchecked", "rawtypes"})
   SimSignatures(World world, ReplicaProcess process) {
     this.world = world;
     this.process = process;
-    accepts = new Turns(world.replicas());
-    requests = new Turns(world.replicas());
+    queues = new ArrayDeque[world.replicas()];
+    for (int i = 0; i < queues.length; i++) {
+      queues[i] = new ArrayDeque<>();
+    }
   }
 
-  /** One is to be made; what comes of it is told to the core. */
-  void sign(Runnable told) {
-    own.add(told);
-    begin();
-  }
-
-  void checkAccept(int sender, Runnable told) {
-    accepts.add(sender, told);
-    begin();
-  }
-
+  /** One is to be checked; what comes of it is told to the core. */
   void checkRequest(int sender, Runnable told) {
-    requests.add(sender, told);
+    queues[sender].add(told);
+    waiting++;
     begin();
   }
 
   private Runnable pollOrNull() {
-    Runnable next = own.poll();
-    if (next == null) {
-      next = accepts.pollOrNull();
+    if (waiting == 0) {
+      return null;
     }
-    return next == null ? requests.pollOrNull() : next;
+    do {
+      turn = (turn + 1) % queues.length;
+    } while (queues[turn].isEmpty());
+    waiting--;
+    return queues[turn].poll();
   }
 
   private void begin() {

@@ -28,6 +28,7 @@ public final class Mutants {
             StorageMutants.all(),
             CatchUpMutants.all(),
             LossMutants.all(),
+            ClientMutants.all(),
             ViewMutants.all())
         .flatMap(List::stream)
         .toList();

@@ -83,6 +83,7 @@ public record RunConfig(
    * @param bundle a replica handles what arrives within this time before it proposes
    * @param stateBytes what the state of the service has beside its registers
    * @param install mean time that the service needs to take up a state
+   * @param quick whether the service lets the protocol's thread execute its batches
    */
   public record Network(
       Distance distance,
@@ -92,7 +93,8 @@ public record RunConfig(
       int execution,
       int bundle,
       int stateBytes,
-      int install) {}
+      int install,
+      boolean quick) {}
 
   /**
    * What the correct clients do.
@@ -109,6 +111,8 @@ public record RunConfig(
    * @param reopenPermille operations before which the client opens a new session
    * @param calm whether the group is watched for long after the network has healed
    * @param bundles whether operations come in bursts, and are sent together
+   * @param pushes whether the service pushes the results of writes to clients
+   * @param repeats whether written values repeat, while clients read eagerly and links lag
    */
   public record Workload(
       int clients,
@@ -123,7 +127,9 @@ public record RunConfig(
       int largePercent,
       int reopenPermille,
       boolean calm,
-      boolean bundles) {}
+      boolean bundles,
+      boolean pushes,
+      boolean repeats) {}
 
   public RunConfig {
     TreeMap<Integer, List<String>> copy = new TreeMap<>();
@@ -183,6 +189,11 @@ public record RunConfig(
     return PATIENCE * Math.max(cappedTimeout(), timing.requestTimeout() * 8);
   }
 
+  /** Where values repeat: each period of this length has one burst of calls, and its own lags. */
+  public long burstPeriod() {
+    return 2 * timing.requestTimeout();
+  }
+
   /** Until then the clients keep the group busy, whatever else they have to do. */
   public long calmUntil() {
     return healAt + (workload.calm() ? 8 * cappedTimeout() : 0);
@@ -227,6 +238,12 @@ public record RunConfig(
     labels.add(network.distance().name().toLowerCase(java.util.Locale.ROOT));
     if (network.codec()) {
       labels.add("codec");
+    }
+    if (workload.pushes()) {
+      labels.add("pushes");
+    }
+    if (workload.repeats()) {
+      labels.add("repeating-values");
     }
     if (joiners > 0) {
       labels.add("changes");

@@ -91,7 +91,8 @@ public final class RunConfigDraw {
             any(hardware, List.of(2, 20, 100)),
             any(hardware, List.of(0, 0, 50, 300)),
             any(service, List.of(0, 0, 0, 1_000, 16_000)),
-            any(service, List.of(20, 2_000, (int) timeout / 4, (int) timeout * 2)));
+            any(service, List.of(20, 2_000, (int) timeout / 4, (int) timeout * 2)),
+            chance(service, 40));
     boolean durable = chance(hardware, 55);
     FaultDraw faultDraw = new FaultDraw(seed, restrictions);
     Timing timing =
@@ -116,6 +117,7 @@ public final class RunConfigDraw {
     List<FaultEvent> faults = new ArrayList<>();
     TreeMap<Integer, List<String>> adversaries = new TreeMap<>();
     drawAdversaries(view, healAt, adversaries, faults);
+    workload = WorkloadVariants.draw(seed, restrictions, workload, timeout, healAt, adversaries);
     List<String> clientAdversaries = drawClientAdversaries(view);
     long byzantine = 0;
     for (int replica : adversaries.keySet()) {
@@ -175,6 +177,7 @@ public final class RunConfigDraw {
   private static final Set<String> ON_TRANSFER =
       Set.of(
           "forged-state",
+          "forged-pushes",
           "false-offers",
           "bad-pieces",
           "transfer-flood",
@@ -346,7 +349,9 @@ public final class RunConfigDraw {
         // Operations that a restart leaves unknown make judging just as hard.
         any(random, small ? List.of(0, 0, 20, 100) : List.of(0, 0, 10, 30)),
         chance(random, small ? 10 : 25),
-        restrictions.bundles());
+        restrictions.bundles(),
+        false,
+        false);
   }
 
   // ---- Byzantine replicas and clients

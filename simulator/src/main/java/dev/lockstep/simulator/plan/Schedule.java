@@ -70,6 +70,8 @@ public final class Schedule {
         work.largePercent(),
         work.reopenPermille(),
         work.calm(),
-        work.bundles());
+        work.bundles(),
+        work.pushes(),
+        work.repeats());
   }
 }

@@ -230,10 +230,10 @@ public final class SimClusterBuilder {
         .timing(timing)
         .budgets(budgets)
         .checkpointing(checkpointing)
-        .network(new RunConfig.Network(RunConfig.Distance.LAN, codec, fsync, 5, 2, 0, 0, 20))
+        .network(new RunConfig.Network(RunConfig.Distance.LAN, codec, fsync, 5, 2, 0, 0, 20, false))
         .workload(
             new RunConfig.Workload(
-                SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false))
+                SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false, false, false))
         .adversaries(named)
         .faults(faultPlan)
         .healAt(Long.MAX_VALUE / 2)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.simulator.machine.Variant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,8 @@ class MutantHuntTest {
           "votes-not-persisted",
           "write-before-record",
           "reply-before-durable",
+          "unverified-pushes",
+          "pushes-by-position",
           "log-tail-unverified");
 
   @Test
@@ -41,6 +44,15 @@ class MutantHuntTest {
     for (String name : QUICK) {
       MutantHunt.Finding finding = MutantHunt.hunt(Mutants.named(name), 100);
       assertThat(finding.isCaught()).as(name).isTrue();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void readsWithoutTheBarrierAreNotLinearizableInBothModes() {
+    for (String name : List.of("no-read-barrier", "no-read-barrier-cft")) {
+      MutantHunt.Finding finding = MutantHunt.hunt(Mutants.named(name), 2_000);
+      assertThat(finding.caughtBy()).as(name).isEqualTo("LINEARIZABLE");
     }
   }
 

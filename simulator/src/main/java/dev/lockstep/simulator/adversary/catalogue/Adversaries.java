@@ -14,6 +14,7 @@ import dev.lockstep.simulator.adversary.follower.DelayedVotes;
 import dev.lockstep.simulator.adversary.follower.DoubleVote;
 import dev.lockstep.simulator.adversary.follower.FakeDecision;
 import dev.lockstep.simulator.adversary.follower.FalseMissing;
+import dev.lockstep.simulator.adversary.follower.FalsePushes;
 import dev.lockstep.simulator.adversary.follower.FalseReplies;
 import dev.lockstep.simulator.adversary.follower.FalseVouch;
 import dev.lockstep.simulator.adversary.follower.Flood;
@@ -24,6 +25,7 @@ import dev.lockstep.simulator.adversary.follower.QuorumEdge;
 import dev.lockstep.simulator.adversary.follower.RandomVotes;
 import dev.lockstep.simulator.adversary.follower.ReplayVotes;
 import dev.lockstep.simulator.adversary.follower.SelectivelySilent;
+import dev.lockstep.simulator.adversary.follower.StaleReads;
 import dev.lockstep.simulator.adversary.follower.StopSpam;
 import dev.lockstep.simulator.adversary.leader.Censor;
 import dev.lockstep.simulator.adversary.leader.Equivocate;
@@ -55,6 +57,7 @@ import dev.lockstep.simulator.adversary.transfer.BadPieces;
 import dev.lockstep.simulator.adversary.transfer.Dripping;
 import dev.lockstep.simulator.adversary.transfer.EndlessTransfer;
 import dev.lockstep.simulator.adversary.transfer.FalseOffers;
+import dev.lockstep.simulator.adversary.transfer.ForgedPushes;
 import dev.lockstep.simulator.adversary.transfer.ForgedState;
 import dev.lockstep.simulator.adversary.transfer.InconsistentState;
 import dev.lockstep.simulator.adversary.transfer.InflatedState;
@@ -240,6 +243,9 @@ public final class Adversaries {
         "lies to clients about results, outcomes, views and instances (RULES 29-31)",
         Stage.CONTENT,
         FalseReplies::new);
+    add("stale-reads", "answers reads with an older value", Stage.CONTENT, StaleReads::new);
+    add("false-pushes", "alters pushes, repeats invented ones", Stage.CONTENT, FalsePushes::new);
+    add("forged-pushes", "forges a state that pushes more", Stage.CONTENT, ForgedPushes::new);
 
     // Synchronization.
     add(

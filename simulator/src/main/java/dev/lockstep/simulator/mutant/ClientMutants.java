@@ -1,0 +1,58 @@
+package dev.lockstep.simulator.mutant;
+
+import static dev.lockstep.simulator.mutant.Mutants.ANY;
+import static dev.lockstep.simulator.mutant.Mutants.BFT;
+import static dev.lockstep.simulator.mutant.Mutants.breaks;
+
+import dev.lockstep.protocol.rules.VotingRule;
+import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.simulator.machine.Flaw;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Mutants of what clients are told outside the order: pushes and unordered reads. */
+@NullMarked
+final class ClientMutants {
+  private static final VotingRule NO_READ_BARRIER =
+      new VotingRule() {
+        @Override
+        public long readBarrier(long lastDelivered, long highestLocked) {
+          return 0;
+        }
+      };
+
+  private ClientMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        breaks("no-read-barrier", "a read does not wait for the instances that are locked")
+            .in(VotingRule.class, NO_READ_BARRIER)
+            .huntedIn(BFT.withAdversary("stale-reads")),
+        breaks("no-read-barrier-cft", "in crash mode, a read does not wait for accepted instances")
+            .in(VotingRule.class, NO_READ_BARRIER)
+            .huntedIn(ANY.withMode(View.Mode.CRASH)),
+        breaks("unverified-pushes", "a replica pushes from a state that is not verified")
+            .at(
+                new Flaw() {
+                  @Override
+                  public boolean pushesThroughCore() {
+                    return false;
+                  }
+                })
+            .huntedIn(BFT.withAdversary("forged-pushes")),
+        breaks("pushes-by-position", "a vote for a push passes to the next member at its position")
+            .in(
+                QuorumRule.class,
+                new QuorumRule() {
+                  @Override
+                  public int voterIn(View next, View before, int replica) {
+                    int position = before.indexOf(replica);
+                    return position < 0 || position >= next.size()
+                        ? -1
+                        : next.members().get(position).replica();
+                  }
+                })
+            .huntedIn(BFT.withChanges().withAdversary("false-pushes")));
+  }
+}
