@@ -291,11 +291,12 @@ final class Calls {
   /**
    * A quorum will not let this operation be ordered. Its sequence is used all the same. Where
    * requests are signed a faulty leader can have it ordered until its session is closed; so it ends
-   * only with the fence, as does a bundle, whose commands are sent again.
+   * only with the fence, as does a bundle, whose commands are sent again. So does an operation that
+   * was sent more than once: the verifier may have accepted an earlier copy.
    */
   void onRefused(Pending pending) {
     pending.refused = true;
-    if (!sender.view().requestsAreSigned()) {
+    if (!sender.view().requestsAreSigned() && !pending.resent) {
       endRefused(pending);
     }
   }

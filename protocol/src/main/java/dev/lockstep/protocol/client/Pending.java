@@ -73,6 +73,9 @@ final class Pending {
   /** It was sent to all more than once. */
   boolean repeated;
 
+  /** Some replica was sent it more than once, for whatever reason. */
+  boolean resent;
+
   /** A quorum has answered, if only with digests. */
   boolean answered;
 

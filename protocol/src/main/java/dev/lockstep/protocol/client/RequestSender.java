@@ -265,6 +265,7 @@ final class RequestSender {
       return;
     }
     pending.repeated = true;
+    pending.resent = true;
     pending.intervalMicros = longer(pending.intervalMicros);
     pending.replier = (pending.replier + 1) % view.size();
     sendToAll(pending);
@@ -378,6 +379,7 @@ final class RequestSender {
     }
     for (Pending pending : underWay.values()) {
       if (!pending.ballot.has(member) && !isHeldBack(pending)) {
+        pending.resent = true;
         actions.send(replica, message(pending));
       }
     }
@@ -390,6 +392,7 @@ final class RequestSender {
     for (Pending pending : underWay.values()) {
       // The signature is not part of the request's digest.
       pending.request = pending.request.unsigned();
+      pending.resent = true;
       start(pending);
     }
   }
