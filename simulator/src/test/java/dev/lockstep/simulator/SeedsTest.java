@@ -172,4 +172,9 @@ class SeedsTest {
   private static Summary run(long first, long last, Restrictions restrictions) {
     return new SimulationRunner(SimulationRunner.Options.of(first, last, restrictions, null)).run();
   }
+
+  @Test
+  void soAreRunsWithChanges() {
+    assertThat(run(1, 20, Restrictions.free().withChanges()).failures()).isEmpty();
+  }
 }

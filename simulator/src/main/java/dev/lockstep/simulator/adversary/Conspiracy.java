@@ -6,6 +6,7 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.view.View;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,6 +22,12 @@ public final class Conspiracy {
 
   /** Signing keys of all conspirators, by replica. */
   public final Map<Integer, Signer> signers = new HashMap<>();
+
+  /** Signing keys of replicas that were removed from the group, and have leaked since. */
+  public final Map<Integer, Signer> removedSigners = new TreeMap<>();
+
+  /** The first view once a later one is certified, else null. */
+  public View pastView;
 
   /** Values seen, by digest. */
   public final Map<Digest, Batch> batches = recent();

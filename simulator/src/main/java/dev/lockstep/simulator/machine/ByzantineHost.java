@@ -79,6 +79,19 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
     for (ReplicaNode core : cores) {
       core.setUp(views);
     }
+    if (!views.isEmpty()) {
+      leakRemoved(views.get(views.size() - 1).view());
+    }
+  }
+
+  private void leakRemoved(View newest) {
+    conspiracy.pastView = world.config().view();
+    for (View.Member founder : conspiracy.pastView.members()) {
+      int id = founder.replica();
+      if (newest.anyOrNull(id) == null) {
+        conspiracy.removedSigners.computeIfAbsent(id, world.crypto()::replicaSigner);
+      }
+    }
   }
 
   void start() {

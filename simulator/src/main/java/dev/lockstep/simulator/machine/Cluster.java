@@ -200,6 +200,15 @@ public final class Cluster {
         && faulty + 1 <= world.config().view().faults();
   }
 
+  /** The machine loses power, or only its process dies if more than f would lose their votes. */
+  public void cutPower(ReplicaNode node, long until) {
+    if (node.machine().disk().isDurable() || mayLoseVotes(node.id())) {
+      node.powerCycle(until);
+    } else {
+      node.kill(until);
+    }
+  }
+
   /** Ends all transient faults. */
   public void heal() {
     world.heal();

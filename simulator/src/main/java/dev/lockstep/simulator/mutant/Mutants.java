@@ -29,7 +29,8 @@ public final class Mutants {
             CatchUpMutants.all(),
             LossMutants.all(),
             ClientMutants.all(),
-            ViewMutants.all())
+            ViewMutants.all(),
+            ViewBoundaryMutants.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -68,7 +68,16 @@ public enum Fault {
    */
   LEADERLESS("leaderless"),
   /** A replica dies and never comes back; it counts against f for the whole run. */
-  GONE("gone");
+  GONE("gone"),
+  /**
+   * When a change of the group is proposed, each replica hears of the instances around it up to
+   * another one, and the next changes of leader lose some of their messages.
+   */
+  CHANGE_SPLIT("change-split"),
+  /** A leader loses power right after its first proposal in a view, which few hear. */
+  CHANGE_POWER("change-power"),
+  /** A member dies when a change of the group is proposed, and needs a state when it returns. */
+  CHANGE_ABSENCE("change-absence");
 
   private final String label;
 
@@ -79,6 +88,11 @@ public enum Fault {
   /** The name on the command line. */
   public String label() {
     return label;
+  }
+
+  /** Whether it strikes at changes of the group, and so does nothing in a run without them. */
+  public boolean isAimedAtChanges() {
+    return this == CHANGE_SPLIT || this == CHANGE_POWER || this == CHANGE_ABSENCE;
   }
 
   /** Returns null when there is no such fault. */

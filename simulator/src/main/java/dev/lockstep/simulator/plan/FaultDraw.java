@@ -32,12 +32,19 @@ final class FaultDraw {
     small = restrictions.small();
     SplittableRandom random = stream(seed, "fault classes");
     for (Fault fault : Fault.values()) {
-      boolean drawn = chance(random, LONG.contains(fault) ? 12 : small ? 20 : 35);
+      boolean drawn = chance(random, percent(fault, restrictions));
       if (restrictions.fault() == null ? drawn : restrictions.fault().equals(fault.label())) {
         on.add(fault);
       }
     }
     on.removeAll(PERMANENT);
+  }
+
+  private int percent(Fault fault, Restrictions restrictions) {
+    if (fault.isAimedAtChanges()) {
+      return !restrictions.changes() ? 0 : fault == Fault.CHANGE_ABSENCE ? 20 : 50;
+    }
+    return LONG.contains(fault) ? 12 : small ? 20 : 35;
   }
 
   /** Whether the run has faults of this class. */
@@ -47,7 +54,7 @@ final class FaultDraw {
 
   /** Whether a replica is to fall so far behind that it needs the state of others. */
   boolean needsTransfer() {
-    return draws(Fault.ISOLATION) || draws(Fault.TRANSFER_CRASH);
+    return draws(Fault.ISOLATION) || draws(Fault.TRANSFER_CRASH) || draws(Fault.CHANGE_ABSENCE);
   }
 
   /**
@@ -70,7 +77,10 @@ final class FaultDraw {
       }
       // A stream per class: switching one off does not change the others.
       SplittableRandom dice = stream(seed, "fault " + fault.label());
-      int number = LONG.contains(fault) ? 1 : small ? between(dice, 1, 3) : between(dice, 1, 6);
+      int number =
+          LONG.contains(fault) || fault.isAimedAtChanges()
+              ? 1
+              : small ? between(dice, 1, 3) : between(dice, 1, 6);
       for (int i = 0; i < number; i++) {
         FaultEvent event =
             drawOne(
@@ -182,6 +192,12 @@ final class FaultDraw {
         targets = everybody;
         at = dice.nextLong(healAt / 3);
         until = healAt - dice.nextLong(healAt / 8);
+      }
+      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE -> {
+        // It lies in wait, and draws the rest when it strikes.
+        targets = correct;
+        at = dice.nextLong(healAt / 4);
+        until = healAt;
       }
       default -> throw new IllegalStateException(fault.label());
     }

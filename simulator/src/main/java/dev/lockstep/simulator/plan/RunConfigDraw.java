@@ -177,6 +177,8 @@ public final class RunConfigDraw {
   private static final Set<String> ON_TRANSFER =
       Set.of(
           "forged-state",
+          "forged-view",
+          "withhold-certify",
           "forged-pushes",
           "false-offers",
           "bad-pieces",
@@ -201,7 +203,7 @@ public final class RunConfigDraw {
 
   private View drawView(long timeout) {
     SplittableRandom random = stream(seed, "view");
-    boolean crash = chance(random, CRASH_MODE_PERCENT);
+    boolean crash = chance(random, restrictions.changes() ? 50 : CRASH_MODE_PERCENT);
     boolean weighted = chance(random, WEIGHTED_PERCENT);
     boolean wheat = chance(random, 60);
     int windowDrawn = chance(random, WINDOW_ONE_PERCENT) ? 1 : between(random, 2, 8);
@@ -392,6 +394,9 @@ public final class RunConfigDraw {
       names = List.of(restrictions.adversary());
     } else if (restrictions.adversary() != null || restrictions.fault() != null) {
       number = 0;
+    } else if (restrictions.changes() && chance(stream(seed, "focus"), 30)) {
+      // These need more time than a turn among other behaviours gives them.
+      names = List.of(inTurn(List.of("forged-view", "withhold-certify", "old-keys"), "focus"));
     }
     if (view.byzantine()) {
       List<String> shared = behaviours(random, names, 0);

@@ -127,13 +127,13 @@ final class Changes {
   private ViewChange other(View view, ViewChange same) {
     Limits limits = view.limits();
     long patience = world.config().timing().requestTimeout();
-    return switch (random.nextInt(7)) {
+    return switch (random.nextInt(10)) {
       case 0 -> same.withMember(any(view.members()).withWeight(1 + random.nextInt(4)));
       case 1 ->
           same.withFaults(
               Math.max(world.config().view().faults(), view.faults() + random.nextInt(3) - 1));
       case 2 -> same.without(leaver(view));
-      case 3 -> same.withLeader(any(view.members()).replica());
+      case 3, 6, 7, 8 -> same.withLeader(any(view.members()).replica());
       case 4 -> liars == 0 ? same : same.withRevoked(liar());
       case 5 -> view.learners().isEmpty() ? same : same.without(any(view.learners()).replica());
       default ->

@@ -42,6 +42,7 @@ public final class Simulation {
   private final Cluster cluster;
   private final World world;
   private final List<ClientNode> clients = new ArrayList<>();
+  private final ChangeFaults changeFaults;
   private Violation violation;
 
   /** Set when all calls of correct clients are done: what all correct replicas must deliver. */
@@ -60,6 +61,7 @@ public final class Simulation {
     this.config = config;
     cluster = new Cluster(config, variant, observers, tracer);
     world = cluster.world();
+    changeFaults = new ChangeFaults(cluster, RunConfigDraw.stream(config.seed(), "change faults"));
   }
 
   /** A run with the standard rules and all checkers. */
@@ -189,6 +191,8 @@ public final class Simulation {
     switch (event.fault()) {
       case WRONG_CLOCK -> forTargets(event, node -> node.machine().setClockOffset(event.amount()));
       case CLIENT_LINK -> cutClients(event);
+      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE ->
+          world.schedule(event.at(), () -> changeFaults.arm(event));
       default -> {
         if (event.at() >= config.healAt()) {
           return;
@@ -288,12 +292,7 @@ public final class Simulation {
     }
 
     private void cutPower(ReplicaNode node) {
-      if (node.machine().disk().isDurable() || cluster.mayLoseVotes(node.id())) {
-        node.powerCycle(event.until());
-      } else {
-        // More lost votes than f would not be a fault that anybody promised to survive.
-        node.kill(event.until());
-      }
+      cluster.cutPower(node, event.until());
     }
 
     private void loseDisk(ReplicaNode node) {

@@ -55,7 +55,9 @@ class AdversariesTest {
       drawn.forEach(name -> counts.merge(name, 1, Integer::sum));
     }
     for (String name : Adversaries.names()) {
-      assertTrue(counts.get(name) > 440, name + " in " + counts.get(name) + " of 10000");
+      assertTrue(
+          counts.get(name) > 0.8 * 30_000 / Adversaries.names().size(),
+          name + " in " + counts.get(name) + " of 10000");
     }
   }
 

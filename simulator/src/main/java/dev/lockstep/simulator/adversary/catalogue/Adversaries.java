@@ -59,10 +59,13 @@ import dev.lockstep.simulator.adversary.transfer.EndlessTransfer;
 import dev.lockstep.simulator.adversary.transfer.FalseOffers;
 import dev.lockstep.simulator.adversary.transfer.ForgedPushes;
 import dev.lockstep.simulator.adversary.transfer.ForgedState;
+import dev.lockstep.simulator.adversary.transfer.ForgedView;
 import dev.lockstep.simulator.adversary.transfer.InconsistentState;
 import dev.lockstep.simulator.adversary.transfer.InflatedState;
 import dev.lockstep.simulator.adversary.transfer.SilentSource;
 import dev.lockstep.simulator.adversary.transfer.TransferFlood;
+import dev.lockstep.simulator.adversary.view.OldKeys;
+import dev.lockstep.simulator.adversary.view.WithholdCertify;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -348,6 +351,14 @@ public final class Adversaries {
         "is ahead and offers everything, but answers no question",
         Stage.DELIVERY,
         SilentSource::new);
+    // Changes of the group.
+    add(
+        "forged-view",
+        "offers states with an invented view or past",
+        Stage.CONTENT,
+        ForgedView::new);
+    add("withhold-certify", "never signs a new view", Stage.DELIVERY, WithholdCertify::new);
+    add("old-keys", "starts regencies with keys of removed replicas", Stage.CONTENT, OldKeys::new);
     PLAIN = List.copyOf(ALL.keySet());
     ATTACKS_ON_SYNCHRONIZATION =
         PLAIN.stream()

@@ -1,0 +1,2 @@
+/** Byzantine behaviours that attack changes of the group. */
+package dev.lockstep.simulator.adversary.view;
