@@ -8,6 +8,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Member;
 import dev.lockstep.protocol.view.View.RequestAuthentication;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.protocol.view.ViewHistory;
 import dev.lockstep.protocol.view.Views;
 import java.util.List;
 import java.util.Set;
@@ -124,5 +125,22 @@ class ViewChangeRuleTest {
   void theNextOneLeadsIfTheLeaderGoes() {
     View next = RULE.next(same.without(2).withFaults(0), base, 20, 6);
     assertThat(next.leader(6)).isEqualTo(3);
+  }
+
+  @Test
+  void noMoreViewsThanACheckpointHolds() {
+    View last =
+        new View(
+                ViewHistory.MOST - 1,
+                5,
+                base.mode(),
+                W,
+                base.members(),
+                base.faults(),
+                base.leaderOrder(),
+                0,
+                base.limits())
+            .managedBy(base.managers());
+    assertThat(refusal(ViewChange.of(last), last, 10)).contains("65536 views");
   }
 }

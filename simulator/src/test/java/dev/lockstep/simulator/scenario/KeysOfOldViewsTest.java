@@ -153,4 +153,32 @@ class KeysOfOldViewsTest {
             cluster.sent(m -> m.isTo(0) && m.is(Message.Decision.class) && m.instance() >= later))
         .isEmpty();
   }
+
+  @Test
+  void whoWasRemovedGetsNoProposalsOrCheckpointsButHearsOfItsRemoval() {
+    cluster = SimCluster.withReplicas(4).joiners(1).checkpoints(4, 256).puppet(0).start();
+    Puppet removed = cluster.puppet(0);
+    removed.lets(any -> true);
+    alice = Scenario.client(cluster, "alice");
+    cluster.replace(0, 4);
+    long since = cluster.now();
+    Scenario.serve(cluster, alice, 12);
+    removed.send(2, new Message.FetchOffers());
+    for (long t = Scenario.last(cluster) - 8; t <= Scenario.last(cluster); t++) {
+      removed.send(2, new Message.FetchPiece(t, Message.FetchPiece.MANIFEST));
+    }
+    cluster.runFor(SECOND);
+
+    List<Message> told =
+        cluster.sent(m -> m.at() > since && m.isFrom(2) && m.isTo(0)).stream()
+            .map(m -> m.message())
+            .toList();
+    assertThat(told)
+        .anyMatch(Message.Status.class::isInstance)
+        .noneMatch(Message.InstanceMessage.class::isInstance)
+        .noneMatch(Message.ManifestOf.class::isInstance)
+        .filteredOn(Message.Offers.class::isInstance)
+        .singleElement()
+        .satisfies(offers -> assertThat(((Message.Offers) offers).offers()).isEmpty());
+  }
 }

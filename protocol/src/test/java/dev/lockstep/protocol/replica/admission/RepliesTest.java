@@ -10,6 +10,9 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.state.ReplyCache;
+import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.Views;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -57,5 +60,24 @@ class RepliesTest {
     answer(2, 10);
     replies.refuse(READ, 2, Outcome.BUSY);
     assertThat(facts.replies).isEmpty();
+  }
+
+  @Test
+  void answersThatWaitForACertificateAreBoundedInBytes() {
+    View next = Views.after(Views.managed(facts.view), 1, all -> all);
+    facts.views.decide(next);
+    Bytes megabyte = new Bytes(new byte[1 << 20]);
+    Message.Reply reply =
+        new Message.Reply(
+            next.id(), 1, 1, READ.digest(), Outcome.EXECUTED, READ.digest(), megabyte, 0);
+    for (int i = 0; i < 100; i++) {
+      replies.answer(CLIENT, -1, reply);
+    }
+    assertThat(facts.replies).isEmpty();
+
+    facts.views.certify(new CertifiedView(next, List.of()));
+    replies.onCertified(next);
+
+    assertThat(facts.replies).hasSize(16);
   }
 }

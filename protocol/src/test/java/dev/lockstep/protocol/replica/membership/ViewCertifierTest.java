@@ -157,4 +157,17 @@ class ViewCertifierTest implements ViewListener {
     certifier.restore(given, true);
     assertThat(facts.records).containsExactly(given);
   }
+
+  @Test
+  void aTentativeStateGivesWayToTheViewThatIsProved() {
+    facts.voice.setTentative(true);
+    deliverUpTo(10);
+    View other = Views.after(first, 10, all -> all);
+
+    certifier.onViews(2, new Message.Views(List.of(proved(other, 1, 2, 3)), -1, Bytes.EMPTY));
+
+    assertThat(facts.halted).isNull();
+    assertThat(facts.voice.isContradicted()).isTrue();
+    assertThat(facts.views.newest()).isEqualTo(other);
+  }
 }
