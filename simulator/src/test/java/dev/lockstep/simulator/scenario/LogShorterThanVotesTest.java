@@ -142,11 +142,11 @@ class LogShorterThanVotesTest {
       voters += left.stream().anyMatch(r -> isVoteAt(9, r)) ? 1 : 0;
     }
     assertThat(voters).isGreaterThanOrEqualTo(3);
+    // What was accepted before is not heard of again but through STOPDATA.
+    cluster.drop(m -> m.message() instanceof Message.Accept accept && accept.regency() == 0);
     for (int id = 0; id < 4; id++) {
       cluster.replica(id).restart();
     }
-    // What was accepted before is not heard of again but through STOPDATA.
-    cluster.drop(m -> m.message() instanceof Message.Accept accept && accept.regency() == 0);
     cluster.client("bob").submit(KvOperation.put(2, 1));
     Call next = alice.submit(KvOperation.get(1));
     cluster.runUntil(next::isDone);
