@@ -36,6 +36,7 @@ public final class SimClusterBuilder {
   private View.RequestAuthentication authentication = View.RequestAuthentication.SIGNED;
   private boolean durable = true;
   private boolean codec = true;
+  private boolean pushes;
   private boolean checked = true;
   private int batch = 64;
   private int fsync = 50;
@@ -100,6 +101,12 @@ public final class SimClusterBuilder {
   /** No checker watches, for scripts that show what goes wrong with a mutant. */
   public SimClusterBuilder unchecked() {
     checked = false;
+    return this;
+  }
+
+  /** The service pushes its results. */
+  public SimClusterBuilder withPushes() {
+    pushes = true;
     return this;
   }
 
@@ -233,7 +240,7 @@ public final class SimClusterBuilder {
         .network(new RunConfig.Network(RunConfig.Distance.LAN, codec, fsync, 5, 2, 0, 0, 20, false))
         .workload(
             new RunConfig.Workload(
-                SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false, false, false))
+                SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false, pushes, false))
         .adversaries(named)
         .faults(faultPlan)
         .healAt(Long.MAX_VALUE / 2)

@@ -4,10 +4,13 @@ import static dev.lockstep.simulator.scenario.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.Puppet;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.Test;
 class KeysOfOldViewsTest {
   private static final int LIAR = 2;
   private static final List<Integer> OLD_QUORUM = List.of(0, 1, LIAR);
+
+  private static final long HIGHEST_REGENCY = Long.MAX_VALUE / 4;
 
   private SimCluster cluster;
   private ScriptedClient alice;
@@ -49,17 +54,11 @@ class KeysOfOldViewsTest {
    */
   private void syncFromThePast(int liar, List<Integer> keys) {
     View now = cluster.manager().view();
-    long regency = Long.MAX_VALUE / 2;
+    long regency = HIGHEST_REGENCY;
     while (now.leader(regency) != liar || !keys.contains(cluster.view().leader(regency))) {
-      regency++;
+      regency--;
     }
-    List<Message.SignedTestimony> entries = new ArrayList<>();
-    for (int id : keys) {
-      entries.add(
-          Scenario.claim(cluster, id, regency, 0, List.of(), List.of(), List.of()).testimony());
-    }
-    Message.Sync sync =
-        Scenario.makeSync(cluster, cluster.view().leader(regency), regency, entries, List.of());
+    Message.Sync sync = syncOfFirstView(keys, regency);
     List<Integer> correct =
         now.members().stream().map(View.Member::replica).filter(id -> id != liar).toList();
     cluster.puppet(liar).send(correct, sync);
@@ -83,16 +82,7 @@ class KeysOfOldViewsTest {
   /** No key is stolen: the founder of a group that grew from one to four is its one liar. */
   @Test
   void norDoesTheFounderAlone() {
-    cluster = SimCluster.withReplicas(1).joiners(3).puppet(0).unchecked().start();
-    cluster.puppet(0).lets(any -> true);
-    alice = cluster.client("alice");
-    for (int id = 1; id <= 3; id++) {
-      View.Member joiner = new View.Member(id, 1);
-      cluster.follow(id);
-      cluster.change(now -> now.withMember(joiner));
-    }
-    cluster.change(now -> now.withFaults(1));
-    Scenario.serve(cluster, alice, 10);
+    growFromOne();
 
     syncFromThePast(0, List.of(0));
 
@@ -180,5 +170,84 @@ class KeysOfOldViewsTest {
         .filteredOn(Message.Offers.class::isInstance)
         .singleElement()
         .satisfies(offers -> assertThat(((Message.Offers) offers).offers()).isEmpty());
+  }
+
+  private Message.Sync syncOfFirstView(List<Integer> keys, long regency) {
+    List<Message.SignedTestimony> entries = new ArrayList<>();
+    for (int id : keys) {
+      entries.add(
+          Scenario.claim(cluster, id, regency, 0, List.of(), List.of(), List.of()).testimony());
+    }
+    return Scenario.makeSync(cluster, cluster.view().leader(regency), regency, entries, List.of());
+  }
+
+  private void growFromOne() {
+    cluster = SimCluster.withReplicas(1).joiners(3).puppet(0).withPushes().unchecked().start();
+    cluster.puppet(0).lets(any -> true);
+    alice = cluster.client("alice");
+    Scenario.serve(cluster, alice, 3);
+    for (int id = 1; id <= 3; id++) {
+      View.Member joiner = new View.Member(id, 1);
+      cluster.follow(id);
+      cluster.change(now -> now.withMember(joiner));
+    }
+    cluster.change(now -> now.withFaults(1));
+    Scenario.serve(cluster, alice, 10);
+  }
+
+  /** A member that was down still trusts view 0. With the liar it would be f+1 for any regency. */
+  @Test
+  void theyDoNotUseUpTheRegenciesThroughAMemberThatSlept() {
+    cluster =
+        SimCluster.withReplicas(4).joiners(3).puppet(0).puppet(1).puppet(LIAR).unchecked().start();
+    OLD_QUORUM.forEach(id -> cluster.puppet(id).lets(any -> true));
+    cluster.manager();
+    cluster.runFor(50_000);
+    cluster.replica(3).crash();
+    cluster.replace(0, 4);
+    cluster.replace(1, 5);
+    long regency = HIGHEST_REGENCY - (cluster.view().leader(HIGHEST_REGENCY) == 3 ? 1 : 0);
+    cluster.drop(m -> m.isTo(3) && m.is(Message.Views.class));
+    cluster.replica(3).restart();
+    cluster.runFor(20_000);
+
+    cluster.puppet(LIAR).send(3, syncOfFirstView(OLD_QUORUM, regency));
+    cluster.runFor(SECOND);
+
+    assertThat(cluster.replica(3).regency()).isLessThan(1000);
+  }
+
+  /** A push names no view, and the founder with its victim would be f+1. */
+  @Test
+  void aMemberThatReplaysAForgedPastPushesNothing() {
+    growFromOne();
+    final Record.Decided one = Scenario.decided(cluster, 1, 1);
+    Record.Decided two = Scenario.decided(cluster, 1, 2);
+    Request real = two.bodies().get(0);
+    Request invented =
+        new Request(
+            Request.Kind.ORDERED,
+            real.client(),
+            real.session(),
+            real.sequence(),
+            KvOperation.add(8, 666).encode(),
+            Bytes.EMPTY);
+    Batch other = new Batch(two.batch().header(), List.of(invented.reference()));
+    Bytes signature = cluster.puppet(0).accept(0, 2, 0, other.digest()).signature();
+    final Certificate forged =
+        new Certificate(2, 0, other.digest(), List.of(new Certificate.Vote(0, signature)));
+    cluster.drop(m -> m.isTo(3) && m.is(Message.Decision.class));
+    cluster.replica(3).loseDisk();
+    cluster.replica(3).restart();
+    cluster.runFor(SECOND / 5);
+    final long since = cluster.now();
+
+    cluster.inject(0, 3, new Message.Decision(one.batch(), one.certificate(), one.bodies()));
+    cluster.inject(0, 3, new Message.Decision(other, forged, List.of(invented)));
+    cluster.runFor(20_000);
+
+    assertThat(cluster.replica(3).lastDelivered()).isEqualTo(2);
+    assertThat(cluster.sent(m -> m.isFrom(3) && m.at() >= since && m.is(Message.Push.class)))
+        .isEmpty();
   }
 }

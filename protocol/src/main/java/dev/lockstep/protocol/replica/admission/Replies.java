@@ -99,7 +99,7 @@ public final class Replies implements ViewListener {
    * Sends a push of the service. One that may not leave now is dropped: pushes are not repeated.
    */
   public void push(ClientPush push) {
-    if (voice.mayReply()) {
+    if (voice.mayPush(push.message().instance())) {
       transport.reply(push.client(), push.message());
     }
   }

@@ -193,6 +193,9 @@ public final class Deliverer implements DeliveryListener {
     Effects effects = sessions.deliver(batch, bodies);
     log.append(batch, certificate, bodies);
     views.onDelivered(slot.instance);
+    if (slot.view.byzantine() && slot.view.id() < views.certified().id()) {
+      voice.onDeliveredInPastView(slot.instance);
+    }
     int[] repliers = new int[batch.references().size()];
     List<Delivery.Command> commands = new ArrayList<>(repliers.length);
     boolean progress = takeEffect(effects, pool.named(batch), repliers, commands);

@@ -57,6 +57,9 @@ public final class Voice {
   /** No word about votes before this instance is delivered (RULES 26). */
   private long silentUntil;
 
+  /** Results below this instance may follow from a past that old keys have forged (RULES 35). */
+  private long authenticFrom;
+
   /** Highest instance voted on before a restart: reads wait for its delivery. */
   private long readsFrom;
 
@@ -164,6 +167,14 @@ public final class Voice {
   }
 
   /**
+   * Whether what came of the instance may be pushed or compared. Such a message names no view, and
+   * f+1 of them are believed.
+   */
+  public boolean mayPush(long instance) {
+    return mayReply() && instance >= authenticFrom;
+  }
+
+  /**
    * Whether a read may be answered on the delivered state. Whoever was told of a write was told so
    * by a quorum, which every read quorum meets in a correct replica. That one had delivered the
    * write, but a crash may have made it forget the delivery: it must not answer before it has
@@ -248,6 +259,14 @@ public final class Voice {
     } else {
       halt(reason);
     }
+  }
+
+  /**
+   * The instance was delivered by the keys of a view that was already known to be over. Only the
+   * value W later, of a view in force, shows that it is the true one (RULES 6, trace F42).
+   */
+  public void onDeliveredInPastView(long instance) {
+    authenticFrom = instance + window;
   }
 
   /** It lost its votes. */

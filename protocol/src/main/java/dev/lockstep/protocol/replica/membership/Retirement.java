@@ -30,7 +30,7 @@ public final class Retirement {
     if (retired
         || newest.anyOrNull(self) != null
         || !views.isCertified(newest.id())
-        || !views.hasHad(self)) {
+        || views.lastInstanceOf(self) == 0) {
       return;
     }
     VoteSet there = views.quorums(newest.firstInstance()).none();

@@ -38,10 +38,16 @@ import java.util.Set;
  * on to whoever lacks it.
  */
 public final class SyncFollower implements Resends, DeliveryListener {
+  /**
+   * Regencies that one SYNC may skip without witnesses. A replica that slept through a change still
+   * trusts old keys, and must not be led to the end of the numbers.
+   */
+  private static final long MAX_STEP = 1 << 20;
+
   private static final class Held {
     Sync sync;
 
-    /** The regency of the last SYNC of past views that the peer passed on. */
+    /** The regency of the last doubtful SYNC that the peer passed on. */
     long witnessed;
   }
 
@@ -112,7 +118,9 @@ public final class SyncFollower implements Resends, DeliveryListener {
     }
     long prefix = highestDelivered(sync);
     // It cannot just be refused: a regency spans views, and whoever joins or restarts needs it.
-    if (rule.isOfPastViews(prefix, views.certified()) && !isWitnessed(from, wanted)) {
+    boolean doubtful =
+        rule.isOfPastViews(prefix, views.certified()) || wanted - regency.installed() > MAX_STEP;
+    if (doubtful && !isWitnessed(from, wanted)) {
       return;
     }
     if (!views.isKnown(prefix + genesis.window())) {

@@ -70,6 +70,16 @@ public final class Adoption {
     execution.install(checkpoint);
   }
 
+  /** Whether what was read still fits: a view may have been certified since. */
+  boolean stillFits() {
+    try {
+      protocolState.refuseUnfit(head);
+      return true;
+    } catch (DecodeException e) {
+      return false;
+    }
+  }
+
   /** The service has taken it up: the protocol goes on from it, too. */
   Checkpoint complete() {
     try {

@@ -78,6 +78,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
    */
   private long floor;
 
+  /** The newest view that was decided before the state became tentative. */
+  private int floorView;
+
   /**
    * @param periodMicros how often the others are asked what they have
    * @param patienceMicros how long a question may take
@@ -245,6 +248,11 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     return peers.highestHeard() > log.last() + 2L * genesis.window();
   }
 
+  /** A state of others could leave that view out, and with it this replica's votes there. */
+  private boolean hasUncertifiedViewOfItsOwn() {
+    return !views.isCertified(voice.isTentative() ? floorView : views.newestDecided().id());
+  }
+
   /** The instance that a checkpoint must be above to be taken. */
   private long lowest() {
     return voice.isTentative() ? floor : log.last();
@@ -348,9 +356,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
         look("its state is none");
         return;
       }
-      if (!rule.mayAdopt(newest, views)) {
+      if (!rule.mayAdopt(newest, views) || hasUncertifiedViewOfItsOwn()) {
         // Nobody is blamed: the certificate may be on its way.
-        abandon("view " + newest.id() + " is not certified here");
+        abandon("a view is not certified here");
         return;
       }
       phases.moveTo(Phase.RECEIVING, "the protocol's state is whole");
@@ -393,10 +401,15 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     proof.drop();
     if (!voice.isTentative()) {
       floor = log.last();
+      floorView = views.newestDecided().id();
     }
     voice.setTentative(true);
     if (!done) {
       look("the service cannot take it up");
+      return;
+    }
+    if (!adoption.stillFits() || hasUncertifiedViewOfItsOwn()) {
+      abandon("it lacks a view that became known meanwhile");
       return;
     }
     out.count(Event.TRANSFER_INSTALLED);
