@@ -72,9 +72,13 @@ public final class GroupManager {
   public View refresh(int seconds) throws InterruptedException, TimeoutException {
     // A vote quorum meets the quorum that certified any later view in a correct replica.
     KnownGroup group = proxy.loop().group();
-    group.forgetAnswers();
-    await(() -> isQuorum(view(), group.answered()), seconds, "too few replicas answer");
-    return view();
+    View asked;
+    do { // an answer holds only part of a long chain
+      asked = view();
+      group.forgetAnswers();
+      await(() -> isQuorum(view(), group.answered()), seconds, "too few replicas answer");
+    } while (view().id() != asked.id());
+    return asked;
   }
 
   private static boolean isQuorum(View view, Set<Integer> replicas) {

@@ -61,7 +61,7 @@ final class KnownGroup {
     return ready.get(replica);
   }
 
-  /** The replicas that have said since {@link #forgetAnswers} that they know no newer view. */
+  /** The replicas that have said since {@link #forgetAnswers} which views they know. */
   Set<Integer> answered() {
     return Set.copyOf(answered);
   }
@@ -106,7 +106,7 @@ final class KnownGroup {
     view = client.view();
   }
 
-  /** The replica said that it knows no view after the one that it was asked about. */
+  /** The replica said which views it knows. */
   void answered(int replica) {
     answered.add(replica);
   }
