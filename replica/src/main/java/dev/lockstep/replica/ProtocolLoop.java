@@ -336,6 +336,9 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
               core.onExecuted(executed.instance(), executed.results(), executed.pushes());
             } else if (result instanceof ServiceExecutor.Read read) {
               core.onRead(read.client(), read.request(), read.replier(), read.result());
+            } else if (result instanceof ServiceExecutor.Throttled throttled) {
+              ServiceExecutor.Query query = throttled.query();
+              core.onReadThrottled(query.request(), query.replier(), throttled.dropped());
             } else if (result instanceof ServiceExecutor.Installed installed) {
               core.onInstalled(installed.instance(), installed.done());
             }

@@ -24,8 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +73,9 @@ final class ServiceExecutor {
   record Read(ClientId client, Request request, int replier, ServiceResult result)
       implements Result {}
 
+  /** A read that is to be answered BUSY; unless it is dropped, another result for it follows. */
+  record Throttled(Query query, boolean dropped) implements Result {}
+
   record Installed(long instance, boolean done) implements Result {}
 
   private static final Logger LOG = LoggerFactory.getLogger(ServiceExecutor.class);
@@ -94,16 +101,28 @@ final class ServiceExecutor {
   private final ReplicaCounters counters;
   private final Consumer<List<Result>> done;
   private final Consumer<String> onFatal;
+  private final LongSupplier clock;
   private final BlockingQueue<List<Work>> queue = new LinkedBlockingQueue<>();
 
   /**
-   * Bundles that the thread was given and is not through with. Only at 0 may the loop touch the
-   * service, or the fields below: this is also how each sees what the other did.
+   * Bundles that the thread was given and is not through with, apart from reads that are held back.
+   * Only at 0 may the loop execute a batch itself.
    */
   private final AtomicInteger handed = new AtomicInteger();
 
+  /** Guards the service and the fields below. The loop never waits for it. */
+  private final Lock serviceLock = new ReentrantLock();
+
+  /** Results that the thread has not handed over yet. */
+  private final List<Result> results = new ArrayList<>();
+
+  /** Bundles that the thread has taken and that still count in {@link #handed}. */
+  private int taken;
+
+  private final ReadAccounts accounts = new ReadAccounts();
+
   /** Reads that wait between batches. The core bounds how many of each client do. */
-  private final Turns<ClientId, Query> reads = new Turns<>();
+  private final ReadQueue reads = new ReadQueue(accounts, results::add);
 
   private final Thread thread;
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
@@ -127,6 +146,31 @@ final class ServiceExecutor {
       ThreadFactory threads,
       Consumer<List<Result>> done,
       Consumer<String> onFatal) {
+    this(
+        self,
+        service,
+        state,
+        replier,
+        resultBytes,
+        counters,
+        threads,
+        done,
+        onFatal,
+        System::nanoTime);
+  }
+
+  /** The same with another monotonic clock, in nanoseconds. */
+  ServiceExecutor(
+      int self,
+      Executable service,
+      Recoverable state,
+      Replier replier,
+      int resultBytes,
+      ReplicaCounters counters,
+      ThreadFactory threads,
+      Consumer<List<Result>> done,
+      Consumer<String> onFatal,
+      LongSupplier clock) {
     this.self = self;
     this.service = service;
     this.state = state;
@@ -136,6 +180,7 @@ final class ServiceExecutor {
     this.counters = counters;
     this.done = done;
     this.onFatal = onFatal;
+    this.clock = clock;
     thread = threads.newThread(this::run);
   }
 
@@ -150,8 +195,12 @@ final class ServiceExecutor {
    */
   void submit(List<Work> bundle) {
     long room = quick && handed.get() == 0 ? roomForReplies(bundle) : -1;
-    if (room >= 0) {
-      executeInPlace(bundle, room);
+    if (room >= 0 && serviceLock.tryLock()) {
+      try {
+        executeInPlace(bundle, room);
+      } finally {
+        serviceLock.unlock();
+      }
     } else {
       hand(bundle);
     }
@@ -159,23 +208,25 @@ final class ServiceExecutor {
 
   private void executeInPlace(List<Work> bundle, long replyBytes) {
     long room = replyBytes;
-    List<Result> results = new ArrayList<>();
+    List<Result> finished = new ArrayList<>();
     List<Work> rest = new ArrayList<>();
     for (Work work : bundle) {
       if (room < 0) {
         rest.add(work);
       } else {
-        BatchExecution execution = begin(((Batch) work).delivery());
+        Delivery delivery = ((Batch) work).delivery();
+        noteWork(delivery);
+        BatchExecution execution = begin(delivery);
         room = execution.advance(room);
         if (room < 0) {
           rest.add(new Begun(execution));
         } else {
-          results.add(execution.finish());
+          finished.add(execution.finish());
         }
       }
     }
-    if (!results.isEmpty()) {
-      done.accept(results);
+    if (!finished.isEmpty()) {
+      done.accept(finished);
     }
     if (!rest.isEmpty()) {
       hand(rest);
@@ -229,43 +280,30 @@ final class ServiceExecutor {
 
   private void run() {
     try {
-      int taken = 0;
+      long idleNanos = Long.MAX_VALUE;
       while (true) {
-        List<Work> bundle = reads.isEmpty() ? queue.take() : queue.poll();
-        List<Result> results = new ArrayList<>();
-        for (; bundle != null; bundle = queue.poll()) {
-          taken++;
-          for (Work work : bundle) {
-            if (work instanceof Stop) {
-              return;
-            } else if (work instanceof Restore restore) {
-              begin(restore);
-            } else if (work instanceof Fix fix) {
-              fix(fix.taking());
-            } else if (work instanceof Query query) {
-              reads.add(query.client(), query);
-            } else {
-              results.add(execute(work));
-            }
+        List<Work> bundle =
+            idleNanos == Long.MAX_VALUE
+                ? queue.take()
+                : queue.poll(idleNanos, TimeUnit.NANOSECONDS);
+        serviceLock.lock();
+        try {
+          // The loop may have left a batch half executed since the wait ended.
+          if (!executeQueued(bundle == null ? queue.poll() : bundle)) {
+            return;
           }
-          if (results.size() >= MOST_AT_ONCE) {
-            break;
+          executeReads();
+          idleNanos = reads.nanosUntilDue(clock.getAsLong());
+          if (!results.isEmpty()) {
+            done.accept(List.copyOf(results));
+            results.clear();
           }
-        }
-        // Decided batches do not wait for reads any longer than this.
-        long turnEnd = System.nanoTime() + READS_NANOS;
-        for (int i = 0; i < MOST_AT_ONCE && !reads.isEmpty(); i++) {
-          results.add(read(reads.poll()));
-          if (System.nanoTime() - turnEnd > 0) {
-            break;
+          if (idleNanos > 0) {
+            handed.addAndGet(-taken); // after their results, which no later ones may overtake
+            taken = 0;
           }
-        }
-        if (!results.isEmpty()) {
-          done.accept(results);
-        }
-        if (reads.isEmpty()) {
-          handed.addAndGet(-taken); // after their results, which no later ones may overtake
-          taken = 0;
+        } finally {
+          serviceLock.unlock();
         }
       }
     } catch (InterruptedException e) {
@@ -279,6 +317,48 @@ final class ServiceExecutor {
       // Nothing executes from here on, so this replica must not look as if it took part.
       LOG.error("replica {}: internal error on the service's thread", self, e);
       onFatal.accept("internal error on the service's thread: " + e);
+    }
+  }
+
+  /** Executes this bundle, if any, and those queued behind it. Returns false at a {@link Stop}. */
+  private boolean executeQueued(List<Work> firstOrNull) {
+    for (List<Work> bundle = firstOrNull; bundle != null; bundle = queue.poll()) {
+      taken++;
+      for (Work work : bundle) {
+        if (work instanceof Stop) {
+          return false;
+        } else if (work instanceof Restore restore) {
+          begin(restore);
+        } else if (work instanceof Fix fix) {
+          fix(fix.taking());
+        } else if (work instanceof Query query) {
+          reads.add(query, clock.getAsLong());
+        } else {
+          results.add(execute(work));
+        }
+      }
+      if (results.size() >= MOST_AT_ONCE) {
+        break;
+      }
+    }
+    return true;
+  }
+
+  private void executeReads() {
+    long now = clock.getAsLong();
+    // Decided batches do not wait for reads any longer than this.
+    long turnEnd = now + READS_NANOS;
+    for (int i = 0; i < MOST_AT_ONCE && now - turnEnd <= 0; i++) {
+      Query query = reads.poll(now);
+      if (query == null) {
+        return;
+      }
+      Read read = read(query);
+      results.add(read);
+      long start = now;
+      now = clock.getAsLong();
+      int bytes = read.result().bytes().length();
+      accounts.onRead(query.client(), query.request().commands(), bytes, start, now);
     }
   }
 
@@ -317,10 +397,13 @@ final class ServiceExecutor {
 
   private Result execute(Work work) {
     if (work instanceof Batch batch) {
-      return begin(batch.delivery()).finish();
+      Executed executed = begin(batch.delivery()).finish();
+      noteWork(batch.delivery());
+      return executed;
     } else if (work instanceof Begun begun) {
       return begun.execution().finish();
     } else if (work instanceof Install install) {
+      reads.dropAll(); // they were admitted for the state that is being replaced
       boolean installed = install.from().restore(state::restore);
       startAfter(install.instance(), install.timeMicros());
       return new Installed(install.instance(), installed);
@@ -344,6 +427,13 @@ final class ServiceExecutor {
     } catch (Throwable e) {
       onException(context, e);
       return null;
+    }
+  }
+
+  private void noteWork(Delivery delivery) {
+    long now = clock.getAsLong();
+    for (Delivery.Command command : delivery.commands()) {
+      accounts.onWork(command.client(), now);
     }
   }
 

@@ -33,6 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 class HostileGuestTest {
   private static final long MEASURED_NANOS = TimeUnit.SECONDS.toNanos(4);
 
+  /** How often the load is measured with the attack and with harmless work in turn. */
+  private static final int ROUNDS = Integer.getInteger("hostile.rounds", 1);
+
   private ProcessCluster cluster;
   private MapWorkload load;
   private ClientCredentials attacker;
@@ -54,6 +57,13 @@ class HostileGuestTest {
   }
 
   private void withstand(String name, BiFunction<Integer, RawPeer, Attack.Round> atReplica)
+      throws IOException {
+    for (int round = 0; round < ROUNDS; round++) {
+      measure(name, atReplica);
+    }
+  }
+
+  private void measure(String name, BiFunction<Integer, RawPeer, Attack.Round> atReplica)
       throws IOException {
     RawClient connections = RawClient.of(cluster, attacker);
     connections.readAll();

@@ -271,6 +271,17 @@ public final class Replica {
     }
   }
 
+  /**
+   * The service's host holds a read back; its client is told BUSY.
+   *
+   * @param dropped whether the read ends here. If not, the host reports on it again later
+   */
+  public void onReadThrottled(Request request, int replier, boolean dropped) {
+    if (!voice.isHalted()) {
+      parts.readBarrier.onThrottled(request, replier, dropped);
+    }
+  }
+
   /** Storage has read decisions for a peer; see {@link Actions#readDecisions}. */
   public void onDecisionsRead(int requester, long from, List<Record.Decided> decisions) {
     handle(() -> parts.server.onRead(requester, from, decisions));

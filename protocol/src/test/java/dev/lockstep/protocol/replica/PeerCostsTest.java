@@ -413,6 +413,27 @@ class PeerCostsTest {
     assertThat(victim.waitingReads).containsExactly(again);
   }
 
+  @Test
+  void throttledReadIsAnsweredBusyAndLeavesTheBudgetOnlyWhenDropped() {
+    ReplicaHarness victim = new ReplicaHarness(0, view, ReplicaConfig.Budgets.defaults());
+    victim.serviceIsBusy = true;
+    for (int i = 0; i < 200; i++) {
+      Request read = read(1, 100_000);
+      victim.request(read.client(), new Message.ClientRequest(read, -1));
+    }
+    for (boolean dropped : new boolean[] {false, true}) {
+      victim.replies.clear();
+      victim.replica.onReadThrottled(victim.waitingReads.get(0), -1, dropped);
+      assertThat(victim.replies)
+          .singleElement()
+          .matches(reply -> ((Message.Reply) reply).outcome() == Outcome.BUSY);
+      int waiting = victim.waitingReads.size();
+      Request next = read(1, 100_000);
+      victim.request(next.client(), new Message.ClientRequest(next, -1));
+      assertThat(victim.waitingReads).hasSize(dropped ? waiting + 1 : waiting);
+    }
+  }
+
   // -------- requests in sessions that never were
 
   private static void inventSessions(ReplicaHarness replica, int requests) {

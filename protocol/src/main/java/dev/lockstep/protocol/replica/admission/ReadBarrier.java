@@ -102,6 +102,15 @@ public final class ReadBarrier implements DeliveryListener {
     replies.onRead(read.client(), read, replier, result);
   }
 
+  /** The service's host holds a read back, or has dropped it. */
+  public void onThrottled(Request read, int replier, boolean dropped) {
+    if (dropped) {
+      budget.end(read);
+    }
+    out.count(Event.OVER_BUDGET);
+    replies.refuse(read, replier, Outcome.BUSY);
+  }
+
   /** No read is answered from an unverified state. The clients ask again. */
   @Override
   public void onAdopted(long instance) {
