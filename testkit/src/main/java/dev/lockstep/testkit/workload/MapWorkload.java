@@ -23,6 +23,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class MapWorkload implements AutoCloseable {
   private static final int REGISTERS_PER_CLIENT = 2;
+  private static final int REPEATING_REGISTERS = 2;
+  private static final int REPEATING_VALUES = 3;
   private static final int PAGE = 5_000;
 
   /** A client that got an error waits this long before it goes on. */
@@ -30,6 +32,7 @@ public final class MapWorkload implements AutoCloseable {
 
   private final String name;
   private final int registers;
+  private final boolean valuesRepeat;
   private final History history = new History();
   private final Completions completions = new Completions();
   private final AtomicLong nextValue = new AtomicLong(1);
@@ -69,11 +72,15 @@ public final class MapWorkload implements AutoCloseable {
 
     private void step() {
       int dice = random.nextInt(10);
-      if (dice < 3) {
+      if (dice < (valuesRepeat ? 1 : 3)) {
         append();
       } else {
-        register(random.nextInt(registers), dice < 7);
+        register(random.nextInt(registers), dice < (valuesRepeat ? 5 : 7));
       }
+    }
+
+    private long nextValue() {
+      return valuesRepeat ? 1 + random.nextInt(REPEATING_VALUES) : nextValue.getAndIncrement();
     }
 
     private void append() {
@@ -88,7 +95,7 @@ public final class MapWorkload implements AutoCloseable {
 
     private void register(int register, boolean write) {
       String table = name + "-register-" + register;
-      long value = write ? nextValue.getAndIncrement() : 0;
+      long value = write ? nextValue() : 0;
       History.Call call =
           history.invoked(write ? KvOperation.put(register, value) : KvOperation.get(register));
       try {
@@ -117,8 +124,22 @@ public final class MapWorkload implements AutoCloseable {
    * @param invokers one for each client
    */
   public MapWorkload(String name, List<? extends Invoker> invokers) {
+    this(name, invokers, false);
+  }
+
+  /**
+   * A workload in which all clients write three values to two registers, and half of the operations
+   * are reads. Replicas in different states then often give equal results, which unique values
+   * never show. Parameters as for the constructor.
+   */
+  public static MapWorkload withRepeatingValues(String name, List<? extends Invoker> invokers) {
+    return new MapWorkload(name, invokers, true);
+  }
+
+  private MapWorkload(String name, List<? extends Invoker> invokers, boolean valuesRepeat) {
     this.name = name;
-    registers = REGISTERS_PER_CLIENT * invokers.size();
+    this.valuesRepeat = valuesRepeat;
+    registers = valuesRepeat ? REPEATING_REGISTERS : REGISTERS_PER_CLIENT * invokers.size();
     for (Invoker invoker : invokers) {
       clients.add(new Client(clients.size(), invoker));
     }
