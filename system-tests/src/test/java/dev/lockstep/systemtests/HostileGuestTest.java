@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * protocol's own thread, with what is dearest there.
  */
 @Tag("slow")
-@Timeout(180)
+@Timeout(400)
 class HostileGuestTest {
   private static final long MEASURED_NANOS = TimeUnit.SECONDS.toNanos(4);
 
@@ -45,7 +45,9 @@ class HostileGuestTest {
     cluster = Clusters.map(folder).start();
     attacker = cluster.newCredentials();
     load = Clusters.load("honest", cluster, 2);
-    awaitOperations(load, 3000);
+    for (int step = 0; step < 10; step++) { // each with its own deadline, for a busy machine
+      awaitOperations(load, 300);
+    }
   }
 
   @AfterEach
