@@ -37,8 +37,11 @@ final class ReadAccounts {
   /** The longest wait after any read, well below the default timeout of a call. */
   static final long MAX_WAIT_NANOS = 10_000_000_000L;
 
-  /** An identity counts as having work for this long after the service last did some for it. */
-  static final long ACTIVE_NANOS = 100_000_000;
+  /**
+   * An identity counts as having work for this long after the service last did some for it. This
+   * must exceed the round trip of a client that is far away, or that the reads already slow down.
+   */
+  static final long ACTIVE_NANOS = 1_000_000_000;
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 

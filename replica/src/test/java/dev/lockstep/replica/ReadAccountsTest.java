@@ -55,6 +55,12 @@ class ReadAccountsTest {
   }
 
   @Test
+  void writerWithLongRoundTripsIsProtectedToo() {
+    Runnable twiceASecond = () -> accounts.onWork(OTHER, now - now % (SECOND / 2));
+    assertThat(share(List.of(READER), 5 * MILLI, 0, twiceASecond)).isBetween(0.095, 0.105);
+  }
+
+  @Test
   void cheapReadsOfAnotherIdentityCountAsWork() {
     assertThat(share(List.of(READER), 5 * MILLI, 0, () -> read(OTHER, 0, 0)))
         .isBetween(0.095, 0.105);
@@ -79,7 +85,7 @@ class ReadAccountsTest {
 
   @Test
   void expensiveReadersWithoutOtherWorkUseAllOfTheTime() {
-    assertThat(share(identities(3), 5 * MILLI, 0, () -> {})).isGreaterThan(0.99);
+    assertThat(share(identities(3), 5 * MILLI, 0, () -> {})).isGreaterThan(0.97);
   }
 
   @Test
