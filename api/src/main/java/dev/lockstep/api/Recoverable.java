@@ -19,4 +19,25 @@ public interface Recoverable {
    * @throws IOException if the stream cannot be read or is not such a state; the replica then stops
    */
   void restore(InputStream in) throws IOException;
+
+  /**
+   * Called before each {@link #restore} of another replica's checkpoint, on the executing thread. A
+   * Byzantine replica may have forged that state. The replica verifies it by executing commands on
+   * it and taking snapshots, and withholds their replies and pushes. The service must withhold its
+   * own side effects, such as signatures and writes to other systems, until {@link #onVerified}.
+   *
+   * <p>The state may never be verified: this method is then called again, before the next one is
+   * restored. A replica's initial state and its own checkpoints are verified, and neither method is
+   * called for them. If this method throws, the replica stops.
+   */
+  default void onUnverified() {}
+
+  /**
+   * Called on the executing thread, between two batches, when enough replicas have confirmed a
+   * snapshot taken since the last {@link #onUnverified}, or the restored one. The current state is
+   * then correct. Earlier ones need not have been, because commands may have overwritten a forged
+   * value: perform only those withheld effects that the current state confirms. If this method
+   * throws, the replica stops.
+   */
+  default void onVerified() {}
 }

@@ -253,6 +253,10 @@ final class LoopPorts implements Actions {
   public void count(Event event, int peer) {
     counters.count(event, peer);
     protocol.onNoticed(event, peer);
+    if (event == Event.TRANSFER_DONE) {
+      // The core reports this exactly where an installed state becomes verified.
+      toExecute.add(new ServiceExecutor.Verified());
+    }
   }
 
   @Override

@@ -56,6 +56,9 @@ final class ServiceExecutor {
   /** The state of others is to be taken up; it is of this instance and ordered time. */
   record Install(long instance, long timeMicros, ForeignCheckpoint from) implements Work {}
 
+  /** The state that was installed last has been verified. */
+  record Verified() implements Work {}
+
   private record Restore(CheckpointReader checkpoint, long timeMicros, CompletableFuture<Void> done)
       implements Work {}
 
@@ -331,6 +334,8 @@ final class ServiceExecutor {
           begin(restore);
         } else if (work instanceof Fix fix) {
           fix(fix.taking());
+        } else if (work instanceof Verified) {
+          state.onVerified();
         } else if (work instanceof Query query) {
           reads.add(query, clock.getAsLong());
         } else {
@@ -404,6 +409,7 @@ final class ServiceExecutor {
       return begun.execution().finish();
     } else if (work instanceof Install install) {
       reads.dropAll(); // they were admitted for the state that is being replaced
+      state.onUnverified();
       boolean installed = install.from().restore(state::restore);
       startAfter(install.instance(), install.timeMicros());
       return new Installed(install.instance(), installed);
