@@ -409,7 +409,7 @@ public final class ChainFollower implements AutoCloseable {
   private void hand(CertifiedBlock block) {
     try {
       target.take(block);
-      next = target.next();
+      moveTo(target.next());
     } catch (IOException e) {
       LOG.error("channel {}: block {} cannot be stored", channel, next, e);
       end("block " + next + " of channel " + channel + " cannot be taken: " + e.getMessage());

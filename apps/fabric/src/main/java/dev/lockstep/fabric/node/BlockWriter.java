@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * Signs the blocks that the group ordered, on several threads, and stores them in order. What a
  * restart makes the service order again is compared with what is stored. Blocks that this node
  * never executed, because it took up the state of others, are fetched from them ({@link Gap}) and
- * come in through {@link #onFetched}.
+ * come in through {@link #onFetched}. Blocks that it executes meanwhile are held until the gap is
+ * closed, so that it can sign them even if too few others have.
  *
  * <pre>
  *   service thread   onOrdered, onRestored; waits here when the disk or the signatures cannot follow
@@ -50,6 +51,7 @@ final class BlockWriter implements AutoCloseable {
   private final Consumer<String> onFatal;
   private final Semaphore roomKb = new Semaphore(MOST_WAITING_KB);
   private final BlockingQueue<Task> queue = new LinkedBlockingQueue<>();
+  private final HeldBlocks afterGap = new HeldBlocks();
   private final Thread thread;
   private volatile boolean failed;
 
@@ -121,9 +123,10 @@ final class BlockWriter implements AutoCloseable {
     Channel channel = channels.get(block.channel());
     synchronized (channel) {
       if (block.number() == channel.next) {
-        channel.next++;
-        store(channel, block);
+        storeWithSuccessors(channel, block);
         return;
+      } else if (block.number() > channel.next) {
+        afterGap.offer(block);
       }
     }
     if (block.number() < channel.next) {
@@ -156,9 +159,18 @@ final class BlockWriter implements AutoCloseable {
       if (block.number() != channel.next) {
         return false;
       }
+      storeWithSuccessors(channel, block);
+      return true;
+    }
+  }
+
+  /** Stores the next block and the held blocks that follow it. Needs the channel's monitor. */
+  private void storeWithSuccessors(Channel channel, OrderedBlock first) {
+    OrderedBlock block = first;
+    while (block != null) {
       channel.next++;
       store(channel, block);
-      return true;
+      block = afterGap.remove(first.channel(), channel.next);
     }
   }
 

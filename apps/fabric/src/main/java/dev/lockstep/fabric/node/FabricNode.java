@@ -228,6 +228,7 @@ public final class FabricNode implements AutoCloseable {
     @Override
     public void onRestored(List<OrderingService.ChannelTip> tips) {
       for (OrderingService.ChannelTip tip : tips) {
+        timers.onCut(tip.channel()); // onWaiting follows if a batch waits in the new state
         writer.onRestored(tip.channel(), tip.header());
       }
     }

@@ -33,6 +33,9 @@ import org.hyperledger.fabric.protos.common.Status;
  *
  * <p>Nothing that a frontend says is believed: form, size, channel, signature and policy of each
  * envelope are checked here again, and so is each configuration.
+ *
+ * <p>While the state is {@linkplain #onUnverified unverified}, the listener is told nothing and the
+ * request verifier keeps the last verified rules.
  */
 public final class OrderingService implements Service, RequestVerifier {
   /** More than what usually is on its way through the group. */
@@ -49,9 +52,20 @@ public final class OrderingService implements Service, RequestVerifier {
   private final CheckedEnvelopes checked = new CheckedEnvelopes(CHECKED_BYTES);
   private final Listener listener;
 
-  /** Takes what the service decides. On the service's thread. */
+  /** The channels that the group began with, sorted. */
+  private final List<String> initialChannels;
+
+  /** Blocks cut from the unverified state. A verified header confirms them by its hash chain. */
+  private final HeldBlocks withheld = new HeldBlocks();
+
+  private boolean verified = true;
+
+  /** Takes what the service decides, from verified states only. On the service's thread. */
   public interface Listener {
-    /** The next block of its channel. After a restart, blocks of before come again. */
+    /**
+     * The next block of its channel. After a restart, blocks of before come again. A state transfer
+     * skips blocks.
+     */
     void onBlock(OrderedBlock block);
 
     /**
@@ -74,7 +88,8 @@ public final class OrderingService implements Service, RequestVerifier {
     /**
      * Returns when all blocks that came so far can be lost no more: the state that follows from
      * them is about to be written to a checkpoint, and then they cannot be made again. On a
-     * checkpoint's thread.
+     * checkpoint's thread. Must not wait for skipped blocks: an unverified state is verified by
+     * writing checkpoints of it, and its blocks are reported only afterwards.
      *
      * @throws IOException if they cannot be stored
      */
@@ -99,6 +114,7 @@ public final class OrderingService implements Service, RequestVerifier {
           new ChannelState(each.getKey(), ByteString.EMPTY, each.getValue().getHeader(), 0, first));
       rules.put(each.getKey(), first);
     }
+    initialChannels = List.copyOf(channels.keySet());
   }
 
   // ---- before the order ---------------------------------------------------------------------
@@ -266,8 +282,10 @@ public final class OrderingService implements Service, RequestVerifier {
       }
       RulesAtConfig first = RulesAtConfig.ofBlock(id, block);
       channels.put(id, new ChannelState(id, genesis, block.getHeader(), 0, first));
-      rules.put(id, first);
-      listener.onJoined(id, genesis);
+      if (verified) {
+        rules.put(id, first);
+        listener.onJoined(id, genesis);
+      }
       return Verdict.ORDERED;
     } catch (InvalidProtocolBufferException e) {
       return Verdict.refused(Status.BAD_REQUEST, "the request holds no block");
@@ -283,10 +301,10 @@ public final class OrderingService implements Service, RequestVerifier {
             new BatchCutter.Pending(envelope.bytes(), envelope.countedBytes()),
             channel.rules.batchLimits(),
             context.timestampMicros())) {
-      listener.onBlock(channel.next(batch, false));
+      report(channel.next(batch, false));
       begins = true;
     }
-    if (begins && !channel.cutter.isEmpty()) {
+    if (verified && begins && !channel.cutter.isEmpty()) {
       listener.onWaiting(channel.id(), channel.rules.batchTimeoutMicros(), context.leader());
     }
   }
@@ -307,9 +325,11 @@ public final class OrderingService implements Service, RequestVerifier {
     }
     cut(channel);
     channel.window.add(envelope.digest());
-    listener.onBlock(channel.next(List.of(envelope.bytes()), true));
+    report(channel.next(List.of(envelope.bytes()), true));
     channel.rules = after;
-    rules.put(channel.id(), after);
+    if (verified) {
+      rules.put(channel.id(), after);
+    }
     return Verdict.ORDERED;
   }
 
@@ -326,8 +346,21 @@ public final class OrderingService implements Service, RequestVerifier {
   private void cut(ChannelState channel) {
     List<ByteString> batch = channel.cutter.cut();
     if (!batch.isEmpty()) {
-      listener.onBlock(channel.next(batch, false));
+      report(channel.next(batch, false));
     }
+  }
+
+  private void report(OrderedBlock block) {
+    if (verified) {
+      listener.onBlock(block);
+      return;
+    }
+    if (block.isConfig()) {
+      // No header covers a block's lastConfig, and the state has just overwritten the earlier
+      // value.
+      withheld.removeAll();
+    }
+    withheld.offer(block);
   }
 
   // ---- state --------------------------------------------------------------------------------
@@ -349,26 +382,45 @@ public final class OrderingService implements Service, RequestVerifier {
   public void restore(InputStream in) throws IOException {
     List<ChannelState> restored = ChannelSnapshot.read(in);
     List<String> first = idsFromTheBeginning(restored);
-    List<String> here = idsFromTheBeginning(channels.values());
-    if (!first.equals(here)) {
+    if (!first.equals(initialChannels)) {
       throw new IOException(
           "the state began with the channels "
               + first
               + ", but this node has the genesis blocks of "
-              + here);
+              + initialChannels);
     }
     channels.clear();
-    rules.clear();
-    for (ChannelState state : restored) {
-      channels.put(state.id(), state);
+    restored.forEach(state -> channels.put(state.id(), state));
+    if (verified) {
+      reportState();
+    }
+  }
+
+  @Override
+  public void onUnverified() {
+    verified = false;
+    withheld.removeAll();
+  }
+
+  @Override
+  public void onVerified() {
+    verified = true;
+    reportState();
+  }
+
+  /** Brings the request verifier and the listener up to date with a verified state. */
+  private void reportState() {
+    rules.keySet().retainAll(channels.keySet());
+    for (ChannelState state : channels.values()) {
       rules.put(state.id(), state.rules);
       if (!state.genesis.isEmpty()) {
         listener.onJoined(state.id(), state.genesis);
       }
     }
+    withheld.removeAll().forEach(listener::onBlock);
     listener.onRestored(
-        restored.stream().map(state -> new ChannelTip(state.id(), state.newest)).toList());
-    for (ChannelState state : restored) {
+        channels.values().stream().map(state -> new ChannelTip(state.id(), state.newest)).toList());
+    for (ChannelState state : channels.values()) {
       if (!state.cutter.isEmpty()) {
         listener.onWaiting(state.id(), state.rules.batchTimeoutMicros(), 0);
       }

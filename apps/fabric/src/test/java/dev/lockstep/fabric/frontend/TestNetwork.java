@@ -37,10 +37,31 @@ final class TestNetwork implements AutoCloseable {
   private final List<Frontend> frontends = new ArrayList<>();
   private final Map<Integer, InetSocketAddress> addresses = new HashMap<>();
   private ClusterConfig cluster;
+  private final Variation variation;
   private int clients;
 
+  /** How a network differs from the usual one. */
+  interface Variation {
+    default ClusterConfig.Builder cluster(ClusterConfig.Builder usual) {
+      return usual;
+    }
+
+    default long logBytes(long usual) {
+      return usual;
+    }
+
+    default Map<String, byte[]> genesis(int node, Map<String, byte[]> usual) {
+      return usual;
+    }
+  }
+
   TestNetwork(Path folder, String... channels) throws Exception {
+    this(folder, new Variation() {}, channels);
+  }
+
+  TestNetwork(Path folder, Variation variation, String... channels) throws Exception {
     this.folder = folder;
+    this.variation = variation;
     for (String channel : channels) {
       genesis.put(channel, Files.readAllBytes(Samples.path("genesis/" + channel + ".block")));
     }
@@ -59,10 +80,12 @@ final class TestNetwork implements AutoCloseable {
             d.openBoundMicros(),
             d.clockBoundMicros(),
             d.authentication());
-    cluster = ClusterConfig.builder("fabric").local(keys).limits(limits).build();
+    cluster = variation.cluster(ClusterConfig.builder("fabric").local(keys).limits(limits)).build();
     try {
       for (int id = 0; id < NODES; id++) {
-        startNode(id);
+        ReplicaLog.create(folder.resolve("log-" + id), cluster.configurationDigest(), id);
+        signers.add(NodeIdentity.of(id, Samples.orderer(id + 1)));
+        nodes.add(startNode(id));
       }
       ready();
     } catch (Exception e) {
@@ -77,10 +100,9 @@ final class TestNetwork implements AutoCloseable {
             + file);
   }
 
-  private void startNode(int id) throws Exception {
+  private FabricNode startNode(int id) throws Exception {
     ReplicaSettings embedded = ReplicaSettings.embedded(id);
     Path data = folder.resolve("log-" + id);
-    ReplicaLog.create(data, cluster.configurationDigest(), id);
     dev.lockstep.protocol.replica.ReplicaConfig.Budgets b = embedded.budgets();
     ReplicaSettings settings =
         new ReplicaSettings(
@@ -92,7 +114,7 @@ final class TestNetwork implements AutoCloseable {
             embedded.durability(),
             embedded.timing(),
             new dev.lockstep.protocol.replica.ReplicaConfig.Budgets(
-                b.peerRequests(), 32 << 20, b.logBytes(), b.transferBytes()));
+                b.peerRequests(), 32 << 20, variation.logBytes(b.logBytes()), b.transferBytes()));
     SigningIdentity identity = Samples.orderer(id + 1);
     FabricNode node =
         new FabricNode(
@@ -101,25 +123,35 @@ final class TestNetwork implements AutoCloseable {
                 settings,
                 keys.replicas().get(id),
                 identity,
-                genesis,
+                variation.genesis(id, genesis),
                 folder.resolve("node-" + id),
                 "127.0.0.1",
                 0));
-    nodes.add(node);
-    signers.add(NodeIdentity.of(id, identity));
     addresses.put(id, new InetSocketAddress("127.0.0.1", node.port()));
     cluster =
         cluster.withPorts(
             id, node.replica().peerAddress().getPort(), node.replica().clientAddress().getPort());
+    return node;
   }
 
   private void ready() {
     for (int id = 0; id < NODES; id++) {
       nodes.get(id).replica().setPeers(cluster);
-      Map<Integer, InetSocketAddress> others = new HashMap<>(addresses);
-      others.remove(id);
-      nodes.get(id).start(cluster, client(), others, signers, cluster.faults() + 1);
+      connect(id);
     }
+  }
+
+  private void connect(int id) {
+    Map<Integer, InetSocketAddress> others = new HashMap<>(addresses);
+    others.remove(id);
+    nodes.get(id).start(cluster, client(), others, signers, cluster.faults() + 1);
+  }
+
+  /** Starts a closed node again on new ports, which only replicas and new clients learn. */
+  void restart(int id) throws Exception {
+    nodes.set(id, startNode(id));
+    nodes.forEach(node -> node.replica().setPeers(cluster));
+    connect(id);
   }
 
   private dev.lockstep.crypto.ClientCredentials client() {

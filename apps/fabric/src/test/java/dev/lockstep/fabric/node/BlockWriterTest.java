@@ -12,6 +12,7 @@ import dev.lockstep.fabric.ledger.StoredBlock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.hyperledger.fabric.protos.common.Block;
@@ -110,9 +111,29 @@ class BlockWriterTest {
     checkStored(6);
     assertThat(writer.next(CHANNEL)).isEqualTo(6);
     assertThat(writer.onFetched(chain.get(9))).as("only the next one is taken").isFalse();
-    chain.subList(5, 21).forEach(block -> assertThat(writer.onFetched(block)).isTrue());
+    chain.subList(5, 20).forEach(block -> assertThat(writer.onFetched(block)).isTrue());
     chain.subList(21, 30).forEach(writer::onOrdered);
     checkStored(31);
     assertThat(fatal).isEmpty();
+  }
+
+  @Test
+  void blocksExecutedAfterAGapNeedNotBeFetched() throws IOException {
+    chain.subList(10, 30).forEach(writer::onOrdered);
+    chain.subList(0, 10).forEach(writer::onFetched);
+    checkStored(31);
+  }
+
+  @Test
+  void aBlockTooLargeToHoldIsFetched() throws IOException {
+    ByteString megabyte = ByteString.copyFrom(new byte[1 << 20]);
+    List<ByteString> data = Collections.nCopies((int) (HeldBlocks.MAX_BYTES >> 20), megabyte);
+    writer.onOrdered(new OrderedBlock(CHANNEL, chain.get(1).header(), data, 0));
+    writer.onOrdered(chain.get(2));
+    writer.onFetched(chain.get(0));
+    checkStored(2);
+    assertThat(missing).containsExactly(3L, 4L);
+    writer.onFetched(chain.get(1));
+    checkStored(4);
   }
 }
