@@ -6,6 +6,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Pools that make a thread only when none is idle, and queue only when they may make no more. The
@@ -15,6 +16,15 @@ final class FewThreads {
   private static final int IDLE_SECONDS = 10;
 
   private FewThreads() {}
+
+  /** Makes daemon threads, each with the next of these names. */
+  static ThreadFactory daemons(Supplier<String> names) {
+    return task -> {
+      Thread thread = new Thread(task, names.get());
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
 
   static ExecutorService upTo(int most, ThreadFactory factory) {
     ToIdle queue = new ToIdle();

@@ -70,6 +70,7 @@ final class Speculation implements AutoCloseable {
   private final Set<TransactionKey> ended = new LinkedHashSet<>();
   private final SpeculationBudget budget;
   private final MemoryGuard memory = new MemoryGuard();
+  private boolean verified = true;
   private boolean paused;
   private boolean closed;
 
@@ -82,19 +83,13 @@ final class Speculation implements AutoCloseable {
     early = new EarlySteps(budget);
     timer =
         Executors.newSingleThreadScheduledExecutor(
-            task -> daemon(task, "lockstep-" + self + "-sql-watch"));
+            FewThreads.daemons(() -> "lockstep-" + self + "-sql-watch"));
     AtomicInteger number = new AtomicInteger();
     ThreadFactory factory =
-        task -> daemon(task, "lockstep-" + self + "-sql-" + number.incrementAndGet());
+        FewThreads.daemons(() -> "lockstep-" + self + "-sql-" + number.incrementAndGet());
     threads = FewThreads.upTo(THREADS_MAX, factory);
     timer.scheduleWithFixedDelay(
         () -> sweep(System.nanoTime()), SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   Database database() {
@@ -153,7 +148,9 @@ final class Speculation implements AutoCloseable {
     confirm(client, new SessionMessage.Confirm(of.transaction(), of.attempt(), of.steps()));
     synchronized (this) {
       SpeculativeTransaction transaction = begun.get(key(client, of.transaction()));
-      return transaction == null ? null : transaction.trialOrNull(of.attempt(), of.steps());
+      return transaction == null || !verified
+          ? null
+          : transaction.trialOrNull(of.attempt(), of.steps());
     }
   }
 
@@ -206,7 +203,7 @@ final class Speculation implements AutoCloseable {
 
   /** Has a thread do what can be done. */
   private void wake(SpeculativeTransaction transaction) {
-    if (!paused && !closed && transaction.startRunning()) {
+    if (verified && !paused && !closed && transaction.startRunning()) {
       threads.execute(() -> run(transaction));
     }
   }
@@ -256,6 +253,17 @@ final class Speculation implements AutoCloseable {
   }
 
   // ---- the service's thread -----------------------------------------------------------------
+
+  /** While the state is unverified, steps wait, and nothing is answered or vouched for. */
+  synchronized void setVerified(boolean verified) {
+    this.verified = verified;
+    reads().forEach(this::endSoon); // verification does not cover their snapshots
+    begun.values().forEach(this::wake);
+  }
+
+  synchronized boolean isVerified() {
+    return verified;
+  }
 
   /** A transaction has its snapshot; steps that came before are done now. */
   SpeculativeTransaction begin(SpeculativeTransaction.Beginning beginning) {
@@ -319,12 +327,14 @@ final class Speculation implements AutoCloseable {
    * and sessions that wait for one are told.
    */
   void expel(SpeculativeTransaction transaction) {
-    Runnable farewell;
+    Runnable farewell = () -> {};
     synchronized (this) {
       begun.remove(transaction.key(), transaction);
       transaction.seize();
-      EarlySteps.remember(transaction.key(), ended);
-      farewell = transaction.answersToWaiting();
+      if (verified) {
+        EarlySteps.remember(transaction.key(), ended);
+        farewell = transaction.answersToWaiting();
+      }
       transaction.release();
     }
     awaitStep(transaction, true);

@@ -185,7 +185,7 @@ public final class SqlService implements Service, AutoCloseable {
       return new SqlReply.Master(mastership().master(), state.epoch);
     } else if (command instanceof SqlCommand.Verify) {
       // Who asks again and again is answered by fewer replicas, or none.
-      if (!replaying && verification.hasRoom(client)) {
+      if (!replaying && speculation.isVerified() && verification.hasRoom(client)) {
         EngineTransaction reader = database.begin("", Engine.Patience.SHORT);
         verification.begin(state.commands, client, reader, database.tables(), this::onBroken);
       }
@@ -477,6 +477,16 @@ public final class SqlService implements Service, AutoCloseable {
     if (broken) {
       throw new IOException("the database failed while the state was taken up");
     }
+  }
+
+  @Override
+  public void onUnverified() {
+    speculation.setVerified(false);
+  }
+
+  @Override
+  public void onVerified() {
+    speculation.setVerified(true);
   }
 
   /** Ends all transactions. The engine stays open. */

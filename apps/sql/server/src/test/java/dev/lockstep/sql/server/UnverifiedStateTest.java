@@ -1,0 +1,157 @@
+package dev.lockstep.sql.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.H2Engine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A replica sends nothing from an unverified state over its session endpoint. */
+@Timeout(120)
+class UnverifiedStateTest {
+  private static final UUID CLIENT = new UUID(1, 2);
+  private static final long TRANSACTION = 5;
+
+  private final BlockingQueue<SessionMessage.Answer> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SessionMessage.Digest> digests = new LinkedBlockingQueue<>();
+  private final Verification verification =
+      new Verification(0, 1, new byte[0], bytes -> bytes, (id, bytes, signature) -> true);
+  private Engine engine;
+  private SqlService service;
+  private byte[] genuine;
+  private byte[] forged;
+
+  @BeforeEach
+  void start() throws SQLException, IOException {
+    engine = H2Engine.inMemory("unverified-" + UUID.randomUUID());
+    service = TestServices.on(engine, verification);
+    verification.sendTo((client, digest) -> digests.add(digest));
+    genuine = stateAfter("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+    forged = stateAfter("DROP TABLE t", "CREATE TABLE invented (id INT PRIMARY KEY)");
+    install(forged);
+  }
+
+  @AfterEach
+  void end() {
+    service.close();
+    engine.close();
+  }
+
+  private static SqlStep step(String sql) {
+    return new SqlStep.Execute(SqlStatement.of(sql), List.of());
+  }
+
+  private void order(SqlCommand command) {
+    service.executeOrdered(
+        command.encode(),
+        new MessageContext(new MessageContext.BatchContext(1, 0, 0, 1, 0), CLIENT, 1, 1, 0));
+  }
+
+  private byte[] stateAfter(String... statements) throws IOException {
+    for (String sql : statements) {
+      order(new SqlCommand.ExecuteNow("", step(sql)));
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (Snapshot snapshot = service.snapshot()) {
+      snapshot.writeTo(bytes);
+    }
+    return bytes.toByteArray();
+  }
+
+  private void install(byte[] state) throws IOException {
+    service.onUnverified();
+    service.restore(new ByteArrayInputStream(state));
+  }
+
+  private void sendQuery() {
+    SessionMessage.Operation query =
+        new SessionMessage.Operation(TRANSACTION, 0, 0, true, step("SELECT id FROM t"));
+    service.speculation().operation(CLIENT, query, 100, answers::add);
+  }
+
+  @Test
+  void aStatementWaitsForVerification() throws Exception {
+    install(genuine);
+    order(new SqlCommand.Begin(TRANSACTION, ""));
+    sendQuery();
+    assertThat(answers.poll(1, TimeUnit.SECONDS)).isNull();
+
+    service.onVerified();
+    assertThat(answers.take().result().failureOrNull()).isNull();
+  }
+
+  /** Later commands may overwrite forged rows, so that the state is verified after all. */
+  @Test
+  void aReadSnapshotOfAnUnverifiedStateIsNeverUsed() throws Exception {
+    install(genuine);
+    order(new SqlCommand.BeginRead(TRANSACTION, ""));
+    sendQuery();
+    service.onVerified();
+    assertThat(answers.poll(1, TimeUnit.SECONDS)).isNull();
+  }
+
+  @Test
+  void aRollbackInAForgedStateIsNeitherReportedNorRemembered() throws Exception {
+    order(new SqlCommand.Begin(TRANSACTION, ""));
+    sendQuery();
+    order(new SqlCommand.Rollback(TRANSACTION));
+    assertThat(answers).isEmpty();
+
+    install(genuine);
+    service.onVerified();
+    order(new SqlCommand.Begin(TRANSACTION, ""));
+    sendQuery();
+    assertThat(answers.take().result().failureOrNull()).isNull();
+  }
+
+  @Test
+  void noTransactionIsVouchedFor() throws Exception {
+    SessionMessage.Vouch vouch = new SessionMessage.Vouch(TRANSACTION, 0, 0);
+    install(genuine);
+    order(new SqlCommand.Begin(TRANSACTION, ""));
+    assertThat(service.speculation().trialOrNull(CLIENT, vouch)).isNull();
+
+    service.onVerified();
+    assertThat(service.speculation().trialOrNull(CLIENT, vouch)).isNotNull();
+  }
+
+  @Test
+  void noDigestIsSigned() throws Exception {
+    order(new SqlCommand.Verify());
+    install(genuine);
+    service.onVerified();
+    order(new SqlCommand.Verify());
+    assertThat(digests.take().report()).contains("PUBLIC.T").doesNotContain("INVENTED");
+  }
+
+  /** A replica that has diverged deletes its log, and with it its votes. */
+  @Test
+  void aForgedDatabaseIsNotReportedAsDiverged() {
+    order(new SqlCommand.Verify());
+    SqlCommand.Repair repair =
+        new SqlCommand.Repair(
+            service.commandsDone(), "PUBLIC.T\tdigest", Map.of(1, new byte[1], 2, new byte[1]));
+    Verification.Judgement judgement = verification.judge(repair);
+    assertThat(judgement.proved()).isTrue();
+    assertThat(judgement.diverged()).isFalse();
+  }
+}
