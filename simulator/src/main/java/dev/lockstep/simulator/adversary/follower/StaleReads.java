@@ -10,7 +10,9 @@ import dev.lockstep.simulator.adversary.AdversaryContext;
 import dev.lockstep.simulator.adversary.Behaviour;
 import dev.lockstep.simulator.adversary.Forge;
 import dev.lockstep.simulator.adversary.Recent;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,8 +31,8 @@ public final class StaleReads extends Behaviour {
   private static final class Read {
     final Request request;
 
-    /** By the digest of a result: the correct members that sent it, as a mask. */
-    final Map<Digest, Long> senders = new HashMap<>();
+    /** By the digest of a result: the ids of its senders and of the conspirators. */
+    final Map<Digest, List<Integer>> senders = new HashMap<>();
 
     boolean answered;
 
@@ -73,9 +75,11 @@ public final class StaleReads extends Behaviour {
     if (read == null || read.answered || reply.outcome() != Outcome.EXECUTED) {
       return;
     }
-    long senders =
-        read.senders.merge(reply.resultDigest(), context.quorums().bit(from), (a, b) -> a | b);
-    if (context.quorums().isVoteQuorum(senders | Forge.mask(context, context.conspirators()))) {
+    List<Integer> senders =
+        read.senders.computeIfAbsent(
+            reply.resultDigest(), any -> new ArrayList<>(context.conspirators()));
+    senders.add(from);
+    if (context.quorums().isVoteQuorum(Forge.mask(context, senders))) {
       answer(context, read, reply);
     }
   }
