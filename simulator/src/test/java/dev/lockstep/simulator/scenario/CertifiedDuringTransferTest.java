@@ -5,7 +5,9 @@ import static dev.lockstep.simulator.scenario.Scenario.SECOND;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.simulator.adversary.transfer.OmittedView;
-import dev.lockstep.simulator.script.*;
+import dev.lockstep.simulator.script.MessageRule;
+import dev.lockstep.simulator.script.ScriptedClient;
+import dev.lockstep.simulator.script.SimCluster;
 import org.junit.jupiter.api.Test;
 
 /** A view is certified between the check of a foreign state and its adoption. */

@@ -2,11 +2,15 @@ package dev.lockstep.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.protocol.message.*;
+import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.simulator.adversary.transfer.OmittedView;
-import dev.lockstep.simulator.script.*;
+import dev.lockstep.simulator.script.Envelope;
+import dev.lockstep.simulator.script.MessageRule;
+import dev.lockstep.simulator.script.ScriptedClient;
+import dev.lockstep.simulator.script.SimCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

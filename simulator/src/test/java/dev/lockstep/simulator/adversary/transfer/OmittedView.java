@@ -1,9 +1,15 @@
 package dev.lockstep.simulator.adversary.transfer;
 
-import dev.lockstep.protocol.bytes.*;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Decoder;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.view.View;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Offers true checkpoints without the view that is pending in them. */
 public final class OmittedView extends OtherState {
