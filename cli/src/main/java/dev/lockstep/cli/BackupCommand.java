@@ -22,17 +22,14 @@ import picocli.CommandLine.Spec;
     name = "backup",
     description = {
       "Copy the state of the group from the folder of one replica, which may run meanwhile.",
-      "The copy has the newest checkpoint and the decisions behind it, and is checked: every"
-          + " certificate, and the chain of the decisions. That the checkpoint itself is right rests on"
+      "The copy has the newest checkpoint, the decisions behind it and the chain of views, and is"
+          + " checked: every certificate, and the chain of the decisions. That the checkpoint itself is right rests on"
           + " this one replica: take the copy from one that you trust. It holds no key and no vote."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class BackupCommand implements Callable<Integer> {
-  /** In a backup: log and checkpoint. */
-  static final Path STATE = Path.of("state");
-
   @Parameters(index = "0", paramLabel = "DIR", description = "The folder of a replica.")
   private Path folder;
 
@@ -58,25 +55,23 @@ final class BackupCommand implements Callable<Integer> {
     ClusterDirectory.createPrivate(target);
     StateCopy.Result made;
     try {
-      made = copy(data, cluster).to(target.resolve(STATE), replica.settings().id());
+      made =
+          new StateCopy(data, cluster.configurationDigest(), LogCommand.views(replica))
+              .to(target.resolve(Backup.STATE), replica.settings().id());
+      Files.writeString(
+          target.resolve(Backup.FORMAT),
+          "# A backup of a Lockstep group, for 'lockstep restore'.\nversion: "
+              + Backup.VERSION
+              + "\n");
       Files.copy(replica.clusterFile(), target.resolve("cluster.yaml"));
     } catch (IOException | RuntimeException e) {
-      if (!Files.exists(target.resolve(STATE))) {
+      if (!Files.exists(target.resolve(Backup.STATE))) {
         Files.deleteIfExists(target);
       }
       throw e;
     }
     print(spec.commandLine().getOut(), json, made, "Copied to " + target);
     return 0;
-  }
-
-  static StateCopy copy(Path source, ClusterConfig cluster) {
-    return new StateCopy(
-        source,
-        cluster.domains(),
-        cluster.configurationDigest(),
-        cluster.view(),
-        cluster.verifier());
   }
 
   static void print(PrintWriter out, boolean json, StateCopy.Result made, String what) {

@@ -2,6 +2,8 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ViewProofs;
+import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogReader;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Look at the log and the checkpoints of a replica.",
       "list: the files, and what is in them. show: every record, in order. verify: checksums, the"
-          + " chain of decisions, and every certificate, from the cluster's first view alone; the exit"
+          + " chains of views and decisions, and every certificate, from the cluster's first view alone; the exit"
           + " code is 1 if anything is wrong. None of them changes anything, and the replica may run"
           + " meanwhile; then its last record may look torn.",
       "drop: remove the newest checkpoint, so that a start takes up the one before it and"
@@ -90,7 +92,7 @@ final class LogCommand implements Callable<Integer> {
         switch (action) {
           case LIST -> list(replica.cluster(), data);
           case SHOW -> show(replica.cluster(), data);
-          case VERIFY -> verify(replica.cluster(), data);
+          case VERIFY -> verify(replica, data);
           case DROP -> dropCheckpoint(replica.cluster(), data);
         };
     out.flush();
@@ -108,6 +110,11 @@ final class LogCommand implements Callable<Integer> {
       throw new IOException(data + " is not there: the replica has no log");
     }
     return data;
+  }
+
+  /** The views that the replica's configuration and the file of views prove. */
+  static ProvenViews views(ReplicaDirectory replica) {
+    return ViewProofs.of(replica.cluster()).extend(replica.views().chain());
   }
 
   private static LogReader reader(ClusterConfig cluster, Path data) {
@@ -241,15 +248,10 @@ final class LogCommand implements Callable<Integer> {
     return 0;
   }
 
-  private int verify(ClusterConfig cluster, Path data) throws IOException {
+  private int verify(ReplicaDirectory replica, Path data) throws IOException {
+    ProvenViews views = views(replica);
     LogVerifier.Report report =
-        LogVerifier.verify(
-            data,
-            cluster.domains(),
-            cluster.configurationDigest(),
-            cluster.view(),
-            cluster.verifier(),
-            cluster.view().codecLimits());
+        LogVerifier.verify(data, replica.cluster().configurationDigest(), views);
     if (json) {
       Map<String, Object> all = new LinkedHashMap<>();
       all.put("inOrder", report.isInOrder());
@@ -259,6 +261,8 @@ final class LogCommand implements Callable<Integer> {
       all.put("signatures", report.signatures());
       all.put("checkpoints", report.checkpoints());
       all.put("problems", report.problems());
+      all.put("view", views.newest().id());
+      all.put("unchecked", report.unchecked());
       Json.print(out, all);
     } else {
       report.problems().forEach(problem -> out.println("PROBLEM: " + problem));
@@ -270,6 +274,11 @@ final class LogCommand implements Callable<Integer> {
           report.lastDecision(),
           report.signatures(),
           report.checkpoints().isEmpty() ? "no instance" : report.checkpoints());
+      if (report.unchecked() > 0) {
+        out.printf(
+            "Not checked: %,d later decisions, because view %d has no certificate yet.%n",
+            report.unchecked(), views.newest().id() + 1);
+      }
     }
     return report.isInOrder() ? 0 : Main.FAILED;
   }

@@ -2,9 +2,9 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.protocol.view.Domains;
-import dev.lockstep.storage.LogVerifier;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,6 +35,8 @@ import picocli.CommandLine.Spec;
           + " in the one that is forgotten: every client and every machine must be given the new"
           + " file. The certificates in the backup are checked with the keys in cluster.yaml; of the"
           + " checkpoint nothing can be checked, so take the backup from a replica that you trust.",
+      "The group continues with the members, limits and revocations of the newest view in"
+          + " DIR/views, also when the backup is older than that view.",
       "Data folders must be new, or not there: move old ones away first, and keep them."
     },
     sortOptions = false,
@@ -55,6 +57,23 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Do it. Without this option it is only said what would be done.")
   private boolean confirmed;
 
+  @Option(
+      names = "--replace",
+      paramLabel = "ID[=HOST]",
+      split = ",",
+      mapFallbackValue = "",
+      description =
+          "Replicas that are lost with their keys. Each gets a successor with a new id and new keys,"
+              + " for HOST (default: the same host). Its folder is made in DIR.")
+  private Map<Integer, String> lost = new LinkedHashMap<>();
+
+  @Option(
+      names = "--new-generation",
+      description =
+          "Begin a new restore, even if cluster.yaml names one that this machine has no record of"
+              + " having finished.")
+  private boolean newGeneration;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -63,119 +82,129 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    ClusterConfig saved = ClusterDirectory.open(backup).cluster();
+    Backup saved = Backup.open(backup);
     ClusterDirectory target = ClusterDirectory.open(directory);
-    ClusterConfig cluster = target.cluster();
-    if (!isBefore(saved, cluster)) {
-      throw new IOException(
-          backup
-              + " is a backup of cluster "
-              + saved.name()
-              + " with the configuration "
-              + saved.configurationDigest()
-              + ", and "
-              + directory
-              + " has "
-              + cluster.configurationDigest()
-              + ": certificates of one are worth nothing in another");
-    }
-    Map<Integer, Path> folders = new LinkedHashMap<>();
-    for (Path folder : target.replicas()) {
-      ReplicaDirectory replica = ReplicaDirectory.open(folder);
-      int id = replica.settings().id();
-      LocalReplica local = new LocalReplica(replica);
-      if (local.process().isPresent() || local.isInUse()) {
-        throw new IOException("replica " + id + " runs; stop all replicas of the group first");
-      }
-      Path data =
-          replica
-              .settings()
-              .data()
-              .orElseThrow(() -> new IOException(folder + " keeps nothing on disk"));
-      if (!StateCopy.isUnused(data)) {
-        throw new IOException(
-            data + " holds data of replica " + id + "; move it away first, and keep it");
-      }
-      folders.put(id, data);
-    }
-    if (folders.isEmpty()) {
-      throw new IOException(directory + " holds no folder of a replica");
-    }
-    List<Integer> elsewhere = new ArrayList<>();
-    target.group().stream()
-        .map(ClusterConfig.Member::id)
-        .filter(id -> !folders.containsKey(id))
-        .forEach(elsewhere::add);
-    long after = lastDecision(saved);
-    boolean begun = cluster.restored().size() > saved.restored().size();
-    if (begun && cluster.restored().get(saved.restored().size()).after() != after) {
+    RestorePlan plan = new RestorePlan(saved, target, newGeneration);
+    plan.checkLost(lost.keySet());
+    View today = plan.today();
+    List<ReplicaDirectory> here = replicasHere(target, today);
+    if (here.isEmpty() && lost.isEmpty()) {
       throw new IOException(
           directory
-              + " was restored to another instance than "
-              + after
-              + ", that of "
-              + backup
-              + ": use the same backup on all machines");
+              + " holds no folder of replicas "
+              + today.everybody().map(View.Member::replica).toList()
+              + "; put them there, or say --replace for those that are lost with their keys");
+    }
+    if (!plan.isBegun() && !plan.unknownReplicas().isEmpty()) {
+      out.printf(
+          "Replicas %s of cluster.yaml are in no view that is known here, and are left out. If they"
+              + " belong to the group, the file 'views' here is out of date.%n",
+          plan.unknownReplicas());
     }
     if (!confirmed) {
       out.printf(
-          "Would give replicas %s the state in %s. What was decided after it is forgotten for ever,"
-              + " also what clients were told was done. Say --forget-later-decisions to do it.%n",
-          folders.keySet(), backup);
+          "Would give replicas %s the state in %s, in a group of %s%s. What was decided after it is"
+              + " forgotten for ever, also what clients were told was done. Say"
+              + " --forget-later-decisions to do it.%n",
+          here.stream().map(each -> each.settings().id()).toList(),
+          backup,
+          describe(today),
+          lost.isEmpty() ? "" : ", with successors for " + lost.keySet());
       out.flush();
       return Main.BAD_INPUT;
     }
     // First: what follows is for a group that forgets, and signs under another name.
-    ClusterConfig next = begun ? cluster : target.with(cluster.restoredAfter(after)).cluster();
-    for (Map.Entry<Integer, Path> each : folders.entrySet()) {
-      if (!Files.exists(each.getValue())) {
-        ClusterDirectory.createPrivate(each.getValue());
-      }
-      StateCopy.Result made =
-          BackupCommand.copy(backup.resolve(BackupCommand.STATE), next)
-              .to(each.getValue(), each.getKey());
-      BackupCommand.print(out, false, made, "Restored replica " + each.getKey());
+    target =
+        plan.begin(lost, here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability());
+    here = replicasHere(target, target.view());
+    for (ReplicaDirectory replica : here) {
+      restore(out, replica);
     }
-    out.printf(
-        "%s names a new generation of the group, in which nothing counts that the forgotten one"
-            + " signed: give it to every client.%n",
-        target.clusterFile());
-    if (!elsewhere.isEmpty()) {
-      out.printf(
-          "Replicas %s are elsewhere: put it there, and restore this same backup, before any replica"
-              + " is started.%n",
-          elsewhere);
+    for (ReplicaDirectory replica : here) {
+      plan.finish(replica.path());
     }
+    sayWhatIsLeft(out, plan, target);
     out.flush();
     return 0;
   }
 
-  /** Whether this is the cluster of the backup, or already the generation after it. */
-  private static boolean isBefore(ClusterConfig saved, ClusterConfig cluster) {
-    List<Domains.Restored> restored = cluster.restored();
-    int before = saved.restored().size();
-    return restored.size() >= before
-        && restored.size() <= before + 1
-        && cluster
-            .withRestored(restored.subList(0, before))
-            .configurationDigest()
-            .equals(saved.configurationDigest());
+  /** The replicas of the view whose folders are here; all must be stopped and without data. */
+  private List<ReplicaDirectory> replicasHere(ClusterDirectory target, View view)
+      throws IOException {
+    List<ReplicaDirectory> here = new ArrayList<>();
+    for (int id : view.everybody().map(View.Member::replica).toList()) {
+      if (lost.containsKey(id) || !Files.isDirectory(target.replica(id))) {
+        continue;
+      }
+      ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));
+      LocalReplica local = new LocalReplica(replica);
+      if (local.process().isPresent() || local.isInUse()) {
+        throw new IOException("replica " + id + " runs; stop all replicas of the group first");
+      }
+      if (!StateCopy.isUnused(data(replica))) {
+        throw new IOException(
+            data(replica) + " holds data of replica " + id + "; move it away first, and keep it");
+      }
+      here.add(replica);
+    }
+    return here;
   }
 
-  /** The instance of the backup's state, which is looked through. */
-  private long lastDecision(ClusterConfig saved) throws IOException {
-    LogVerifier.Report report =
-        LogVerifier.verify(
-            backup.resolve(BackupCommand.STATE),
-            saved.domains(),
-            saved.configurationDigest(),
-            saved.view(),
-            saved.verifier(),
-            saved.view().codecLimits());
-    if (!report.isInOrder()) {
-      throw new IOException(backup + " is not in order: " + String.join("; ", report.problems()));
+  private static Path data(ReplicaDirectory replica) throws IOException {
+    return replica
+        .settings()
+        .data()
+        .orElseThrow(() -> new IOException(replica.path() + " keeps nothing on disk"));
+  }
+
+  private void restore(PrintWriter out, ReplicaDirectory replica) throws IOException {
+    Path data = data(replica);
+    if (!Files.exists(data)) {
+      ClusterDirectory.createPrivate(data);
     }
-    long checkpoint = report.checkpoints().stream().mapToLong(Long::longValue).max().orElse(0);
-    return Math.max(checkpoint, report.lastDecision());
+    int id = replica.settings().id();
+    StateCopy.Result made =
+        new StateCopy(
+                backup.resolve(Backup.STATE),
+                replica.cluster().configurationDigest(),
+                LogCommand.views(replica))
+            .to(data, id);
+    BackupCommand.print(out, false, made, "Restored replica " + id);
+  }
+
+  private static String describe(View view) {
+    return "replicas "
+        + GroupSession.ids(view.members())
+        + (view.learners().isEmpty() ? "" : " and learners " + GroupSession.ids(view.learners()))
+        + (view.revoked().isEmpty() ? "" : " (revocations: " + view.revoked().size() + ")");
+  }
+
+  private void sayWhatIsLeft(PrintWriter out, RestorePlan plan, ClusterDirectory target) {
+    View view = target.view();
+    out.printf("The group continues in view %d with %s.%n", view.id(), describe(view));
+    if (plan.isBegun()) {
+      out.printf("This machine joined the restore that %s names.%n", target.clusterFile());
+    } else {
+      out.printf(
+          "%s names a new generation of the group, in which nothing counts that the forgotten one"
+              + " signed: give it%s to every client.%n",
+          target.clusterFile(), view.id() == 0 ? "" : ", and the file 'views' beside it,");
+    }
+    List<Integer> elsewhere = new ArrayList<>();
+    for (ClusterConfig.Member member : target.group()) {
+      if (!Files.isDirectory(target.replica(member.id()))) {
+        elsewhere.add(member.id());
+      } else if (!lost.isEmpty() && plan.today().anyOrNull(member.id()) == null) {
+        out.printf(
+            "Replica %d is new: %s belongs on %s, beside cluster.yaml and views.%n",
+            member.id(), target.replica(member.id()), member.host());
+      }
+    }
+    if (!elsewhere.isEmpty()) {
+      out.printf(
+          "Replicas %s are elsewhere: put this cluster.yaml there, and restore this same backup,"
+              + " before any replica is started.%n",
+          elsewhere);
+    }
   }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
 class OperatingGuideTest {
   private static final Path GUIDE = Path.of("..", "docs", "operating.md");
+  private static final Path BACKUP = Path.of("..", "docs", "backup.md");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
   private static final Path README = Path.of("..", "README.md");
 
@@ -56,7 +57,8 @@ class OperatingGuideTest {
     List<String> walkThrough =
         split(README).filter(text -> text.contains("./lockstep init ")).toList();
     assertThat(walkThrough).isNotEmpty().allMatch(text -> BLOCK.matcher(text).find());
-    return Stream.concat(walkThrough.stream(), split(GUIDE))
+    return Stream.of(walkThrough.stream(), split(GUIDE), split(BACKUP))
+        .flatMap(page -> page)
         .filter(text -> BLOCK.matcher(text).find())
         .map(text -> Named.of(text.lines().findFirst().orElseThrow(), text));
   }

@@ -85,6 +85,7 @@ final class KnownGroup {
 
   /** Tells the core what is known from before; it believes nothing that is not proved. */
   void recall(Client client) {
+    client.setGenerations(contacts.domains());
     List<CertifiedView> known = remembered.chain();
     if (!known.isEmpty()) {
       int member = known.get(known.size() - 1).view().leaderOrder().get(0);

@@ -65,7 +65,7 @@ public record ClientDirectory(
         cluster,
         read.settings(),
         credentials,
-        KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE)));
+        KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE), cluster));
   }
 
   /** Everything that is in force, defaults included, as YAML. No secrets. */

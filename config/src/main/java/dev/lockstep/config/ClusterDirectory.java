@@ -241,8 +241,8 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
             + " is no folder of a cluster: it has no "
             + CLUSTER_FILE
             + "; 'lockstep init' makes one");
-    return new ClusterDirectory(
-        path, ClusterFile.read(file), KnownViews.in(path.resolve(KnownViews.FILE)));
+    ClusterConfig read = ClusterFile.read(file);
+    return new ClusterDirectory(path, read, KnownViews.in(path.resolve(KnownViews.FILE), read));
   }
 
   /** Writes the public file anew, as a whole. */

@@ -7,6 +7,9 @@ import dev.lockstep.config.ClusterConfig.Member;
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Domains;
@@ -17,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -41,10 +45,13 @@ final class ClusterFile {
   private static final Map<String, Boolean> ACCESS =
       new TreeMap<>(Map.of(CERTIFIED, true, "open", false));
 
+  /** Version 2 adds {@code restored[].view}; a file without one is written as version 1. */
+  private static final int VERSION = 2;
+
   private ClusterFile() {}
 
   static ClusterConfig read(Path file) throws IOException {
-    Section top = Section.read(file);
+    Section top = Section.read(file, VERSION);
     String name = top.string("name");
     String id = top.string("id");
     View.Mode mode = top.oneOf("mode", MODES);
@@ -128,8 +135,21 @@ final class ClusterFile {
   private static Domains.Restored restored(Section each) throws IOException {
     long after = each.number("after");
     Digest id = each.parsed("id", ClusterFile::digest);
+    View view = each.has("view") ? each.parsed("view", ClusterFile::view) : null;
     each.end();
-    return each.checked(() -> new Domains.Restored(after, id));
+    return each.checked(() -> new Domains.Restored(after, id, view));
+  }
+
+  private static View view(String base64) {
+    try {
+      Decoder in = new Decoder(Base64.getDecoder().decode(base64), CodecLimits.DEFAULTS);
+      View view = View.decode(in);
+      in.end();
+      return view;
+    } catch (DecodeException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "it is not the view that 'lockstep restore' wrote (" + e.getMessage() + ")", e);
+    }
   }
 
   private static List<X509Certificate> authorities(Section clients) throws IOException {
@@ -216,7 +236,7 @@ final class ClusterFile {
         %s
         %s"""
         .formatted(
-            line("name", quoted(cluster.name()), ""),
+            version(cluster) + line("name", quoted(cluster.name()), ""),
             line("id", quoted(cluster.id()), "random; never change it"),
             line(
                 "mode",
@@ -284,6 +304,12 @@ final class ClusterFile {
             restored(cluster.restored()) + managers(cluster.managers()) + joined(cluster.joined()));
   }
 
+  private static String version(ClusterConfig cluster) {
+    return cluster.restored().stream().allMatch(each -> each.view() == null)
+        ? ""
+        : line("version", VERSION, "of this file's format") + "\n";
+  }
+
   /** Nothing if each replica has its own. */
   private static String patience(Limits limits) {
     return limits.requestTimeoutMicros() == 0
@@ -306,6 +332,17 @@ final class ClusterFile {
     out.append("restored:\n");
     for (Domains.Restored each : all) {
       out.append("  - after: %d%n    id: \"%s\"%n".formatted(each.after(), hex(each.id())));
+      View view = each.view();
+      if (view != null) {
+        Encoder bytes = new Encoder(512);
+        view.encodeTo(bytes);
+        out.append(
+            "    # The group continues in view %d with replicas %s.%n    view: \"%s\"%n"
+                .formatted(
+                    view.id(),
+                    view.members().stream().map(View.Member::replica).toList(),
+                    Base64.getEncoder().encodeToString(bytes.toByteArray())));
+      }
     }
     return out.toString();
   }

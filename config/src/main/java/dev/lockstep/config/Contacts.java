@@ -2,6 +2,7 @@ package dev.lockstep.config;
 
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ClusterVerifier;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import java.util.Collection;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
  * views name. Not thread-safe.
  */
 public final class Contacts {
+  private final Domains domains;
   private final ClusterTrust trust;
   private final ClusterVerifier verifier;
   private final Map<Integer, ClusterConfig.Member> known = new TreeMap<>();
@@ -22,6 +24,7 @@ public final class Contacts {
    * @param trust to be told of new replicas, as {@code verifier} is
    */
   public Contacts(ClusterConfig cluster, ClusterTrust trust, ClusterVerifier verifier) {
+    domains = cluster.domains();
     this.trust = trust;
     this.verifier = verifier;
     update(cluster);
@@ -57,5 +60,10 @@ public final class Contacts {
   /** Those of these replicas that are known. */
   public Stream<ClusterConfig.Member> of(Collection<Integer> replicas) {
     return replicas.stream().filter(known::containsKey).map(known::get);
+  }
+
+  /** The names under which these replicas signed, one for each generation of the group. */
+  public Domains domains() {
+    return domains;
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The views that a group was seen to have after its first one: a file beside {@code cluster.yaml},
@@ -29,14 +30,19 @@ public final class KnownViews {
   private final Path fileOrNull;
   private volatile List<CertifiedView> chain;
 
-  private KnownViews(Path fileOrNull, List<CertifiedView> chain) {
+  /** Drops from what the file holds the views that a restore discarded. */
+  private final UnaryOperator<List<CertifiedView>> current;
+
+  private KnownViews(
+      Path fileOrNull, List<CertifiedView> chain, UnaryOperator<List<CertifiedView>> current) {
     this.fileOrNull = fileOrNull;
+    this.current = current;
     this.chain = List.copyOf(chain);
   }
 
   /** These, and no file. */
   public static KnownViews of(List<CertifiedView> chain) {
-    return new KnownViews(null, chain);
+    return new KnownViews(null, chain, UnaryOperator.identity());
   }
 
   /**
@@ -44,15 +50,26 @@ public final class KnownViews {
    *
    * @throws IOException with one sentence that names the file
    */
-  static KnownViews in(Path file) throws IOException {
-    return new KnownViews(file, read(file));
+  static KnownViews in(Path file, ClusterConfig cluster) throws IOException {
+    UnaryOperator<List<CertifiedView>> current =
+        cluster.restored().isEmpty()
+            ? UnaryOperator.identity()
+            : found -> ViewProofs.of(cluster).extend(found).chain();
+    return new KnownViews(file, current.apply(read(file)), current);
   }
 
   private static List<CertifiedView> read(Path file) throws IOException {
     try {
       Decoder in = new Decoder(Files.readAllBytes(file), CodecLimits.DEFAULTS);
-      if (in.u8() != VERSION) {
-        throw in.refuse("another version of Lockstep wrote it");
+      int version = in.u8();
+      if (version != VERSION) {
+        throw new ConfigException(
+            file
+                + " has format version "
+                + version
+                + ", but this release of Lockstep reads version "
+                + VERSION
+                + "; use the newer release that wrote it");
       }
       List<CertifiedView> read =
           in.list(MOST, CertifiedView.LEAST_BYTES, "views", CertifiedView::decode);
@@ -90,9 +107,24 @@ public final class KnownViews {
       return;
     }
     chain = List.copyOf(seen);
-    if (fileOrNull == null || read(fileOrNull).size() >= seen.size()) {
-      return;
+    if (fileOrNull != null && current.apply(read(fileOrNull)).size() < seen.size()) {
+      write(seen);
     }
+  }
+
+  /**
+   * Replaces the chain, also by a shorter one: for a restore.
+   *
+   * @throws IOException if the file cannot be written; then it stays as it was
+   */
+  public synchronized void replace(List<CertifiedView> restored) throws IOException {
+    chain = List.copyOf(restored);
+    if (fileOrNull != null && (!restored.isEmpty() || Files.exists(fileOrNull))) {
+      write(restored);
+    }
+  }
+
+  private void write(List<CertifiedView> seen) throws IOException {
     Encoder out = new Encoder(4096).u8(VERSION).i32(seen.size());
     seen.forEach(view -> view.encodeTo(out));
     String own = FILE + "-" + Long.toHexString(System.nanoTime()) + ".tmp";

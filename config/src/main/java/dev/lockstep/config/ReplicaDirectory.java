@@ -65,7 +65,7 @@ public record ReplicaDirectory(
       throw new ConfigException(file + ": " + e.getMessage(), e);
     }
     RevokedClients revoked = RevokedClients.of(read.cluster().resolveSibling(RevokedClients.FILE));
-    KnownViews views = KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE));
+    KnownViews views = KnownViews.in(read.cluster().resolveSibling(KnownViews.FILE), cluster);
     return new ReplicaDirectory(
         path, read.cluster(), cluster, settings.withRevoked(revoked), null, views);
   }

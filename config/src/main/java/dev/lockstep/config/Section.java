@@ -1,14 +1,7 @@
 package dev.lockstep.config;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +17,6 @@ import java.util.function.Supplier;
  * be, and then calls {@link #end}, which refuses all others.
  */
 final class Section {
-  private static final long MAX_FILE = 1 << 20;
 
   private final Path file;
   private final String prefix;
@@ -37,37 +29,14 @@ final class Section {
     this.node = node;
   }
 
-  /** Reads a file. */
+  /** Reads a file of format version 1. */
   static Section read(Path file) throws IOException {
-    try {
-      if (Files.size(file) > MAX_FILE) {
-        throw new ConfigException(file + " is too long: more than 1 MiB");
-      }
-      JsonNode node = parse(Files.readString(file));
-      if (node == null || !node.isObject()) {
-        throw new ConfigException(file + " must hold keys and values, like 'id: 0'");
-      }
-      return new Section(file, "", node);
-    } catch (NoSuchFileException e) {
-      throw new ConfigException("there is no file " + file, e);
-    } catch (CharacterCodingException e) {
-      throw new ConfigException(file + " is no text in UTF-8", e);
-    } catch (JacksonException e) {
-      String where = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-      throw new ConfigException(
-          file + where + " is no YAML: " + firstLine(e.getOriginalMessage()), e);
-    }
+    return read(file, 1);
   }
 
-  private static JsonNode parse(String text) throws IOException {
-    return JsonMapper.builder(new YAMLFactory())
-        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-        .build()
-        .readTree(text);
-  }
-
-  private static String firstLine(String message) {
-    return message == null ? "it cannot be read" : message.strip().lines().findFirst().orElse("");
+  /** Reads a file of a format version up to {@code newest}. */
+  static Section read(Path file, int newest) throws IOException {
+    return new Section(file, "", YamlDocument.read(file, newest));
   }
 
   private ConfigException wrong(String key, String rule) {
@@ -82,6 +51,9 @@ final class Section {
 
   private JsonNode required(String key) throws ConfigException {
     if (!has(key)) {
+      if (node.has(key)) {
+        throw new ConfigException(file + ": " + prefix + key + " has no value");
+      }
       // An unknown key is the likelier mistake, and the sentence for it is the better one.
       refuseMisspellingOf(key);
       throw new ConfigException(file + ": " + prefix + key + " is missing");
@@ -92,7 +64,7 @@ final class Section {
   private void refuseMisspellingOf(String key) throws ConfigException {
     for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
       String name = names.next();
-      if (Spelling.isClose(name, key)) {
+      if (!known.contains(name) && Spelling.isClose(name, key)) {
         throw new ConfigException(unknown(name, List.of(key)));
       }
     }
@@ -225,7 +197,7 @@ final class Section {
   void end() throws ConfigException {
     for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
       String name = names.next();
-      if (!known.contains(name)) {
+      if (!known.contains(name) && !(prefix + name).equals(YamlDocument.VERSION)) {
         throw new ConfigException(unknown(name, known));
       }
     }

@@ -307,7 +307,7 @@ class FilesTest {
         "mode: byzantine",
         "mode: bft",
         "mode is \"bft\" but must be one of byzantine, crash");
-    wrong(made, "mode: byzantine", "mode: [", "is no YAML");
+    wrong(made, "mode: byzantine", "mode: [", "is not valid YAML");
     wrong(made, "name: \"test\"", "name: 17", "name is 17 but must be a text (in quotes if");
     wrong(made, "tls: true", "tls: maybe", "tls is \"maybe\" but must be true or false");
     wrong(
@@ -359,7 +359,7 @@ class FilesTest {
     Files.writeString(made.clusterFile(), "just text");
     refused("must hold keys and values", () -> ClusterDirectory.open(path()));
     Files.write(made.clusterFile(), new byte[] {(byte) 0xff, (byte) 0xfe, 0, 1});
-    refused("is no text", () -> ClusterDirectory.open(path()));
+    refused("save it as UTF-8", () -> ClusterDirectory.open(path()));
     Files.write(made.clusterFile(), new byte[2 << 20]);
     refused("is too long", () -> ClusterDirectory.open(path()));
     Files.write(made.clusterFile(), new byte[0]);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import java.nio.file.Files;
@@ -14,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KnownViewsTest {
-  private static final View FIRST =
-      ClusterConfig.builder("known").local(ClusterKeys.generate(4)).build().view();
+  private static final ClusterConfig CLUSTER =
+      ClusterConfig.builder("known").local(ClusterKeys.generate(4)).build();
+  private static final View FIRST = CLUSTER.view();
   private static final CertifiedView ONE = certified(1);
   private static final CertifiedView TWO = certified(2);
 
@@ -39,13 +42,13 @@ class KnownViewsTest {
   @Test
   void whoKnowsMoreWins() throws Exception {
     Path file = folder.resolve("views");
-    KnownViews early = KnownViews.in(file);
-    KnownViews late = KnownViews.in(file);
+    KnownViews early = KnownViews.in(file, CLUSTER);
+    KnownViews late = KnownViews.in(file, CLUSTER);
     assertThat(early.newest(FIRST)).isEqualTo(FIRST);
     late.update(List.of(ONE, TWO));
     early.update(List.of(ONE));
     assertThat(early.newest(FIRST)).isEqualTo(ONE.view());
-    assertThat(KnownViews.in(file).chain()).containsExactly(ONE, TWO);
+    assertThat(KnownViews.in(file, CLUSTER).chain()).containsExactly(ONE, TWO);
     try (var files = Files.list(folder)) {
       assertThat(files).containsExactly(file);
     }
@@ -54,8 +57,25 @@ class KnownViewsTest {
   @Test
   void anotherFileIsRefusedInWords() throws Exception {
     Path file = Files.write(folder.resolve("views"), new byte[] {1, 0, 0, 0, 7});
-    assertThatThrownBy(() -> KnownViews.in(file))
+    assertThatThrownBy(() -> KnownViews.in(file, CLUSTER))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(file + " holds no views of a group");
+  }
+
+  @Test
+  void anUnknownVersionIsNamed() throws Exception {
+    Path file = Files.write(folder.resolve("views"), new byte[] {2, 0, 0, 0, 0});
+    assertThatThrownBy(() -> KnownViews.in(file, CLUSTER))
+        .hasMessageContaining("has format version 2")
+        .hasMessageNotContaining("removed");
+  }
+
+  @Test
+  void aRestoreReplacesTheViewsThatItDiscarded() throws Exception {
+    Path file = folder.resolve("views");
+    KnownViews.in(file, CLUSTER).update(List.of(ONE, TWO));
+    Domains.Restored restore = new Domains.Restored(99, Digest.ZERO, ONE.view());
+    assertThat(KnownViews.in(file, CLUSTER.withRestored(List.of(restore))).chain())
+        .containsExactly(new CertifiedView(ONE.view(), List.of()));
   }
 }

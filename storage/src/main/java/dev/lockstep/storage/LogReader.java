@@ -5,13 +5,16 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.record.RecordCodec;
+import dev.lockstep.protocol.view.CertifiedView;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Reads a log without opening it: it takes no lock, repairs nothing and changes nothing, so it also
@@ -165,6 +168,33 @@ public final class LogReader {
                   + ordinal);
         }
         ordinal = read(file, header, first, visitor);
+      }
+    }
+  }
+
+  /** The certificates of views in the log. Some may hold this replica's own signature only. */
+  public Set<CertifiedView> certifiedViews() throws IOException {
+    Set<CertifiedView> found = new LinkedHashSet<>();
+    for (Path path : segments()) {
+      try (DiskFile file = disk.openReadOnly(path)) {
+        SegmentHeader header = SegmentHeader.read(file);
+        if (header != null) {
+          addViews(new SegmentCursor(file, header.nonce(), SegmentHeader.BYTES), found);
+        }
+      }
+    }
+    return found;
+  }
+
+  private void addViews(SegmentCursor cursor, Set<CertifiedView> found) throws IOException {
+    while (cursor.next()) {
+      try {
+        if (cursor.frame().instance() == 0
+            && RecordCodec.decode(cursor.payload(), limits) instanceof Record.Certified certified) {
+          found.add(certified.view());
+        }
+      } catch (DecodeException e) {
+        // Reported by read(), with its place.
       }
     }
   }

@@ -4,13 +4,13 @@ import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Domains;
-import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -18,11 +18,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 
 /**
- * Audits a log from the genesis view alone: checksums, order, that every decision has its
- * certificate and its bodies, and the chain of headers. In crash mode there are no signatures, so
- * the certificates are taken as they are (RULES 4).
+ * Audits a log from the genesis view alone: checksums, order, the chain of views, that every
+ * decision has its bodies and a certificate of the view that orders it, and the chain of headers.
+ * In crash mode there are no signatures, so the certificates are taken as they are (RULES 4).
  *
  * <p>It trusts nothing that the replica computed and so repeats, on purpose, the few lines of the
  * protocol that say what a certificate and a header are.
@@ -38,6 +39,8 @@ public final class LogVerifier {
    * @param checkpoints instances of the checkpoints that are whole
    * @param problems sentences; empty if the log is in order. At most {@link #PROBLEMS_MOST}, then
    *     one that says how many more there are
+   * @param unchecked decisions after {@code lastDecision} that cannot be checked yet, because their
+   *     view was decided but has no certificate so far. This replica has not acknowledged them
    */
   public record Report(
       long records,
@@ -45,7 +48,8 @@ public final class LogVerifier {
       long lastDecision,
       long signatures,
       List<Long> checkpoints,
-      List<String> problems) {
+      List<String> problems,
+      long unchecked) {
     public boolean isInOrder() {
       return problems.isEmpty();
     }
@@ -57,8 +61,8 @@ public final class LogVerifier {
   private final Path directory;
   private final Domains domains;
   private final Digest configuration;
-  private final QuorumSystem quorums;
-  private final Verifier verifier;
+  private final ProvenViews views;
+  private final int window;
   private final CodecLimits limits;
 
   private final List<String> problems = new ArrayList<>();
@@ -67,6 +71,13 @@ public final class LogVerifier {
   private long firstDecision;
   private long lastDecision;
   private long signatures;
+  private long unchecked;
+
+  /** The first instance of the current unbroken run of decisions. */
+  private long runFrom;
+
+  /** Instances at which a view may begin, because a RECONFIGURE was ordered W before them. */
+  private final TreeSet<Long> possibleChanges = new TreeSet<>();
 
   /** Instance of the newest checkpoint that is whole, or 0. */
   private long covered;
@@ -80,22 +91,26 @@ public final class LogVerifier {
   /** Digests of the decisions whose headers are not known yet. */
   private final ArrayDeque<Digest> waiting = new ArrayDeque<>();
 
-  private LogVerifier(
-      Path directory,
-      Domains domains,
-      Digest configuration,
-      View genesis,
-      Verifier verifier,
-      CodecLimits limits) {
+  private LogVerifier(Path directory, Digest configuration, ProvenViews views, CodecLimits limits) {
     this.directory = directory;
-    this.domains = domains;
     this.configuration = configuration;
-    this.quorums = new QuorumSystem(genesis, QuorumRule.STANDARD);
-    this.verifier = verifier;
+    this.views = views;
     this.limits = limits;
+    domains = views.domains();
+    window = views.first().window();
   }
 
-  /** Reads the whole directory; changes nothing. Memory does not grow with the log. */
+  /**
+   * Reads the whole directory; changes nothing. Memory does not grow with the log.
+   *
+   * @param views is extended by the certificates in the log
+   */
+  public static Report verify(Path directory, Digest configuration, ProvenViews views)
+      throws IOException {
+    return new LogVerifier(directory, configuration, views, views.first().codecLimits()).run();
+  }
+
+  /** The same with a verifier that knows the keys of all replicas that ever joined. */
   public static Report verify(
       Path directory,
       Domains domains,
@@ -104,7 +119,8 @@ public final class LogVerifier {
       Verifier verifier,
       CodecLimits limits)
       throws IOException {
-    return new LogVerifier(directory, domains, configuration, genesis, verifier, limits).run();
+    ProvenViews views = new ProvenViews(genesis, domains, verifier, view -> {});
+    return new LogVerifier(directory, configuration, views, limits).run();
   }
 
   private Report run() throws IOException {
@@ -119,6 +135,8 @@ public final class LogVerifier {
               + ", and cluster.yaml is "
               + configuration);
     }
+    // A view is certified after it began, so its certificate may stand behind its first decisions.
+    views.extend(reader.certifiedViews());
     List<Long> checkpoints = checkpoints();
     covered = checkpoints.isEmpty() ? 0 : checkpoints.get(0);
     reader.read(
@@ -147,7 +165,13 @@ public final class LogVerifier {
       problems.add("and " + unlisted + " more");
     }
     return new Report(
-        records, firstDecision, lastDecision, signatures, checkpoints, List.copyOf(problems));
+        records,
+        firstDecision,
+        lastDecision,
+        signatures,
+        checkpoints,
+        List.copyOf(problems),
+        unchecked);
   }
 
   private void problem(String sentence) {
@@ -162,6 +186,14 @@ public final class LogVerifier {
     Batch batch = decided.batch();
     long instance = batch.instance();
     String place = "the decision of instance " + instance;
+    if (awaitsCertificate(batch)) {
+      unchecked++;
+      return;
+    }
+    if (decided.bodies().stream().anyMatch(body -> body.kind() == Request.Kind.RECONFIGURE)) {
+      possibleChanges.add(instance + window);
+    }
+    possibleChanges.headSet(instance).clear();
     if (lastDecision > 0 && instance <= lastDecision) {
       // Once more, after a restart, or after a state of others that was given up.
       checkBodies(place, decided);
@@ -176,12 +208,14 @@ public final class LogVerifier {
                 ? place + " follows that of " + lastDecision
                 : place + " is the first, and no checkpoint stands for those before it");
       }
+      runFrom = instance;
       header = null;
       ancestors.clear();
       waiting.clear();
     }
-    if (batch.header().view() != quorums.view().id()) {
-      problem(place + " names view " + batch.header().view());
+    int view = views.at(instance).id();
+    if (batch.header().view() != view) {
+      problem(place + " names view " + batch.header().view() + ", but view " + view + " orders it");
     }
     checkBodies(place, decided);
     checkCertificate(place, batch, decided.certificate());
@@ -190,6 +224,18 @@ public final class LogVerifier {
       firstDecision = instance;
     }
     lastDecision = instance;
+  }
+
+  /** Whether the batch is of a view that may have been decided, and is not certified so far. */
+  private boolean awaitsCertificate(Batch batch) {
+    long instance = batch.instance();
+    if (batch.header().view() <= views.newest().id() || views.first().managers().needed() == 0) {
+      return false;
+    }
+    // The change was ordered W instances before, which may be inside a checkpoint.
+    long start = instance > lastDecision + 1 ? instance : runFrom;
+    boolean hidden = start > 1 && start - 1 <= covered && instance - window < start;
+    return unchecked > 0 || hidden || possibleChanges.contains(instance);
   }
 
   private void checkBodies(String place, Record.Decided decided) {
@@ -207,6 +253,7 @@ public final class LogVerifier {
       problem(place + " has a certificate for something else");
       return;
     }
+    QuorumSystem quorums = views.quorums(batch.instance());
     if (!quorums.view().byzantine()) {
       return;
     }
@@ -224,7 +271,7 @@ public final class LogVerifier {
       long bit = quorums.bit(vote.replica());
       if (bit == 0
           || (signers & bit) != 0
-          || !verifier.replica(vote.replica(), statement, vote.signature())) {
+          || !views.verifier().replica(vote.replica(), statement, vote.signature())) {
         problem(place + " has a certificate with a bad vote of replica " + vote.replica());
         return;
       }
@@ -240,7 +287,6 @@ public final class LogVerifier {
    * for one whose beginning was dropped the first values say where it starts.
    */
   private void checkChain(String place, Batch batch) {
-    int window = quorums.view().window();
     Digest ancestor = batch.header().ancestor();
     if (batch.instance() == 1) {
       header = Digest.ZERO;
@@ -274,7 +320,7 @@ public final class LogVerifier {
   private void extend(long instance, Digest decided) {
     header = header(instance, header, decided);
     ancestors.add(header);
-    if (ancestors.size() > quorums.view().window()) {
+    if (ancestors.size() > window) {
       ancestors.poll();
     }
   }

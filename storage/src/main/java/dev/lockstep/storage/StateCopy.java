@@ -3,11 +3,13 @@ package dev.lockstep.storage;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,15 +19,19 @@ import java.util.stream.Stream;
 
 /**
  * Copies the state of a group from the directory of one replica to another directory: the newest
- * checkpoint that is whole, and the decisions behind it with their certificates. No vote, promise
- * or incarnation is copied: those belong to one replica and one life. The copy is a data directory
- * of its own, checked by {@link LogVerifier} before this returns.
+ * checkpoint that is whole, the decisions behind it with their certificates, the chain of views,
+ * and the record of the service. The copy ends before a view that is not certified yet. No vote,
+ * promise or incarnation is copied: those belong to one replica and one life. The copy is a data
+ * directory of its own, checked by {@link LogVerifier} before this returns.
  *
  * <p>The source may be that of a running replica: it is only read, and nothing is asked of it.
  */
 public final class StateCopy {
   /** A running replica drops segments; then what is read has to be read again. */
   private static final int ATTEMPTS = 5;
+
+  /** The file in which the command line records which service wrote the data. */
+  private static final String SERVICE_RECORD = "service.yaml";
 
   /** Records that are written at a time. */
   private static final int BUNDLE = 256;
@@ -41,11 +47,9 @@ public final class StateCopy {
   public record Result(long checkpoint, long checkpointBytes, long lastDecision, long signatures) {}
 
   private final Path source;
-  private final Domains domains;
   private final Digest cluster;
   private final Digest configuration;
-  private final View genesis;
-  private final Verifier verifier;
+  private final ProvenViews views;
   private final CodecLimits limits;
 
   /**
@@ -55,13 +59,20 @@ public final class StateCopy {
    */
   public StateCopy(
       Path source, Domains domains, Digest configuration, View genesis, Verifier verifier) {
+    this(source, configuration, new ProvenViews(genesis, domains, verifier, view -> {}));
+  }
+
+  /**
+   * @param source data directory of a replica, or an earlier copy
+   * @param configuration digest of the configuration under which the copy may be used
+   * @param views by which certificates are checked; is extended by those in the source
+   */
+  public StateCopy(Path source, Digest configuration, ProvenViews views) {
     this.source = source;
-    this.domains = domains;
-    cluster = domains.founding();
     this.configuration = configuration;
-    this.genesis = genesis;
-    this.verifier = verifier;
-    limits = genesis.codecLimits();
+    this.views = views;
+    cluster = views.domains().founding();
+    limits = views.first().codecLimits();
   }
 
   /**
@@ -96,7 +107,9 @@ public final class StateCopy {
     LogHeader header = LogHeader.read(Disk.SYSTEM, target);
     for (String name : Disk.SYSTEM.list(target)) {
       boolean made =
-          name.equals(DirectoryLock.NAME) || name.equals(LogHeader.NAME) && header != null;
+          name.equals(DirectoryLock.NAME)
+              || name.equals(SERVICE_RECORD)
+              || name.equals(LogHeader.NAME) && header != null;
       if (!made) {
         return false;
       }
@@ -157,6 +170,10 @@ public final class StateCopy {
   }
 
   private Result fill(Path target, Writer log) throws IOException {
+    LogReader reader = new LogReader(source, limits);
+    views.extend(reader.certifiedViews());
+    views.chain().forEach(view -> log.append(new Record.Certified(view)));
+    copyServiceRecord(target);
     long checkpoint = 0;
     long bytes = 0;
     try (CheckpointReader newest = newest()) {
@@ -167,14 +184,13 @@ public final class StateCopy {
       }
     }
     log.next = checkpoint + 1;
-    new LogReader(source, limits).read(log);
+    reader.read(log);
     log.finish();
     if (log.next == 1) {
       throw new LogException(
           source + " holds no checkpoint that is whole and no decision from the first on");
     }
-    LogVerifier.Report report =
-        LogVerifier.verify(target, domains, configuration, genesis, verifier, limits);
+    LogVerifier.Report report = LogVerifier.verify(target, configuration, views);
     if (!report.isInOrder()) {
       throw new LogException(
           "what was copied from "
@@ -186,12 +202,23 @@ public final class StateCopy {
     return new Result(checkpoint, bytes, log.next - 1, report.signatures());
   }
 
+  private void copyServiceRecord(Path target) throws IOException {
+    Path record = source.resolve(SERVICE_RECORD);
+    if (Files.exists(record)) {
+      try (DiskFile file = Disk.SYSTEM.create(target.resolve(SERVICE_RECORD))) {
+        file.write(ByteBuffer.wrap(Files.readAllBytes(record)), 0);
+        file.force();
+      }
+    }
+  }
+
   private CheckpointReader newest() throws IOException {
     CheckpointStore store = new CheckpointStore(Disk.SYSTEM, source, cluster);
     for (long instance : store.instances()) {
       CheckpointReader reader = store.open(instance);
       if (reader != null) {
-        if (CheckpointStore.isWhole(reader)) {
+        if (CheckpointStore.isWhole(reader)
+            && CheckpointViews.areProven(reader.manifest().head(), views)) {
           return reader;
         }
         reader.close();
@@ -200,11 +227,11 @@ public final class StateCopy {
     return null;
   }
 
-  private static void copy(CheckpointReader from, CheckpointStore to) throws IOException {
+  private void copy(CheckpointReader from, CheckpointStore to) throws IOException {
     try (CheckpointWriter writer = to.begin(from.manifest().instance());
         InputStream content = from.content()) {
       content.transferTo(writer.content());
-      writer.complete(from.manifest().head());
+      writer.complete(CheckpointViews.withRestoredView(from.manifest().head(), views));
       writer.publish();
     }
   }
@@ -243,12 +270,19 @@ public final class StateCopy {
     @Override
     public void onEntry(LogReader.Entry entry) throws IOException {
       if (entry.record() instanceof Record.Decided decided && decided.batch().instance() == next) {
+        if (decided.batch().header().view() > views.newest().id()) {
+          return;
+        }
         next++;
-        log.append(++ticket, decided);
+        append(decided);
         if (++unwritten == BUNDLE) {
           finish();
         }
       }
+    }
+
+    void append(Record record) {
+      log.append(++ticket, record);
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
@@ -409,5 +410,13 @@ public final class Client {
       }
       default -> calls.onPlaceExecuted(pending, answer);
     }
+  }
+
+  /**
+   * Tells the client of all generations of a group that was restored; before it is shown any view.
+   * Each view is certified under the name that the group had at its time (RULES 35).
+   */
+  public void setGenerations(Domains domains) {
+    follower.setGenerations(domains);
   }
 }

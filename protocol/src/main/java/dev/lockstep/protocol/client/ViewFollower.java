@@ -26,9 +26,11 @@ final class ViewFollower {
 
   private final RequestSender sender;
   private final QuorumRule rule;
-  private final ViewChain chain;
+  private final Verifier verifier;
   private final long patienceMicros;
   private final ClientActions actions;
+
+  private ViewChain chain;
 
   /** The proofs of all views that it came to. */
   private final List<CertifiedView> followed = new ArrayList<>();
@@ -50,6 +52,7 @@ final class ViewFollower {
       ClientActions actions) {
     this.sender = sender;
     this.rule = rule;
+    this.verifier = verifier;
     chain = new ViewChain(Domains.only(config.cluster()), verifier);
     patienceMicros = config.timing().retransmitMicros();
     this.actions = actions;
@@ -60,6 +63,10 @@ final class ViewFollower {
    */
   int heardOf() {
     return heardOf > sender.view().id() ? heardOf : -1;
+  }
+
+  void setGenerations(Domains domains) {
+    chain = new ViewChain(domains, verifier);
   }
 
   /** The proofs of all views since the one that was trusted first. */

@@ -124,4 +124,18 @@ class ViewFollowerTest {
     }
     assertThat(harness.asked).hasSize(4);
   }
+
+  @Test
+  void followsViewsFromBeforeARestoreAndTheViewOfTheRestore() {
+    List<CertifiedView> all = chainTo(3);
+    View restored = all.get(2).view();
+    Domains.Restored restore =
+        new Domains.Restored(restored.firstInstance() - 1, Digest.ZERO, restored);
+    all.set(2, new CertifiedView(restored, List.of()));
+    harness.client.setGenerations(new Domains(ClientHarness.CLUSTER, List.of(restore)));
+
+    harness.client.onReply(0, views(all));
+
+    assertThat(harness.client.view()).isEqualTo(restored);
+  }
 }

@@ -1,0 +1,54 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ViewProofs;
+import dev.lockstep.config.YamlDocument;
+import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.storage.LogVerifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A backup folder that passed its audit.
+ *
+ * @param cluster the configuration when the backup was made
+ * @param views the chain of views in the backup
+ * @param instance the last instance of its state
+ */
+@NullMarked
+record Backup(Path path, ClusterConfig cluster, ProvenViews views, long instance) {
+  /** The data folder inside a backup. */
+  static final String STATE = "state";
+
+  /** Holds the format version. Backups of earlier releases lack it, and have version 1. */
+  static final String FORMAT = "backup.yaml";
+
+  static final int VERSION = 1;
+
+  /** Reads and audits a backup; changes nothing. */
+  static Backup open(Path path) throws IOException {
+    if (Files.exists(path.resolve(FORMAT))) {
+      YamlDocument.read(path.resolve(FORMAT), VERSION);
+    }
+    if (!Files.isDirectory(path.resolve(STATE)) || !Files.exists(path.resolve("cluster.yaml"))) {
+      throw new IOException(
+          path + " is not a complete backup: it needs cluster.yaml and the folder " + STATE);
+    }
+    ClusterConfig cluster = ClusterDirectory.open(path).cluster();
+    ProvenViews views = ViewProofs.of(cluster);
+    LogVerifier.Report report =
+        LogVerifier.verify(path.resolve(STATE), cluster.configurationDigest(), views);
+    if (!report.isInOrder()) {
+      throw new IOException(path + " is not in order: " + String.join("; ", report.problems()));
+    }
+    long checkpoint = report.checkpoints().stream().mapToLong(Long::longValue).max().orElse(0);
+    long instance = Math.max(checkpoint, report.lastDecision());
+    if (instance == 0) {
+      throw new IOException(path + " holds no checkpoint and no decision");
+    }
+    return new Backup(path, cluster, views, instance);
+  }
+}
