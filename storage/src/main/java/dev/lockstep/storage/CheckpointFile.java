@@ -67,6 +67,11 @@ final class CheckpointFile {
       return null;
     }
     ByteBuffer header = read(file, 0, CONTENT);
+    String name = "the checkpoint at instance " + instance;
+    if (header.getLong(0) == MAGIC
+        && header.getInt(CRC_COVERS) == Frame.crc(header.array(), 0, CRC_COVERS)) {
+      FormatVersion.check(name, header.getInt(Long.BYTES), VERSION);
+    }
     ByteBuffer trailer = read(file, size - TRAILER, TRAILER);
     int length = trailer.getInt();
     if (header.getLong() != MAGIC
@@ -81,6 +86,9 @@ final class CheckpointFile {
     byte[] bytes = read(file, size - TRAILER - length, length).array();
     if (trailer.getInt() != Frame.crc(bytes, 0, length) || trailer.getLong() != END_MAGIC) {
       return null;
+    }
+    if (length > 0) {
+      FormatVersion.check("the manifest of " + name, bytes[0] & 0xff, CheckpointManifest.VERSION);
     }
     try {
       CheckpointManifest manifest = CheckpointManifest.decode(bytes);

@@ -36,7 +36,7 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
   /** Most pieces: a content of a tebibyte. */
   private static final int PIECES_MOST = 1 << 20;
 
-  private static final int VERSION = 1;
+  static final int VERSION = 1;
 
   public CheckpointManifest {
     pieces = List.copyOf(pieces);

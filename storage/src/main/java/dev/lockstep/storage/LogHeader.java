@@ -87,16 +87,7 @@ record LogHeader(
     if (in.getLong() != MAGIC || in.getInt(end) != Frame.crc(bytes, 0, end)) {
       return null;
     }
-    int version = in.getInt();
-    if (version != VERSION) {
-      throw new LogException(
-          path
-              + " has format version "
-              + version
-              + ", but this program reads version "
-              + VERSION
-              + "; start the program that wrote it");
-    }
+    FormatVersion.check(path.toString(), in.getInt(), VERSION);
     int bootBytes = bytes[FIXED_BYTES - 1] & 0xff;
     if (end != FIXED_BYTES + bootBytes) {
       return null;

@@ -36,10 +36,20 @@ record SegmentHeader(
     return out.array();
   }
 
-  /** The header of a file, or null as in {@link #parse}. */
+  /**
+   * The header of a file, or null as in {@link #parse}.
+   *
+   * @throws LogException if it is intact and of an unknown version, which is no damage
+   */
   static SegmentHeader read(DiskFile file) throws IOException {
     ByteBuffer in = ByteBuffer.allocate(BYTES);
-    return file.read(in, 0) == BYTES ? parse(in.array()) : null;
+    if (file.read(in, 0) != BYTES) {
+      return null;
+    }
+    if (in.getLong(0) == MAGIC && in.getInt(CRC_COVERS) == Frame.crc(in.array(), 0, CRC_COVERS)) {
+      FormatVersion.check("a segment of the log", in.getInt(Long.BYTES), VERSION);
+    }
+    return parse(in.array());
   }
 
   /** The header, or null if the bytes are none or belong to a version that is not known here. */

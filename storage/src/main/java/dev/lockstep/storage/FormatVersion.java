@@ -1,0 +1,21 @@
+package dev.lockstep.storage;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Refuses files of an unknown version, which must never be taken for damaged ones. */
+@NullMarked
+final class FormatVersion {
+  private FormatVersion() {}
+
+  static void check(String what, int found, int known) throws LogException {
+    if (found != known) {
+      throw new LogException(
+          what
+              + " has format version "
+              + found
+              + ", but this program reads version "
+              + known
+              + "; start the release of Lockstep that wrote it");
+    }
+  }
+}
