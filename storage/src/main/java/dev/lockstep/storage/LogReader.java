@@ -216,15 +216,18 @@ public final class LogReader {
       ordinal = frame.ordinal() + 1;
       visit(file, header, cursor, first, visitor);
     }
+    String problem = null;
     if (cursor.stop() == SegmentCursor.Stop.BAD) {
-      visitor.onProblem(
-          place(header, cursor.position())
-              + (cursor.isTorn()
-                  ? " was not written to its end (a crash does that)"
-                  : " is damaged, and what follows it in the segment cannot be read"));
+      problem =
+          cursor.isTorn()
+              ? " was not written to its end (a crash does that)"
+              : " is damaged, and what follows it in the segment cannot be read";
     } else if (cursor.hasLater(ordinal, Long.MIN_VALUE)) {
-      visitor.onProblem(
-          place(header, cursor.position()) + " is missing, although later ones are there");
+      problem = " is missing, although later ones are there";
+    }
+    // A running replica may have written the record since the cursor read that place.
+    if (problem != null && SegmentCursor.at(file, header.nonce(), cursor.position()) == null) {
+      visitor.onProblem(place(header, cursor.position()) + problem);
     }
     return ordinal;
   }
