@@ -1,7 +1,9 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
+import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ReplicaSigner;
@@ -242,6 +244,9 @@ final class ReplicaAssembly {
    */
   void start(ServiceReplica.Builder given) throws IOException {
     try {
+      if (given.service instanceof ManagedService managed) {
+        managed.setApprovals(new ManagerApprovals(cluster)::isApproved);
+      }
       executor.start();
       StartState state =
           GroupContacts.trusting(
@@ -258,6 +263,8 @@ final class ReplicaAssembly {
       protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
       new Upkeep(self, cluster, settings, space, network.trust(), clients, status, threads.reader())
           .begin(protocol.loop());
+      new ReplicaWatch(self, given.service, status, metrics.registry())
+          .begin(protocol.loop(), threads.reader());
       peerAddress = peers.start().join();
       protocol.loop().execute(contacts::connect);
       clientAddress = clients.start().join();

@@ -39,6 +39,24 @@ final class ReplicaMetrics implements AutoCloseable {
             loop -> Math.max(0, loop.status().timeAheadMicros()) / 1e6)
         .description("How far the group's time is ahead of the replica's clock")
         .register(registry);
+    Gauge.builder("lockstep.transfer.pieces", protocol, loop -> loop.status().transfer().pieces())
+        .description("Pieces of the checkpoint that is being transferred; 0 if there is none")
+        .register(registry);
+    Gauge.builder(
+            "lockstep.transfer.pieces.done",
+            protocol,
+            loop -> loop.status().transfer().piecesDone())
+        .description("Pieces of that checkpoint that have arrived")
+        .register(registry);
+    Gauge.builder(
+            "lockstep.heap.used.bytes",
+            Runtime.getRuntime(),
+            jvm -> jvm.totalMemory() - jvm.freeMemory())
+        .description("Heap in use in this process, garbage included")
+        .register(registry);
+    Gauge.builder("lockstep.heap.max.bytes", Runtime.getRuntime(), Runtime::maxMemory)
+        .description("Heap that this process may use")
+        .register(registry);
   }
 
   /** To be added to or read. */

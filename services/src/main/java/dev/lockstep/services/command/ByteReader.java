@@ -107,6 +107,10 @@ public final class ByteReader {
     return count;
   }
 
+  boolean hasMore() {
+    return position < input.length;
+  }
+
   /** Checks that everything has been read. */
   public void end() throws RefusedException {
     if (position != input.length) {

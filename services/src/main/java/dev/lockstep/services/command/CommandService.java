@@ -77,11 +77,13 @@ public abstract class CommandService implements Service {
       execute(operation, command, ordered, reply);
       return reply.toByteArray();
     } catch (RefusedException e) {
-      return new ByteWriter()
-          .u8(format)
-          .u8(e.status().ordinal())
-          .text(e.getMessage())
-          .toByteArray();
+      ByteWriter refusal = new ByteWriter().u8(format);
+      if (e.status() == Status.QUOTA_EXCEEDED) {
+        refusal.u8(Status.TOO_LARGE.ordinal()).text(e.getMessage()).u8(e.status().ordinal());
+      } else {
+        refusal.u8(e.status().ordinal()).text(e.getMessage());
+      }
+      return refusal.toByteArray();
     }
   }
 }

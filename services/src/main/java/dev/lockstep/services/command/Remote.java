@@ -73,7 +73,9 @@ public final class Remote {
                 + " or another version of it.");
       }
       if (status != Status.OK.ordinal()) {
-        throw new ServiceException(known[status], reply.string(REASON_BYTES_MAX));
+        String reason = reply.string(REASON_BYTES_MAX);
+        boolean overQuota = reply.hasMore() && reply.u8() == Status.QUOTA_EXCEEDED.ordinal();
+        throw new ServiceException(overQuota ? Status.QUOTA_EXCEEDED : known[status], reason);
       }
       T result = results.read(reply);
       reply.end();

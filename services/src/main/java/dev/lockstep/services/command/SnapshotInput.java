@@ -10,21 +10,32 @@ import java.io.InputStream;
 public final class SnapshotInput {
   private final String name;
   private final DataInputStream in;
+  private final int version;
 
   /**
    * @throws IOException if it is not a snapshot of this service in this version
    */
   public SnapshotInput(InputStream in, String name, int version) throws IOException {
+    this(in, name, version, version);
+  }
+
+  /** Accepts the versions from {@code oldest} to {@code newest}. */
+  SnapshotInput(InputStream in, String name, int oldest, int newest) throws IOException {
     this.name = name;
     this.in = new DataInputStream(new BufferedInputStream(in, 1 << 16));
     String found = this.in.readUTF();
     if (!found.equals("lockstep/" + name)) {
       throw refuse("it starts with \"" + found + "\"");
     }
-    int foundVersion = this.in.readUnsignedByte();
-    if (foundVersion != version) {
-      throw refuse("its version is " + foundVersion + ", only " + version + " is understood");
+    version = this.in.readUnsignedByte();
+    if (version < oldest || version > newest) {
+      String known = oldest == newest ? newest + " is" : oldest + " to " + newest + " are";
+      throw refuse("its version is " + version + ", only " + known + " understood");
     }
+  }
+
+  int version() {
+    return version;
   }
 
   /** The exception that refuses the snapshot. */

@@ -13,5 +13,10 @@ public enum Status {
   /** The operation changes the state and so must be ordered. */
   ORDERED_ONLY,
   /** The reply would be larger than allowed; nothing was changed. */
-  TOO_LARGE
+  TOO_LARGE,
+  /**
+   * The write would take the state above its quota; nothing was changed. Sent as {@link #TOO_LARGE}
+   * with this status in a byte after the reason, so that older clients still show the reason.
+   */
+  QUOTA_EXCEEDED
 }

@@ -3,7 +3,7 @@ package dev.lockstep.services.kv;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
-import dev.lockstep.services.command.CommandService;
+import dev.lockstep.services.command.QuotaService;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.command.SnapshotOutput;
@@ -18,7 +18,7 @@ import java.util.Arrays;
  * write gives its entry a version: 1 more than that of the write before it, to whichever key.
  * Called by {@link KeyValueStore}.
  */
-public final class KeyValueService extends CommandService {
+public final class KeyValueService extends QuotaService {
   /** The longest key. */
   public static final int KEY_BYTES_MAX = 8 << 10;
 
@@ -29,10 +29,12 @@ public final class KeyValueService extends CommandService {
   static final int FORMAT = 0x21;
 
   private static final String NAME = "kv";
-  private static final int SNAPSHOT_VERSION = 1;
   private static final int ENTRY_OVERHEAD_BYTES = 16;
   private static final KeyValueOperation[] OPERATIONS = KeyValueOperation.values();
   private static final Expectation.Kind[] KINDS = Expectation.Kind.values();
+
+  /** What an entry counts towards the quota beside its key and value. Must never change. */
+  private static final int ENTRY_HEAP_BYTES = 96;
 
   /** A value as the tree holds it. Never changes. */
   private record Stored(byte[] value, long version) {}
@@ -42,14 +44,15 @@ public final class KeyValueService extends CommandService {
   private long lastVersion;
 
   public KeyValueService() {
-    super(FORMAT);
+    super(FORMAT, NAME);
   }
 
   @Override
   protected void execute(int operation, ByteReader command, boolean ordered, ByteWriter reply)
       throws RefusedException {
     if (operation >= OPERATIONS.length) {
-      throw unknownOperation(operation);
+      executeOther(operation, command, ordered, reply);
+      return;
     }
     switch (OPERATIONS[operation]) {
       case GET -> get(command, reply);
@@ -87,7 +90,19 @@ public final class KeyValueService extends CommandService {
     reply.i64(write(key, value));
   }
 
-  private long write(byte[] key, byte[] value) {
+  private static long cost(byte[] key, byte[] value) {
+    return ENTRY_HEAP_BYTES + key.length + value.length;
+  }
+
+  private boolean remove(byte[] key) throws RefusedException {
+    Stored removed = entries.remove(key);
+    resize(removed == null ? 0 : -cost(key, removed.value));
+    return removed != null;
+  }
+
+  private long write(byte[] key, byte[] value) throws RefusedException {
+    Stored before = entries.get(key);
+    resize(before == null ? cost(key, value) : value.length - before.value.length);
     lastVersion++;
     entries.put(key, new Stored(value, lastVersion));
     return lastVersion;
@@ -96,7 +111,7 @@ public final class KeyValueService extends CommandService {
   private void delete(ByteReader command, ByteWriter reply) throws RefusedException {
     byte[] key = command.bytes(KEY_BYTES_MAX);
     command.end();
-    reply.flag(entries.remove(key) != null);
+    reply.flag(remove(key));
   }
 
   private void compareAndSet(ByteReader command, ByteWriter reply) throws RefusedException {
@@ -122,7 +137,7 @@ public final class KeyValueService extends CommandService {
     if (met && value != null) {
       version = write(key, value);
     } else if (met) {
-      entries.remove(key);
+      remove(key);
       version = 0;
     }
     reply.flag(met).i64(version);
@@ -215,8 +230,9 @@ public final class KeyValueService extends CommandService {
     long frozenVersion = lastVersion;
     edition = new Object();
     entries = frozen.in(edition);
+    SnapshotHeader header = snapshotHeader();
     return stream -> {
-      SnapshotOutput out = new SnapshotOutput(stream, NAME, SNAPSHOT_VERSION);
+      SnapshotOutput out = header.writeTo(stream);
       out.i64(frozenVersion);
       out.i64(frozen.size());
       frozen.<IOException>scan(
@@ -232,7 +248,7 @@ public final class KeyValueService extends CommandService {
 
   @Override
   public void restore(InputStream stream) throws IOException {
-    SnapshotInput in = new SnapshotInput(stream, NAME, SNAPSHOT_VERSION);
+    SnapshotInput in = beginRestore(stream);
     // The old state goes first: the two need not fit into memory together.
     edition = new Object();
     entries = new CowTree<>(Arrays::compareUnsigned, edition);
@@ -250,6 +266,7 @@ public final class KeyValueService extends CommandService {
         throw in.refuse("it has a version " + version + ", but the last one is " + lastVersion);
       }
       entries.put(key, new Stored(value, version));
+      restored(cost(key, value));
       before = key;
     }
     in.end();

@@ -3,6 +3,7 @@ package dev.lockstep.services.kv;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Remote;
 import dev.lockstep.services.command.Status;
@@ -22,9 +23,16 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class KeyValueStore {
   private final Remote remote;
+  private final QuotaClient quota;
 
   public KeyValueStore(Invoker invoker) {
     remote = new Remote(invoker, KeyValueService.FORMAT);
+    quota = new QuotaClient(invoker, KeyValueService.FORMAT);
+  }
+
+  /** Reads and sets the limit on the size of the service's state. */
+  public QuotaClient quota() {
+    return quota;
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.services.ServiceException;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Remote;
 import dev.lockstep.services.command.Status;
@@ -45,9 +46,16 @@ public final class BftMapList extends AbstractMap<String, List<String>> {
   private static final int NAMES_PER_PAGE = 1000;
 
   private final Remote remote;
+  private final QuotaClient quota;
 
   public BftMapList(Invoker invoker) {
     remote = new Remote(invoker, MapListService.FORMAT);
+    quota = new QuotaClient(invoker, MapListService.FORMAT);
+  }
+
+  /** Reads and sets the limit on the size of the service's state. */
+  public QuotaClient quota() {
+    return quota;
   }
 
   /**

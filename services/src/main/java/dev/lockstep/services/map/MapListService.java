@@ -3,7 +3,7 @@ package dev.lockstep.services.map;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
-import dev.lockstep.services.command.CommandService;
+import dev.lockstep.services.command.QuotaService;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.command.SnapshotOutput;
@@ -17,7 +17,7 @@ import java.util.Arrays;
  * Tables by name, in the order of their names' UTF-8 bytes; a table is a list of texts. Called by
  * {@link BftMapList}.
  */
-public final class MapListService extends CommandService {
+public final class MapListService extends QuotaService {
   /** The longest name of a table, in UTF-8 bytes. */
   public static final int NAME_BYTES_MAX = 8 << 10;
 
@@ -28,23 +28,27 @@ public final class MapListService extends CommandService {
   static final int FORMAT = 0x31;
 
   private static final String NAME = "map";
-  private static final int SNAPSHOT_VERSION = 1;
   private static final int LENGTH_BYTES = 4;
   private static final int HEADER_BYTES = 16; // what comes before a list in any reply, at most
   private static final MapOperation[] OPERATIONS = MapOperation.values();
+
+  // What a table and an entry count towards the quota beside their bytes. Must never change.
+  private static final int TABLE_HEAP_BYTES = 256;
+  private static final int ENTRY_HEAP_BYTES = 64;
 
   private Object edition = new Object();
   private CowTree<byte[], Table> tables = new CowTree<>(Arrays::compareUnsigned, edition);
 
   public MapListService() {
-    super(FORMAT);
+    super(FORMAT, NAME);
   }
 
   @Override
   protected void execute(int operation, ByteReader command, boolean ordered, ByteWriter reply)
       throws RefusedException {
     if (operation >= OPERATIONS.length) {
-      throw unknownOperation(operation);
+      executeOther(operation, command, ordered, reply);
+      return;
     }
     switch (OPERATIONS[operation]) {
       case SIZE -> {
@@ -75,6 +79,7 @@ public final class MapListService extends CommandService {
       case CLEAR -> {
         command.end();
         reply.i64(tables.size());
+        resize(-stateBytes());
         tables = new CowTree<>(Arrays::compareUnsigned, edition);
       }
       case PUT_ENTRY -> putEntry(command, reply);
@@ -82,6 +87,13 @@ public final class MapListService extends CommandService {
       case REMOVE_ENTRY -> removeEntry(command, reply);
       default -> throw new AssertionError("not a change: " + operation);
     }
+  }
+
+  /** What a table counts towards the quota; 0 if there is none. */
+  private static long cost(byte[] name, Table table) {
+    return table == null
+        ? 0
+        : TABLE_HEAP_BYTES + name.length + table.contentBytes() + ENTRY_HEAP_BYTES * table.size();
   }
 
   private static byte[] name(ByteReader command) throws RefusedException {
@@ -146,6 +158,7 @@ public final class MapListService extends CommandService {
       optionalList(before, reply);
     }
     if (before == null || operation != MapOperation.PUT_IF_ABSENT) {
+      resize(cost(name, table) - cost(name, before));
       tables.put(name, table);
     }
   }
@@ -160,6 +173,7 @@ public final class MapListService extends CommandService {
     } else {
       optionalList(before, reply);
     }
+    resize(-cost(name, before));
     tables.remove(name);
   }
 
@@ -218,6 +232,7 @@ public final class MapListService extends CommandService {
     byte[] entry = command.text(ENTRY_BYTES_MAX);
     command.end();
     Table table = writable(name);
+    resize((table == null ? TABLE_HEAP_BYTES + name.length : 0) + ENTRY_HEAP_BYTES + entry.length);
     if (table == null) {
       table = new Table(edition);
       tables.put(name, table);
@@ -240,7 +255,12 @@ public final class MapListService extends CommandService {
     byte[] entry = command.text(ENTRY_BYTES_MAX);
     command.end();
     Table table = writable(name);
-    optionalText(table != null && table.has(index) ? table.set(index, entry) : null, reply);
+    if (table == null || !table.has(index)) {
+      optionalText(null, reply);
+      return;
+    }
+    resize(entry.length - table.get(index).length);
+    optionalText(table.set(index, entry), reply);
   }
 
   private void removeEntry(ByteReader command, ByteWriter reply) throws RefusedException {
@@ -248,7 +268,9 @@ public final class MapListService extends CommandService {
     long index = command.i64();
     command.end();
     Table table = writable(name);
-    optionalText(table != null && table.has(index) ? table.remove(index) : null, reply);
+    byte[] removed = table != null && table.has(index) ? table.remove(index) : null;
+    resize(removed == null ? 0 : -(ENTRY_HEAP_BYTES + removed.length));
+    optionalText(removed, reply);
   }
 
   private static void optionalText(byte[] text, ByteWriter reply) {
@@ -290,8 +312,9 @@ public final class MapListService extends CommandService {
     CowTree<byte[], Table> frozen = tables;
     edition = new Object();
     tables = frozen.in(edition);
+    SnapshotHeader header = snapshotHeader();
     return stream -> {
-      SnapshotOutput out = new SnapshotOutput(stream, NAME, SNAPSHOT_VERSION);
+      SnapshotOutput out = header.writeTo(stream);
       out.i64(frozen.size());
       frozen.<IOException>scan(
           (name, table) -> {
@@ -310,7 +333,7 @@ public final class MapListService extends CommandService {
 
   @Override
   public void restore(InputStream stream) throws IOException {
-    SnapshotInput in = new SnapshotInput(stream, NAME, SNAPSHOT_VERSION);
+    SnapshotInput in = beginRestore(stream);
     // The old state goes first: the two need not fit into memory together.
     edition = new Object();
     tables = new CowTree<>(Arrays::compareUnsigned, edition);
@@ -327,6 +350,7 @@ public final class MapListService extends CommandService {
         table.add(in.bytes(ENTRY_BYTES_MAX));
       }
       tables.put(name, table);
+      restored(cost(name, table));
       before = name;
     }
     in.end();

@@ -1,0 +1,21 @@
+package dev.lockstep.api;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Implemented by a service with commands that only the group's managers may give. */
+@NullMarked
+public interface ManagedService {
+  /** Called once by the replica, before it restores or executes anything. */
+  void setApprovals(Approvals approvals);
+
+  /** Checks signatures of the managers with which the group was founded. */
+  @FunctionalInterface
+  interface Approvals {
+    /**
+     * Whether enough managers signed this statement for this cluster. The answer is the same on all
+     * replicas and in every replay, whatever the bytes are. An approval does not expire, so the
+     * statement should hold a serial number.
+     */
+    boolean isApproved(byte[] statement, byte[] approval);
+  }
+}

@@ -1,0 +1,20 @@
+package dev.lockstep.api;
+
+import java.util.OptionalLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Implemented by a service that keeps its state on the heap and knows how large it is. The replica
+ * publishes the numbers as metrics, and warns when its heap is too small for them. Both methods are
+ * called from any thread and must not block.
+ */
+@NullMarked
+public interface StateSize {
+  /** An estimate of the heap that the state occupies, in bytes. */
+  long stateBytes();
+
+  /** The size above which the service refuses to grow, or empty if there is none. */
+  default OptionalLong quotaBytes() {
+    return OptionalLong.empty();
+  }
+}

@@ -1,0 +1,100 @@
+package dev.lockstep.config;
+
+import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.view.View;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Makes and checks the approval of a service's statement by the managers in {@code cluster.yaml}.
+ * Those keys are part of the configuration digest, so all replicas have the same ones.
+ *
+ * <p>An approval holds exactly as many signatures as are needed, in the order of the managers: one
+ * byte for the manager's position, then 64 bytes of Ed25519 signature. It is bound to the cluster,
+ * not to its generation, so that a log replays unchanged after a restore.
+ */
+@NullMarked
+public final class ManagerApprovals {
+  private static final int SIGNATURE_BYTES = 64;
+
+  private final Digest cluster;
+  private final View.Managers managers;
+  private final Verifier verifier;
+
+  public ManagerApprovals(ClusterConfig config) {
+    cluster = config.clusterDigest();
+    managers = config.managers();
+    verifier = config.verifier();
+  }
+
+  /** Whether these keys are enough to approve a statement. */
+  public boolean areEnough(List<ManagerKey> keys) {
+    return managers.needed() > 0
+        && managers.keys().stream().filter(key -> find(key, keys).isPresent()).count()
+            >= managers.needed();
+  }
+
+  /**
+   * Signs a statement.
+   *
+   * @throws IllegalArgumentException if the keys are not {@linkplain #areEnough enough}
+   */
+  public byte[] approve(byte[] statement, List<ManagerKey> keys) {
+    if (!areEnough(keys)) {
+      throw new IllegalArgumentException("These are not enough keys of the group's managers.");
+    }
+    byte[] signed = signed(statement);
+    ByteBuffer approval = ByteBuffer.allocate(approvalBytes());
+    for (int position = 0; approval.hasRemaining(); position++) {
+      Optional<ManagerKey> key = find(managers.keys().get(position), keys);
+      if (key.isPresent()) {
+        approval.put((byte) position).put(key.get().signer().sign(signed).array());
+      }
+    }
+    return approval.array();
+  }
+
+  /** Whether enough managers signed the statement. Does not throw, whatever the bytes are. */
+  public boolean isApproved(byte[] statement, byte[] approval) {
+    if (managers.needed() == 0 || approval.length != approvalBytes()) {
+      return false;
+    }
+    byte[] signed = signed(statement);
+    ByteBuffer in = ByteBuffer.wrap(approval);
+    int previous = -1;
+    while (in.hasRemaining()) {
+      int position = in.get();
+      byte[] signature = new byte[SIGNATURE_BYTES];
+      in.get(signature);
+      if (position <= previous
+          || position >= managers.keys().size()
+          || !verifier.key(managers.keys().get(position), signed, new Bytes(signature))) {
+        return false;
+      }
+      previous = position;
+    }
+    return true;
+  }
+
+  private int approvalBytes() {
+    return managers.needed() * (1 + SIGNATURE_BYTES);
+  }
+
+  private byte[] signed(byte[] statement) {
+    return new Encoder()
+        .label("LOCKSTEP-SERVICE-APPROVAL")
+        .digest(cluster)
+        .bytes(new Bytes(statement))
+        .toByteArray();
+  }
+
+  private static Optional<ManagerKey> find(Bytes publicKey, List<ManagerKey> keys) {
+    return keys.stream().filter(key -> key.publicKey().equals(publicKey)).findFirst();
+  }
+}

@@ -1,0 +1,54 @@
+package dev.lockstep.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.crypto.ManagerKey;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ManagerApprovalsTest {
+  private static final byte[] STATEMENT = {1, 2, 3};
+
+  private final List<ManagerKey> keys =
+      List.of(ManagerKey.generate(), ManagerKey.generate(), ManagerKey.generate());
+  private final ClusterConfig cluster = cluster(keys, 2);
+  private final ManagerApprovals approvals = new ManagerApprovals(cluster);
+  private final byte[] approval = approvals.approve(STATEMENT, List.of(keys.get(2), keys.get(0)));
+
+  private static ClusterConfig cluster(List<ManagerKey> managers, int needed) {
+    return ClusterConfig.builder("c")
+        .managers(managers, needed)
+        .hosts(ClusterKeys.generate(1), List.of("127.0.0.1"), 7000)
+        .build();
+  }
+
+  @Test
+  void anApprovalHoldsForItsStatementAndClusterInEveryGeneration() {
+    assertThat(approvals.isApproved(STATEMENT, approval)).isTrue();
+    assertThat(new ManagerApprovals(cluster.restoredAfter(5)).isApproved(STATEMENT, approval))
+        .isTrue();
+    assertThat(approvals.isApproved(new byte[] {1, 2}, approval)).isFalse();
+    assertThat(new ManagerApprovals(cluster(keys, 2)).isApproved(STATEMENT, approval)).isFalse();
+  }
+
+  @Test
+  void tooFewManagersApproveNothing() {
+    assertThat(approvals.areEnough(List.of(keys.get(0), keys.get(0), ManagerKey.generate())))
+        .isFalse();
+    assertThat(approvals.isApproved(STATEMENT, Arrays.copyOf(approval, 65))).isFalse();
+    System.arraycopy(approval, 0, approval, 65, 65);
+    assertThat(approvals.isApproved(STATEMENT, approval)).isFalse();
+    assertThat(new ManagerApprovals(cluster(List.of(), 0)).isApproved(STATEMENT, new byte[0]))
+        .isFalse();
+  }
+
+  @Test
+  void aChangedPositionOrSignatureIsRefused() {
+    for (int i : new int[] {0, 1, 64, 65, 66, 129}) {
+      byte[] changed = approval.clone();
+      changed[i] ^= (byte) (i % 2 == 0 ? 0x80 : 0x04);
+      assertThat(approvals.isApproved(STATEMENT, changed)).isFalse();
+    }
+  }
+}

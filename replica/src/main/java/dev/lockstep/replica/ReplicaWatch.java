@@ -1,0 +1,59 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.StateSize;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows the lag and the state size of a running replica in its metrics and its log. */
+@NullMarked
+final class ReplicaWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaWatch.class);
+  private static final int PERIOD_SECONDS = 5;
+
+  private final StatusReport status;
+  private final CatchUpProgress catchUp;
+  private final @Nullable StateWatch state;
+
+  ReplicaWatch(int self, Object service, StatusReport status, MeterRegistry registry) {
+    this.status = status;
+    catchUp =
+        new CatchUpProgress(
+            status.ask().lastDelivered(),
+            System.nanoTime(),
+            line -> LOG.info("replica {}: {}", self, line));
+    Gauge.builder("lockstep.lag.instances", status, report -> report.ask().lag())
+        .description("Instances by which at least one correct replica is ahead")
+        .register(registry);
+    if (service instanceof StateSize sized) {
+      long heap = Runtime.getRuntime().maxMemory();
+      state = new StateWatch(sized, heap, line -> LOG.warn("replica {}: {}", self, line));
+      state.bindTo(registry);
+    } else {
+      state = null;
+    }
+  }
+
+  /** The worker must not be the protocol loop, because a look waits for that loop. */
+  void begin(ScheduledExecutorService timer, Executor worker) {
+    timer.scheduleAtFixedRate(
+        () -> worker.execute(this::look), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void look() {
+    ReplicaStatus now = status.ask();
+    if (now.isLive()) {
+      boolean transferring = now.state() == ReplicaStatus.State.TRANSFERRING;
+      catchUp.look(now.lastDelivered(), now.lag(), transferring, System.nanoTime());
+    }
+    if (state != null) {
+      state.look();
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package dev.lockstep.services.command;
+
+import dev.lockstep.api.ManagedService;
+import dev.lockstep.api.StateSize;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.OptionalLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A {@link CommandService} that refuses to grow beyond a quota. {@link QuotaClient} reads and sets
+ * the quota.
+ *
+ * <p>The quota is replicated state, and only an ordered command that the managers signed changes
+ * it. So all replicas refuse the same writes whatever their heaps are, and a replay refuses exactly
+ * the writes that were refused at the time.
+ *
+ * <p>Until the first such command, all ordered replies and all snapshots are byte for byte those of
+ * release 1e4b0723, which has no quota. No client can therefore make replicas of the two versions
+ * diverge during a rolling upgrade.
+ */
+@NullMarked
+public abstract class QuotaService extends CommandService implements StateSize, ManagedService {
+  /** No fields. Answers i64 serial, i64 quota (0 for none), i64 size of the state. */
+  static final int GET_QUOTA = 0xf0;
+
+  /** i64 serial (1 more than the current one), i64 quota, bytes approval. Answers nothing. */
+  static final int SET_QUOTA = 0xf1;
+
+  private static final int MAX_APPROVAL_BYTES = 8 << 10;
+  private static final int SNAPSHOT_WITHOUT_QUOTA = 1;
+
+  /** Has i64 serial and i64 quota before the fields of version 1. */
+  private static final int SNAPSHOT_WITH_QUOTA = 2;
+
+  private final int format;
+  private final String name;
+  private Approvals approvals = (statement, approval) -> false;
+
+  /** How often the quota was set. Keeps an old approval from being used again. */
+  private long serial;
+
+  // Written only by the executing thread; read by metrics.
+  private volatile long quota;
+  private volatile long size;
+
+  /**
+   * For subclasses.
+   *
+   * @param format the byte that the service's commands and replies begin with
+   * @param name of the service in its snapshots
+   */
+  protected QuotaService(int format, String name) {
+    super(format);
+    this.format = format;
+    this.name = name;
+  }
+
+  /** What the managers sign. */
+  static byte[] statement(int format, long serial, long quota) {
+    return new ByteWriter().u8(format).u8(SET_QUOTA).i64(serial).i64(quota).toByteArray();
+  }
+
+  @Override
+  public final void setApprovals(Approvals approvals) {
+    this.approvals = approvals;
+  }
+
+  @Override
+  public final long stateBytes() {
+    return size;
+  }
+
+  @Override
+  public final OptionalLong quotaBytes() {
+    long current = quota;
+    return current == 0 ? OptionalLong.empty() : OptionalLong.of(current);
+  }
+
+  /**
+   * Accounts for a change of the state. Call it after all other refusals, and before the state
+   * grows.
+   *
+   * @param bytes by which the state grows; negative if it shrinks
+   * @throws RefusedException if the state would grow and end above the quota
+   */
+  protected final void resize(long bytes) throws RefusedException {
+    if (bytes > 0 && quota > 0 && size + bytes > quota) {
+      throw new RefusedException(
+          Status.QUOTA_EXCEEDED,
+          "The state quota is exceeded: this write needs "
+              + bytes
+              + " bytes, and "
+              + size
+              + " of "
+              + quota
+              + " are in use. Delete data or raise the quota.");
+    }
+    size += bytes;
+  }
+
+  /** Executes an operation that is not one of the subclass. */
+  protected final void executeOther(
+      int operation, ByteReader command, boolean ordered, ByteWriter reply)
+      throws RefusedException {
+    if (operation == GET_QUOTA && (!ordered || serial > 0)) {
+      command.end();
+      reply.i64(serial).i64(quota).i64(size);
+    } else if (!(operation == SET_QUOTA && ordered && setQuota(command))) {
+      throw unknownOperation(operation);
+    }
+  }
+
+  /** Gives no reason for a refusal, because an older replica would not give the same one. */
+  private boolean setQuota(ByteReader command) {
+    long nextSerial;
+    long nextQuota;
+    byte[] approval;
+    try {
+      nextSerial = command.i64();
+      nextQuota = command.i64();
+      approval = command.bytes(MAX_APPROVAL_BYTES);
+      command.end();
+    } catch (RefusedException malformed) {
+      return false;
+    }
+    if (nextSerial != serial + 1
+        || nextQuota < 0
+        || !approvals.isApproved(statement(format, nextSerial, nextQuota), approval)) {
+      return false;
+    }
+    serial = nextSerial;
+    quota = nextQuota;
+    return true;
+  }
+
+  /** Starts a snapshot, later and on another thread. */
+  @FunctionalInterface
+  protected interface SnapshotHeader {
+    SnapshotOutput writeTo(OutputStream stream) throws IOException;
+  }
+
+  /** The header of a snapshot of the current state. */
+  protected final SnapshotHeader snapshotHeader() {
+    long frozenSerial = serial;
+    long frozenQuota = quota;
+    if (frozenSerial == 0) {
+      return stream -> new SnapshotOutput(stream, name, SNAPSHOT_WITHOUT_QUOTA);
+    }
+    return stream -> {
+      SnapshotOutput out = new SnapshotOutput(stream, name, SNAPSHOT_WITH_QUOTA);
+      out.i64(frozenSerial);
+      out.i64(frozenQuota);
+      return out;
+    };
+  }
+
+  /** Reads the header of a snapshot and resets the size; {@link #restored} adds each entry. */
+  protected final SnapshotInput beginRestore(InputStream stream) throws IOException {
+    SnapshotInput in = new SnapshotInput(stream, name, SNAPSHOT_WITHOUT_QUOTA, SNAPSHOT_WITH_QUOTA);
+    boolean withQuota = in.version() == SNAPSHOT_WITH_QUOTA;
+    serial = withQuota ? in.count() : 0;
+    quota = withQuota ? in.count() : 0;
+    size = 0;
+    if (withQuota && serial == 0) {
+      throw in.refuse("it has a quota that was never set");
+    }
+    return in;
+  }
+
+  /** Accounts for a restored entry. A snapshot may be larger than its quota. */
+  protected final void restored(long bytes) {
+    size += bytes;
+  }
+}
