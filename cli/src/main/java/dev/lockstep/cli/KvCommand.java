@@ -198,34 +198,52 @@ final class KvCommand extends ServiceCommand {
       name = "load",
       description = {
         "Set all keys of a file.",
-        "FILE.csv has a key and a value on each line, separated by a comma; fields with commas or"
-            + " line breaks in double quotes. Any other file has a key and a value on each line,"
-            + " separated by a tab. Stops at the first line that fails."
+        "FILE.csv and FILE.tsv have a key and a value in each row. FILE.jsonl has objects with"
+            + " \"key\" and \"value\". Any other file has a key, a tab and a value on each line,"
+            + " without quoting. The whole file is checked before anything is written."
       },
       mixinStandardHelpOptions = true)
-  int load(@Parameters(paramLabel = "FILE", description = "The file, in UTF-8.") Path file)
+  int load(
+      @Parameters(paramLabel = "FILE", description = "The file.") Path file,
+      @Mixin LoadOptions options)
       throws IOException, InterruptedException {
-    BulkLoad.Source source = BulkLoad.Source.of(file);
-    return calling(
-        invoker -> {
-          KeyValueStore store = new KeyValueStore(invoker);
-          return load(
-              source,
-              file,
-              record -> {
-                List<String> pair =
-                    source == BulkLoad.Source.CSV ? record : List.of(record.get(0).split("\t", 2));
-                if (pair.size() != 2) {
-                  throw new IllegalArgumentException(
-                      "expected a key and a value, separated by a "
-                          + (source == BulkLoad.Source.CSV ? "comma" : "tab")
-                          + ", but found "
-                          + pair.size()
-                          + (pair.size() == 1 ? " field" : " fields"));
-                }
-                return List.of(
-                    () -> store.putAsync(Text.bytes(pair.get(0)), Text.bytes(pair.get(1))));
-              });
-        });
+    try (RecordFile input = new RecordFile(file, options)) {
+      return calling(
+          invoker -> {
+            KeyValueStore store = new KeyValueStore(invoker);
+            return load(
+                input,
+                input.check(
+                    options.format(file),
+                    new KvRecords(options.isFormatGiven()),
+                    maxCommandBytes(invoker)),
+                pair -> List.of(() -> store.putAsync(pair.key(), pair.value())));
+          });
+    }
+  }
+
+  @Command(
+      name = "export",
+      description = {
+        "Write all keys and values to a file that 'load' reads.",
+        "Only JSON Lines holds bytes that are not text. Concurrent writes may be included in part."
+      },
+      mixinStandardHelpOptions = true)
+  int export(@Mixin ExportOptions options) throws IOException, InterruptedException {
+    return export(
+        options,
+        new KvRecords(true),
+        (invoker, out) -> KvRecords.export(new KeyValueStore(invoker), out));
+  }
+
+  @Command(
+      name = "quota",
+      description = {
+        "Print the size of the state and its quota, or set the quota.",
+        "Writes that would take the state above the quota are refused; reads and deletes go on."
+      },
+      mixinStandardHelpOptions = true)
+  int quota(@Mixin QuotaOptions options) throws IOException, InterruptedException {
+    return quota(options, invoker -> new KeyValueStore(invoker).quota());
   }
 }

@@ -5,9 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -256,49 +255,73 @@ final class MapCommand extends ServiceCommand {
       name = "load",
       description = {
         "Append the lines of a file to tables.",
-        "FILE.csv has the name of a table and one or more entries on each line, separated by"
-            + " commas; fields with commas or line breaks in double quotes. Each line of any other"
-            + " file is an entry of the table that --table names. Stops at the first line that"
-            + " fails."
+        "FILE.csv and FILE.tsv have the name of a table and one or more entries in each row."
+            + " FILE.jsonl has objects with \"table\" and \"entry\" or \"entries\". Each line of any"
+            + " other file is an entry of the table that --table names. The whole file is checked"
+            + " before anything is written."
       },
       mixinStandardHelpOptions = true)
   int load(
-      @Parameters(paramLabel = "FILE", description = "The file, in UTF-8.") Path file,
+      @Parameters(paramLabel = "FILE", description = "The file.") Path file,
       @Option(
               names = "--table",
               paramLabel = "TABLE",
               description = "Where lines go (default: the table that is named as the file is).")
-          String table)
+          String table,
+      @Mixin LoadOptions options)
       throws IOException, InterruptedException {
-    BulkLoad.Source source = BulkLoad.Source.of(file);
-    if (source == BulkLoad.Source.CSV && table != null) {
-      throw bad("--table is for lines; a CSV file names the table on each line");
+    try (RecordFile input = new RecordFile(file, options)) {
+      RecordFormat format = format(input, options, table != null);
+      if (format != RecordFormat.LINES && table != null) {
+        throw bad("--table is for lines; a " + format + " file names the table on each line");
+      }
+      MapRecords type =
+          new MapRecords(
+              table != null ? table : file.getFileName().toString().replaceFirst("\\.[^.]*$", ""));
+      return calling(
+          invoker -> {
+            BftMapList map = new BftMapList(invoker);
+            return load(
+                input,
+                input.check(format, type, maxCommandBytes(invoker)),
+                append -> MapRecords.calls(map, append));
+          });
     }
-    String target =
-        table != null ? table : file.getFileName().toString().replaceFirst("\\.[^.]*$", "");
-    return calling(
-        invoker -> {
-          BftMapList map = new BftMapList(invoker);
-          return load(
-              source,
-              file,
-              record ->
-                  source == BulkLoad.Source.CSV
-                      ? appended(map, record)
-                      : List.of(() -> map.putEntryAsync(target, record.get(0))));
-        });
   }
 
-  private static List<Supplier<CompletableFuture<?>>> appended(
-      BftMapList map, List<String> record) {
-    if (record.size() < 2) {
-      throw new IllegalArgumentException(
-          "expected the name of a table and one or more entries, but found 1 field");
+  /** A TSV or JSON file that does not name tables is a file of lines. */
+  private static RecordFormat format(RecordFile input, LoadOptions options, boolean tableGiven)
+      throws IOException {
+    RecordFormat format = options.format(input.name());
+    if (options.isFormatGiven() || format == RecordFormat.CSV || format == RecordFormat.LINES) {
+      return format;
     }
-    List<Supplier<CompletableFuture<?>>> calls = new ArrayList<>();
-    record
-        .subList(1, record.size())
-        .forEach(entry -> calls.add(() -> map.putEntryAsync(record.get(0), entry)));
-    return calls;
+    boolean namesTables = input.start().contains(format == RecordFormat.TSV ? "\t" : "\"table\"");
+    return tableGiven || !namesTables ? RecordFormat.LINES : format;
+  }
+
+  @Command(
+      name = "export",
+      description = {
+        "Write all tables to a file that 'load' reads.",
+        "Only JSON Lines holds empty tables. Concurrent writes may be included in part."
+      },
+      mixinStandardHelpOptions = true)
+  int export(@Mixin ExportOptions options) throws IOException, InterruptedException {
+    return export(
+        options,
+        new MapRecords(""),
+        (invoker, out) -> MapRecords.export(new BftMapList(invoker), out));
+  }
+
+  @Command(
+      name = "quota",
+      description = {
+        "Print the size of the state and its quota, or set the quota.",
+        "Writes that would take the state above the quota are refused; reads and deletes go on."
+      },
+      mixinStandardHelpOptions = true)
+  int quota(@Mixin QuotaOptions options) throws IOException, InterruptedException {
+    return quota(options, invoker -> new BftMapList(invoker).quota());
   }
 }

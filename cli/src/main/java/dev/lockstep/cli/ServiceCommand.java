@@ -1,6 +1,9 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.services.command.QuotaClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -9,7 +12,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -169,11 +175,11 @@ abstract class ServiceCommand implements Callable<Integer> {
   }
 
   /** Loads a file, with a progress bar if somebody watches. */
-  final int load(BulkLoad.Source source, Path file, BulkLoad.Target target)
+  final <T> int load(RecordFile file, RecordFile.Checked<T> checked, BulkLoad.Target<T> target)
       throws IOException, InterruptedException {
-    boolean watched = !json && Shell.isInteractive();
-    PrintWriter bar = watched ? err() : null;
-    BulkLoad.Result result = BulkLoad.run(file, source, target, bar);
+    checked.remarks().forEach(err()::println);
+    err().flush();
+    BulkLoad.Result result = BulkLoad.run(file, checked, target, progressOrNull());
     print(
         String.format(
             Locale.ROOT,
@@ -190,5 +196,65 @@ abstract class ServiceCommand implements Callable<Integer> {
             "per_second",
             result.perSecond()));
     return 0;
+  }
+
+  private PrintWriter progressOrNull() {
+    return !json && Shell.isInteractive() ? err() : null;
+  }
+
+  static int maxCommandBytes(Invoker invoker) {
+    return ((ServiceProxy) invoker).maxOperationBytes();
+  }
+
+  /** Writes the records of a service. */
+  @FunctionalInterface
+  interface Exporter {
+    void export(Invoker invoker, ExportFile out) throws IOException;
+  }
+
+  final int export(ExportOptions options, RecordType<?> type, Exporter exporter)
+      throws IOException, InterruptedException {
+    return calling(
+        invoker -> {
+          long records;
+          try (ExportFile file = new ExportFile(options, type, progressOrNull())) {
+            exporter.export(invoker, file);
+            records = file.commit();
+          }
+          print(
+              "Exported " + records + (records == 1 ? " entry" : " entries") + ".",
+              fields("exported", records, "file", options.file().toString()));
+          return 0;
+        });
+  }
+
+  /** Sets the quota if that is asked for, and prints what the group reports afterwards. */
+  final int quota(QuotaOptions options, Function<Invoker, QuotaClient> clients)
+      throws IOException, InterruptedException {
+    OptionalLong wanted;
+    try {
+      wanted = options.isChange() ? options.bytes() : OptionalLong.empty();
+    } catch (IllegalArgumentException e) {
+      throw bad(e.getMessage());
+    }
+    return calling(
+        invoker -> {
+          if (options.isChange()) {
+            new QuotaChange(ClusterDirectory.open(directory), (ServiceProxy) invoker, clients)
+                .set(wanted, options.allUpgraded(), Duration.ofSeconds(timeoutSeconds));
+          }
+          Optional<QuotaClient.Usage> usage = clients.apply(invoker).usage();
+          Long size = usage.map(QuotaClient.Usage::stateBytes).orElse(null);
+          OptionalLong set = usage.map(QuotaClient.Usage::quotaBytes).orElse(OptionalLong.empty());
+          Long quota = set.isPresent() ? set.getAsLong() : null;
+          print(
+              "State: "
+                  + (size == null ? "unknown" : QuotaOptions.format(size))
+                  + ". Quota: "
+                  + (quota == null ? "none" : QuotaOptions.format(quota))
+                  + ".",
+              fields("state_bytes", size, "quota_bytes", quota));
+          return 0;
+        });
   }
 }

@@ -79,6 +79,10 @@ final class Shell {
   int runAll(InputStream in) throws IOException {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+    lines.mark(1);
+    if (lines.read() != '\uFEFF') {
+      lines.reset();
+    }
     int number = 0;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       number++;
@@ -97,7 +101,9 @@ final class Shell {
 
   /** Runs lines that somebody types, until he ends it. */
   int interact(Path history) throws IOException {
-    try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
+    // Probing the terminal for grapheme clusters would read and discard what was typed ahead.
+    try (Terminal terminal =
+        TerminalBuilder.builder().system(true).graphemeCluster(false).build()) {
       LineReader reader =
           LineReaderBuilder.builder()
               .terminal(terminal)

@@ -65,6 +65,9 @@ final class UpCommand implements Callable<Integer> {
     boolean all =
         new Startup(spec.commandLine().getOut(), timeout, chosen)
             .start(folder.open(), replica -> chosen.get(replica.id()).arguments(replica));
+    if (all) {
+      DefaultQuota.setIfNew(folder.open(), spec.commandLine().getOut());
+    }
     return all ? 0 : NOT_ALL;
   }
 }

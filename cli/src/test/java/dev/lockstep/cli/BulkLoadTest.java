@@ -31,6 +31,16 @@ class BulkLoadTest {
     service.shutdownNow();
   }
 
+  private BulkLoad.Result load(Path file, int failing, PrintWriter bar) throws Exception {
+    try (RecordFile input = new RecordFile(file, new LoadOptions())) {
+      return BulkLoad.run(
+          input,
+          input.check(RecordFormat.LINES, new MapRecords("t"), 1000),
+          record -> List.of(() -> call(failing)),
+          bar);
+    }
+  }
+
   private Path lines(int count) throws Exception {
     return Files.writeString(folder.resolve("file.lines"), "line\n".repeat(count));
   }
@@ -51,14 +61,29 @@ class BulkLoadTest {
   }
 
   @Test
+  void namesTheFirstFailedLineWhicheverFailsFirst() throws Exception {
+    CompletableFuture<?> first = new CompletableFuture<>();
+    BulkLoad.Target<MapRecords.Append> target =
+        record ->
+            calls.incrementAndGet() == 1
+                ? List.of(() -> first)
+                : List.of(
+                    () -> CompletableFuture.failedFuture(new IllegalStateException("second")),
+                    () -> {
+                      first.completeExceptionally(new IllegalStateException("first"));
+                      return first;
+                    });
+    try (RecordFile input = new RecordFile(lines(2), new LoadOptions())) {
+      var checked = input.check(RecordFormat.LINES, new MapRecords("t"), 1000);
+      assertThatThrownBy(() -> BulkLoad.run(input, checked, target, null))
+          .hasMessageContaining("line 1: first");
+    }
+  }
+
+  @Test
   void keepsManyCallsUnderWayButNotAll() throws Exception {
     StringWriter bar = new StringWriter();
-    BulkLoad.Result result =
-        BulkLoad.run(
-            lines(20_000),
-            BulkLoad.Source.LINES,
-            record -> List.of(() -> call(Integer.MAX_VALUE)),
-            new PrintWriter(bar));
+    BulkLoad.Result result = load(lines(20_000), Integer.MAX_VALUE, new PrintWriter(bar));
     assertThat(result.loaded()).isEqualTo(20_000);
     assertThat(mostUnderWay.get()).isBetween(2, 256);
     assertThat(bar.toString())
@@ -68,10 +93,7 @@ class BulkLoadTest {
   @Test
   void stopsAtTheFirstFailure() throws Exception {
     Path file = lines(20_000);
-    assertThatThrownBy(
-            () ->
-                BulkLoad.run(
-                    file, BulkLoad.Source.LINES, record -> List.of(() -> call(1000)), null))
+    assertThatThrownBy(() -> load(file, 1000, null))
         .isInstanceOf(CommandFailure.class)
         .hasMessage(
             file

@@ -186,12 +186,23 @@ class ServiceCommandTest {
     String pairs = file("bad.csv", "a,b\nc\n").toString();
     assertFails(kv("load", pairs), 2, pairs + ": Line 2: expected a key and a value");
     String open = file("open.csv", "a,\"b\nc\n").toString();
-    assertFails(kv("load", open), 2, "Line 1 has a quote that is never closed.");
+    assertFails(kv("load", open), 2, "Line 1: a quote is never closed.");
     String large = file("large.lines", "ok\tfine\n" + "k".repeat(9000) + "\tv\n").toString();
     assertFails(kv("load", large), 1, large + ", line 2: ");
     Path binary = Files.write(folder.resolve("binary.lines"), new byte[] {'a', '\t', -1, '\n'});
     assertFails(kv("load", binary.toString()), 2, "is not UTF-8");
     assertFails(map("load", pairs, "--table", "t"), 2, "--table is for lines");
+    assertFails(kv("get", "ok"), 1, "There is no key 'ok'.");
+    assertFails(kv("get", "a"), 1, "There is no key 'a'.");
+  }
+
+  @Test
+  void aValueThatIsTooLargeIsRefusedWithItsSizeAndTheLimit() throws IOException {
+    String value = "v".repeat(150_000);
+    assertFails(kv("put", "k", value), 1, "150011 bytes, and limits.request-bytes is 100000");
+    String file = file("large.csv", "k," + value).toString();
+    assertFails(kv("load", file), 1, "150001 bytes, but limits.request-bytes allows at most 99990");
+    assertThat(kv("load", file("fits.csv", "k," + "v".repeat(99_989)).toString()).code).isZero();
   }
 
   private record ShellRun(int code, String out, String err) {}
@@ -219,6 +230,13 @@ class ServiceCommandTest {
         .contains("entries  Print the entries of a table")
         .contains("exit     Leave");
     assertThat(shell("help add", false).out).contains("TABLE ENTRY");
+  }
+
+  @Test
+  void aShellSkipsAByteOrderMarkAndForgetsOptions() throws IOException {
+    Path rows = file("rows.csv", "again,1\nagain,2\n");
+    String script = "\uFEFFload " + rows + " --header\nload " + rows + "\nget again\n";
+    assertThat(shell(script, false).out).endsWith("\n2\n1\n2\n");
   }
 
   @Test

@@ -24,6 +24,7 @@ final class Call extends Invocation {
   final Caller session;
   final ReplyListener listener;
   final CompletableFuture<byte[]> future = new CompletableFuture<>();
+  private final int operationBytes;
 
   /** What became of it, from its end in the core until its caller is told. */
   private ClientResult.Status status;
@@ -47,6 +48,7 @@ final class Call extends Invocation {
         System.nanoTime() / 1000 + Math.min(session.timeoutMicros(), Long.MAX_VALUE / 2));
     this.session = session;
     this.listener = listener;
+    operationBytes = operation.length;
   }
 
   /** For the core; null to compare digests. */
@@ -138,12 +140,19 @@ final class Call extends Invocation {
       case BUSY ->
           new InvocationException(
               Outcome.BUSY, "too much is in flight; the operation was not sent");
-      case REFUSED ->
-          new InvocationException(
-              Outcome.REFUSED,
-              "the operation is larger than the group allows, or its replicas refuse it");
+      case REFUSED -> new InvocationException(Outcome.REFUSED, refusal());
       case EXECUTED -> throw new IllegalArgumentException("an executed call has not failed");
     };
+  }
+
+  private String refusal() {
+    int limit = session.proxy().maxOperationBytes();
+    return operationBytes <= limit
+        ? "the replicas refuse the operation"
+        : "the operation is larger than the group allows: it has "
+            + operationBytes
+            + " bytes, and limits.request-bytes is "
+            + limit;
   }
 
   private static InvocationException failure(

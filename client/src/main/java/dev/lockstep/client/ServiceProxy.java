@@ -194,6 +194,11 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     return id;
   }
 
+  /** The longest operation that the group accepts: {@code limits.request-bytes}. */
+  public int maxOperationBytes() {
+    return loop().group().view().limits().requestBytes();
+  }
+
   /** What its connections came to. */
   public NetworkCounters networkCounters() {
     return networkCounters;

@@ -1,0 +1,160 @@
+package dev.lockstep.cli;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.commons.csv.CSVException;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+import org.apache.commons.csv.QuoteMode;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads CSV and TSV. Skips blank rows, the line {@code sep=X} and a header.
+ *
+ * @param header whether the first row is a header; null to go by its column names
+ * @param trim whether to remove spaces around fields; null to refuse a file that seems to need it
+ */
+@NullMarked
+record DelimitedReader<T>(
+    RecordType<T> type, char delimiter, @Nullable Boolean header, @Nullable Boolean trim)
+    implements RecordReader<T> {
+  private static final Pattern SEP_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t]*(?:\\R|\\z)");
+
+  /** The delimiter that the first line declares, as Excel understands it. */
+  static @Nullable Character declaredDelimiter(String start) {
+    Matcher line = SEP_LINE.matcher(start);
+    return line.lookingAt() && line.group(1).charAt(0) != '"' ? line.group(1).charAt(0) : null;
+  }
+
+  String delimiterName() {
+    return switch (delimiter) {
+      case ',' -> "comma";
+      case ';' -> "semicolon";
+      case '\t' -> "tab";
+      default -> "'" + delimiter + "'";
+    };
+  }
+
+  @Override
+  public List<String> read(InputText text, RecordType.Sink<T> sink)
+      throws IOException, InterruptedException {
+    Matcher sepLine = SEP_LINE.matcher(text.start());
+    long skippedLines = sepLine.lookingAt() && text.skip(sepLine.end()) > 0 ? 1 : 0;
+    // With these settings an empty cell is null unless it is quoted.
+    CSVParser parser =
+        CSVFormat.RFC4180
+            .builder()
+            .setDelimiter(delimiter)
+            .setIgnoreSurroundingSpaces(Boolean.TRUE.equals(trim))
+            .setQuoteMode(QuoteMode.ALL_NON_NULL)
+            .get()
+            .parse(text);
+    Iterator<CSVRecord> rows = parser.iterator();
+    List<String> remarks = new ArrayList<>();
+    boolean first = true;
+    boolean spaced = trim == null;
+    long lastLine = 0;
+    while (true) {
+      long line = skippedLines + parser.getCurrentLineNumber() + 1;
+      text.beginRecord(line);
+      if (!hasNext(rows, line)) {
+        if (spaced && !first) {
+          throw new BadRecordException(
+              lastLine,
+              "this and all other rows have a space after the "
+                  + delimiterName()
+                  + "; give --trim to remove spaces around fields, or --no-trim to keep them");
+        }
+        return remarks;
+      }
+      List<String> cells = cells(rows.next());
+      for (String cell : cells) {
+        text.check(line, cell);
+      }
+      if (cells.stream().allMatch(String::isBlank)) {
+        continue;
+      }
+      boolean isFirst = first;
+      first = false;
+      spaced &= cells.size() > 1 && cells.get(1).startsWith(" ");
+      lastLine = line;
+      if (header == null && isHeader(type, cells)) {
+        checkHeader(line, cells, isFirst);
+        remarks.add("Line " + line + " was skipped as a header (--no-header loads it).");
+      } else if (!(isFirst && Boolean.TRUE.equals(header))
+          && !sink.accept(line, record(line, cells))) {
+        return remarks;
+      }
+    }
+  }
+
+  static boolean isHeader(RecordType<?> type, List<String> cells) {
+    return cells.stream().allMatch(cell -> cell.length() < 100) && type.isHeader(names(cells));
+  }
+
+  private static List<String> names(List<String> cells) {
+    return cells.stream()
+        .map(cell -> cell.replace("\uFEFF", "").strip().toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  private void checkHeader(long line, List<String> cells, boolean isFirst)
+      throws BadRecordException {
+    if (!isFirst) {
+      throw new BadRecordException(
+          line,
+          "this looks like a header, but other rows come before it; remove them or it, or give"
+              + " --header or --no-header to load this row as data");
+    }
+    if (!names(cells).get(0).equals(type.header().get(0))) {
+      throw new BadRecordException(
+          line, "the columns must be in the order " + String.join(", ", type.header()));
+    }
+    record(line, cells);
+  }
+
+  private T record(long line, List<String> cells) throws BadRecordException {
+    try {
+      return type.fromRow(cells, delimiterName());
+    } catch (IllegalArgumentException e) {
+      throw new BadRecordException(line, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static boolean hasNext(Iterator<CSVRecord> rows, long line) throws IOException {
+    try {
+      return rows.hasNext();
+    } catch (UncheckedIOException e) {
+      if (!(e.getCause() instanceof CSVException syntax)) {
+        throw Objects.requireNonNull(e.getCause());
+      }
+      throw new BadRecordException(
+          line,
+          String.valueOf(syntax.getMessage()).contains("EOF")
+              ? "a quote is never closed"
+              : "text follows a closing quote; a quote inside a quoted field must be doubled");
+    }
+  }
+
+  /** Spreadsheets pad short rows with empty cells up to the width of the longest row. */
+  private static List<String> cells(CSVRecord row) {
+    int size = row.size();
+    while (size > 2 && row.get(size - 1) == null) {
+      size--;
+    }
+    List<String> cells = new ArrayList<>(size);
+    for (int i = 0; i < size; i++) {
+      cells.add(Objects.requireNonNullElse(row.get(i), ""));
+    }
+    return cells;
+  }
+}

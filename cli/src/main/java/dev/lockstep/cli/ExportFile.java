@@ -1,0 +1,132 @@
+package dev.lockstep.cli;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import org.apache.commons.csv.CSVFormat;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The output of {@code export}. The file appears under its name only when it is complete. */
+@NullMarked
+final class ExportFile implements AutoCloseable {
+  private final ObjectMapper json = new ObjectMapper();
+  private final ExportOptions options;
+  private final RecordType<?> type;
+  private final CSVFormat delimited;
+  private final Path temporary;
+  private final Writer out;
+  private final @Nullable PrintWriter terminal;
+  private @Nullable ProgressBar progress;
+  private long steps;
+  private long records;
+
+  /** Draws a progress bar on the terminal, if there is one. */
+  ExportFile(ExportOptions options, RecordType<?> type, @Nullable PrintWriter terminal)
+      throws IOException {
+    Path file = options.file();
+    Path folder = file.toAbsolutePath().getParent();
+    if (options.format() == RecordFormat.LINES) {
+      throw new IOException(
+          file + ": the name must end in .jsonl, .csv or .tsv, or --format must be one of these");
+    } else if (folder == null || !Files.isDirectory(folder)) {
+      throw new IOException("There is no folder " + folder);
+    } else if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
+      throw new IOException(file + " is not a regular file");
+    } else if (Files.exists(file) && !options.force()) {
+      throw new IOException(file + " exists already; --force replaces it");
+    }
+    this.options = options;
+    this.type = type;
+    this.terminal = terminal;
+    delimited =
+        CSVFormat.RFC4180
+            .builder()
+            .setDelimiter(options.format() == RecordFormat.TSV ? '\t' : ',')
+            .get();
+    temporary = Files.createTempFile(folder, ".export-", ".tmp");
+    temporary.toFile().deleteOnExit();
+    out = Files.newBufferedWriter(temporary);
+    if (options.format() != RecordFormat.JSONL) {
+      delimited.printRecord(out, type.header().toArray());
+    }
+  }
+
+  /** The work has this many steps, each of which ends with {@link #advance}. */
+  void expect(long total) {
+    progress = terminal == null ? null : new ProgressBar(terminal, total);
+  }
+
+  void advance() {
+    steps++;
+    if (progress != null) {
+      progress.update(steps, records);
+    }
+  }
+
+  /** Writes a record, given as its JSON fields. */
+  void write(Map<String, Object> fields) throws IOException {
+    if (options.format() == RecordFormat.JSONL) {
+      out.write(json.writeValueAsString(fields));
+      out.write('\n');
+    } else {
+      delimited.printRecord(out, row(fields).toArray());
+    }
+    records++;
+  }
+
+  /** Refuses what {@code load} would not read back from a row. */
+  private List<String> row(Map<String, Object> fields) {
+    List<String> cells = fields.values().stream().map(String::valueOf).toList();
+    String obstacle;
+    if (!fields.keySet().containsAll(type.header())) {
+      obstacle = fields.containsKey("entries") ? "is an empty table" : "is not text";
+    } else if (cells.stream().allMatch(String::isBlank)) {
+      obstacle = "would be a blank row";
+    } else if (DelimitedReader.isHeader(type, cells)) {
+      obstacle = "would be taken for a header";
+    } else {
+      return cells;
+    }
+    throw new CommandFailure(
+        "The record '"
+            + Text.printable(cells.get(0))
+            + "' "
+            + obstacle
+            + ", so it cannot be exported as "
+            + options.format()
+            + "; export to a .jsonl file instead");
+  }
+
+  /** Gives the file its name, and returns the number of records. */
+  long commit() throws IOException {
+    out.close();
+    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+      written.force(true);
+    }
+    if (options.force()) {
+      Files.move(temporary, options.file(), StandardCopyOption.ATOMIC_MOVE);
+    } else {
+      Files.move(temporary, options.file());
+    }
+    return records;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (progress != null) {
+      progress.end(steps, records);
+    }
+    try (out) {
+      Files.deleteIfExists(temporary);
+    }
+  }
+}

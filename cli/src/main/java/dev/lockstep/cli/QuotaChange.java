@@ -1,0 +1,132 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.api.InvocationTimeoutException;
+import dev.lockstep.api.Invoker;
+import dev.lockstep.client.GroupManager;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ManagerApprovals;
+import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.services.command.QuotaClient;
+import dev.lockstep.services.command.Status;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** Sets the state quota of a group with the manager's key in its folder. */
+@NullMarked
+final class QuotaChange {
+  private static final long RETRY_MILLIS = 200;
+
+  private final ClusterDirectory directory;
+  private final ServiceProxy proxy;
+  private final Function<Invoker, QuotaClient> clients;
+
+  QuotaChange(
+      ClusterDirectory directory, ServiceProxy proxy, Function<Invoker, QuotaClient> clients) {
+    this.directory = directory;
+    this.proxy = proxy;
+    this.clients = clients;
+  }
+
+  /**
+   * Sets or removes the quota.
+   *
+   * @param allUpgraded the operator's word that no replica is older than quotas
+   * @param patience how long to wait for all members to confirm that
+   */
+  void set(OptionalLong bytes, boolean allUpgraded, Duration patience)
+      throws IOException, InterruptedException {
+    ManagerApprovals approvals = new ManagerApprovals(directory.cluster());
+    List<ManagerKey> keys = directory.managerKeys();
+    if (!approvals.areEnough(keys)) {
+      throw new IOException(
+          "Only the managers in cluster.yaml may set the quota, and their key is not in "
+              + directory.path().resolve("manager"));
+    }
+    QuotaClient client = clients.apply(proxy);
+    long serial = client.usage().map(QuotaClient.Usage::serial).orElse(0L);
+    if (serial == 0 && bytes.isEmpty()) {
+      return;
+    } else if (serial == 0 && !allUpgraded) {
+      requireSupportEverywhere(patience);
+    }
+    if (!client.set(serial, bytes, statement -> approvals.approve(statement, keys))) {
+      throw new CommandFailure(
+          "The group refused the quota: it was changed at the same time, or the replicas run a"
+              + " release without quotas");
+    }
+  }
+
+  private void requireSupportEverywhere(Duration patience) throws InterruptedException {
+    // The read before this call has brought the proxy to the current view.
+    View view = new GroupManager(directory.cluster(), proxy, List.of()).view();
+    String advice =
+        " A replica of an older release would diverge. If all replicas are upgraded, give"
+            + " --all-upgraded.";
+    if (!view.learners().isEmpty()) {
+      throw new CommandFailure("Learners cannot be asked whether they support quotas." + advice);
+    }
+    // A read is ordered, and so tells nothing, if a member is slow or not connected yet.
+    long deadline = System.nanoTime() + patience.toNanos();
+    while (!allMembersAnswer(view.size())) {
+      if (System.nanoTime() - deadline >= 0) {
+        throw new CommandFailure("Not every member confirmed that it supports quotas." + advice);
+      }
+      Thread.sleep(RETRY_MILLIS);
+    }
+  }
+
+  private boolean allMembersAnswer(int members) {
+    try {
+      return clients.apply(new AllMembers(proxy, members)).usage().isPresent();
+    } catch (InvocationTimeoutException e) {
+      return false;
+    }
+  }
+
+  /** Makes a read succeed only if it succeeds at every member, whatever each of them answers. */
+  private record AllMembers(ServiceProxy proxy, int members) implements Invoker {
+    /** The format byte and the status byte. */
+    private static final int HEAD_BYTES = 2;
+
+    @Override
+    public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
+      return proxy.invokeUnorderedAsync(
+          operation,
+          (one, other) -> Arrays.equals(one, 0, HEAD_BYTES, other, 0, HEAD_BYTES),
+          replies -> {
+            if (replies.get(0)[1] == Status.OK.ordinal() && replies.size() < members) {
+              throw new IllegalStateException("more members have to answer");
+            }
+            return replies.get(0);
+          });
+    }
+
+    @Override
+    public byte[] invokeUnordered(byte[] operation) {
+      try {
+        return invokeUnorderedAsync(operation).join();
+      } catch (CompletionException e) {
+        throw e.getCause() instanceof RuntimeException cause ? cause : e;
+      }
+    }
+
+    @Override
+    public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
+      return proxy.invokeOrderedAsync(operation);
+    }
+
+    @Override
+    public byte[] invokeOrdered(byte[] operation) {
+      return proxy.invokeOrdered(operation);
+    }
+  }
+}
