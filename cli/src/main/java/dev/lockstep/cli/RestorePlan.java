@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Hosts;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
@@ -15,6 +16,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -157,7 +159,7 @@ final class RestorePlan {
     if (!begun) {
       ViewChange group = ViewChange.of(today());
       List<Integer> leaders = new ArrayList<>(today().leaderOrder());
-      for (Map.Entry<Integer, String> each : lost.entrySet()) {
+      for (Map.Entry<Integer, String> each : withValidHosts(lost).entrySet()) {
         View.Member old = today().anyOrNull(each.getKey());
         View.Member made = make(old, each.getValue(), durability);
         group = group.without(old.replica());
@@ -179,6 +181,16 @@ final class RestorePlan {
     target = ClusterDirectory.open(target.path());
     target.views().replace(ViewProofs.of(target.cluster()).extend(backup.views().chain()).chain());
     return target;
+  }
+
+  private static Map<Integer, String> withValidHosts(Map<Integer, String> lost) throws IOException {
+    Map<Integer, String> checked = new LinkedHashMap<>(lost);
+    try {
+      checked.replaceAll((id, host) -> host.isEmpty() ? host : Hosts.parse(host));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("--replace: " + e.getMessage(), e);
+    }
+    return checked;
   }
 
   private View view(ViewChange group, List<Integer> leaders) {

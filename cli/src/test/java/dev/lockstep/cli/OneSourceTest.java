@@ -49,6 +49,19 @@ class OneSourceTest {
   }
 
   @Test
+  @Tag("slow")
+  void theHostOfASuccessorIsCheckedBeforeARestoreChangesAnything() {
+    group.init("--replicas 1");
+    group.ok("up @g --service kv");
+    group.ok("kv @g put a 1");
+    group.ok("down @g");
+    group.ok("backup @g/replica-0 @b");
+    assertThat(group.refused("restore @b @g --replace 0=a:7000 --forget-later-decisions"))
+        .contains("'a:7000'");
+    assertThat(group.path("g/replica-1")).doesNotExist();
+  }
+
+  @Test
   void hostsAreTakenAsPeopleWriteThem() throws IOException {
     String hosts = "[::1], b.example.,fe80::1%eth0 ,my_host";
     assertThat(Commands.run("init", group.path("g").toString(), "--host-list", hosts).err())
