@@ -459,8 +459,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Sends a greeting; the future is done when it has been written to the socket. */
-  ChannelFuture greet(Greeting greeting) {
-    byte[] bytes = greeting.encode();
+  ChannelFuture greet(Greeting greeting, int version) {
+    byte[] bytes = greeting.encode(version);
     ByteBuf frame = channel.alloc().buffer(Frames.HEADER_BYTES + bytes.length);
     frame.writeInt(bytes.length).writeBytes(bytes);
     pending += frame.readableBytes();

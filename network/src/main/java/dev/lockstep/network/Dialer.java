@@ -1,5 +1,6 @@
 package dev.lockstep.network;
 
+import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.network.NetworkCounters.Event;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
@@ -54,13 +55,23 @@ final class Dialer {
   private final Setup setup;
   private final Endpoint endpoint;
   private final Listener listener;
+  private final WireVersions versions;
   private int failures;
   private int attempts;
   private boolean closed;
   private Future<?> pause;
   private Channel current;
 
+  /** The version of the next hello: the newest, except directly after that was refused. */
+  private int offer;
+
   Dialer(Setup setup, Endpoint endpoint, Listener listener) {
+    this(setup, endpoint, listener, WireVersions.SUPPORTED);
+  }
+
+  Dialer(Setup setup, Endpoint endpoint, Listener listener, WireVersions versions) {
+    this.versions = versions;
+    offer = versions.newest();
     this.setup = setup;
     this.endpoint = endpoint;
     this.listener = listener;
@@ -171,6 +182,7 @@ final class Dialer {
     private final Channel channel;
     private final Connection connection;
     private final SslHandler ssl;
+    private final int version;
     private Future<?> deadline;
     private boolean counted;
     private boolean dialled;
@@ -178,6 +190,8 @@ final class Dialer {
 
     Attempt(Channel channel) {
       this.channel = channel;
+      version = offer;
+      offer = versions.newest();
       this.ssl = setup.tls == null ? null : setup.tls.handler(channel);
       this.connection =
           new Connection(setup.owner, channel, setup.limits, setup.counters, setup.held, this);
@@ -193,7 +207,7 @@ final class Dialer {
       if (closed) {
         channel.close();
       } else if (ssl == null) {
-        connection.greet(setup.hello.get());
+        connection.greet(setup.hello.get(), version);
       }
     }
 
@@ -212,7 +226,7 @@ final class Dialer {
     @Override
     public void onTls(Throwable failure) {
       if (failure == null) {
-        connection.greet(setup.hello.get());
+        connection.greet(setup.hello.get(), version);
       } else if (Tls.isWrongCertificate(failure)) {
         end(Event.WRONG_CERTIFICATE, "showed a certificate that we do not trust");
       } else {
@@ -225,13 +239,18 @@ final class Dialer {
       Greeting answer;
       int certified;
       try {
-        answer = Greeting.decode(payload);
+        answer = Greeting.decode(payload, versions);
         certified = ssl == null ? endpoint.replica() : setup.trust.replicaOf(Tls.peerKey(ssl));
       } catch (DecodeException | SSLException e) {
         end(Event.BAD_GREETING, "sent no proper greeting: " + e.getMessage());
         return;
       }
-      if (answer instanceof Greeting.Refusal refusal) {
+      int answered = Greeting.version(payload);
+      if (answer.equals(new Greeting.Refusal(Greeting.Reason.VERSION)) && answered < version) {
+        offer = answered;
+        counted = true;
+        connection.close();
+      } else if (answer instanceof Greeting.Refusal refusal) {
         end(
             Event.REFUSED_BY_OTHER,
             refusal.reason().text()
@@ -239,7 +258,9 @@ final class Dialer {
                     ? ""
                     : ": " + setup.group.compare(refusal.configurationOrNull())));
       } else if (answer instanceof Greeting.OtherVersion other) {
-        end(Event.HELLO_REFUSED, "speaks version " + other.version() + " of the wire format");
+        end(Event.HELLO_REFUSED, versions.mismatch(other.version()));
+      } else if (answered != version) {
+        end(Event.HELLO_REFUSED, "answered a hello of version " + version + " in " + answered);
       } else if (!(answer instanceof Greeting.ReplicaHello hello)) {
         end(Event.HELLO_REFUSED, "is a client");
       } else if (setup.group.refuse(hello.group()) != null) {
@@ -280,7 +301,11 @@ final class Dialer {
             endpoint,
             "hung up instead of answering our hello; does it trust our certificate?");
       }
-      again();
+      if (offer < version) {
+        resolve();
+      } else {
+        again();
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.network;
 
+import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.network.NetworkCounters.Event;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
@@ -64,6 +65,7 @@ final class Doorman {
   private final String owner;
   private final AtomicLong held;
   private final Judge judge;
+  private final WireVersions versions;
   private final Admission<Channel> strangers;
   private volatile Channel server;
   private volatile boolean closed;
@@ -82,6 +84,20 @@ final class Doorman {
       String owner,
       AtomicLong held,
       Judge judge) {
+    this(loops, tls, limits, counters, complaints, owner, held, judge, WireVersions.SUPPORTED);
+  }
+
+  Doorman(
+      EventLoopGroup loops,
+      Tls tls,
+      NetworkLimits limits,
+      NetworkCounters counters,
+      Complaints complaints,
+      String owner,
+      AtomicLong held,
+      Judge judge,
+      WireVersions versions) {
+    this.versions = versions;
     this.loops = loops;
     this.tls = tls;
     this.limits = limits;
@@ -240,7 +256,7 @@ final class Doorman {
       Greeting hello;
       Greeting.Reason reason;
       try {
-        hello = Greeting.decode(payload);
+        hello = Greeting.decode(payload, versions);
         reason =
             hello instanceof Greeting.OtherVersion
                 ? Greeting.Reason.VERSION
@@ -249,6 +265,8 @@ final class Doorman {
         end(Event.BAD_GREETING, "sent no proper greeting: " + e.getMessage());
         return;
       }
+      int version =
+          hello instanceof Greeting.OtherVersion ? versions.newest() : Greeting.version(payload);
       if (reason != null) {
         counted = true;
         complaints.count(
@@ -257,14 +275,15 @@ final class Doorman {
             channel.remoteAddress(),
             "was refused: "
                 + reason
-                + (reason == Greeting.Reason.CONFIGURATION ? ": " + difference(hello) : ""));
+                + (reason == Greeting.Reason.CONFIGURATION ? ": " + difference(hello) : "")
+                + (hello instanceof Greeting.OtherVersion other ? ": it offers version " + other.version() + " of the wire format, and our newest is " + version : ""));
         // The other end closes when it has read that; until then, or the deadline, we keep still.
         // If
         // we closed at once, what it has sent meanwhile could make TCP throw the refusal away.
         connection.greet(
             reason == Greeting.Reason.CONFIGURATION
                 ? new Greeting.Refusal(reason, judge.group().configuration())
-                : new Greeting.Refusal(reason));
+                : new Greeting.Refusal(reason), version);
         return;
       }
       deadline.cancel(false);
@@ -272,7 +291,7 @@ final class Doorman {
       accepted = hello;
       connection.pause();
       connection
-          .greet(judge.hello())
+          .greet(judge.hello(), version)
           .addListener(
               future -> {
                 if (future.isSuccess() && !connection.isClosed()) {

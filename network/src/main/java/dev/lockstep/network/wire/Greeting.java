@@ -19,7 +19,7 @@ public sealed interface Greeting {
   /** "LKST". */
   int MAGIC = 0x4c4b5354;
 
-  /** The version of everything that goes over a connection: frames, greetings, messages. */
+  /** The newest version of everything that goes over a connection: frames, greetings, messages. */
   int VERSION = 6;
 
   /** Most bytes of a greeting, in any version. */
@@ -89,18 +89,23 @@ public sealed interface Greeting {
     }
   }
 
-  /** The canonical bytes. */
+  /** The canonical bytes in the newest version. */
   default byte[] encode() {
+    return encode(VERSION);
+  }
+
+  /** The canonical bytes in one of the supported versions. */
+  default byte[] encode(int version) {
     Encoder out = new Encoder(MOST_BYTES).i32(MAGIC);
     if (this instanceof ReplicaHello hello) {
-      out.u8(VERSION).u8(Kind.REPLICA.ordinal()).digest(hello.group.cluster());
+      out.u8(version).u8(Kind.REPLICA.ordinal()).digest(hello.group.cluster());
       out.digest(hello.group.configuration()).i32(hello.view).i32(hello.replica);
     } else if (this instanceof ClientHello hello) {
-      out.u8(VERSION).u8(Kind.CLIENT.ordinal()).digest(hello.group.cluster());
+      out.u8(version).u8(Kind.CLIENT.ordinal()).digest(hello.group.cluster());
       out.digest(hello.group.configuration()).i32(hello.view);
       out.i64(hello.client.high()).i64(hello.client.low());
     } else if (this instanceof Refusal refusal) {
-      out.u8(VERSION).u8(Kind.REFUSAL.ordinal()).u8(refusal.reason.ordinal());
+      out.u8(version).u8(Kind.REFUSAL.ordinal()).u8(refusal.reason.ordinal());
       if (refusal.configurationOrNull != null) {
         out.digest(refusal.configurationOrNull);
       }
@@ -117,6 +122,16 @@ public sealed interface Greeting {
    *     the beginning is judged
    */
   static Greeting decode(byte[] bytes) throws DecodeException {
+    return decode(bytes, WireVersions.SUPPORTED);
+  }
+
+  /** The version of bytes that {@link #decode} accepted. */
+  static int version(byte[] bytes) {
+    return bytes[Integer.BYTES] & 0xff;
+  }
+
+  /** Reads a greeting; one that has none of these versions is an {@link OtherVersion}. */
+  static Greeting decode(byte[] bytes, WireVersions versions) throws DecodeException {
     Decoder in = new Decoder(bytes, CodecLimits.DEFAULTS);
     if (bytes.length > MOST_BYTES) {
       throw in.refuse("a greeting of " + bytes.length + " bytes");
@@ -125,7 +140,7 @@ public sealed interface Greeting {
       throw in.refuse("not a greeting");
     }
     int version = in.u8();
-    if (version != VERSION) {
+    if (!versions.contains(version)) {
       return new OtherVersion(version);
     }
     Greeting greeting =

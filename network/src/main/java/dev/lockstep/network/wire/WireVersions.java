@@ -1,0 +1,26 @@
+package dev.lockstep.network.wire;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The versions of the wire format that one end speaks. A dialer offers its newest one. If that is
+ * refused, it dials again in the version of the refusal, which is the other end's newest.
+ */
+@NullMarked
+public record WireVersions(int oldest, int newest) {
+  /** This release's versions. The oldest stays 6 for as long as release 1e4b0723 is supported. */
+  public static final WireVersions SUPPORTED = new WireVersions(6, Greeting.VERSION);
+
+  public boolean contains(int version) {
+    return version >= oldest && version <= newest;
+  }
+
+  /** A predicate for a sentence about another end whose version is not among these. */
+  public String mismatch(int theirs) {
+    return "speaks version "
+        + theirs
+        + " of the wire format, and we speak "
+        + (oldest == newest ? "version " + newest : "versions " + oldest + " to " + newest)
+        + (theirs < oldest ? "; upgrade it" : "; upgrade this program");
+  }
+}
