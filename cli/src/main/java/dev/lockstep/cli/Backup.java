@@ -40,7 +40,7 @@ record Backup(Path path, ClusterConfig cluster, ProvenViews views, long instance
     ClusterConfig cluster = ClusterDirectory.open(path).cluster();
     ProvenViews views = ViewProofs.of(cluster);
     LogVerifier.Report report =
-        LogVerifier.verify(path.resolve(STATE), cluster.configurationDigest(), views);
+        LogVerifier.verify(path.resolve(STATE), cluster.storageDigest(), views);
     if (!report.isInOrder()) {
       throw new IOException(path + " is not in order: " + String.join("; ", report.problems()));
     }

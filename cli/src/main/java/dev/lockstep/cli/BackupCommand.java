@@ -56,7 +56,7 @@ final class BackupCommand implements Callable<Integer> {
     StateCopy.Result made;
     try {
       made =
-          new StateCopy(data, cluster.configurationDigest(), LogCommand.views(replica))
+          new StateCopy(data, cluster.storageDigest(), LogCommand.views(replica))
               .to(target.resolve(Backup.STATE), replica.settings().id());
       Files.writeString(
           target.resolve(Backup.FORMAT),

@@ -250,8 +250,7 @@ final class LogCommand implements Callable<Integer> {
 
   private int verify(ReplicaDirectory replica, Path data) throws IOException {
     ProvenViews views = views(replica);
-    LogVerifier.Report report =
-        LogVerifier.verify(data, replica.cluster().configurationDigest(), views);
+    LogVerifier.Report report = LogVerifier.verify(data, replica.cluster().storageDigest(), views);
     if (json) {
       Map<String, Object> all = new LinkedHashMap<>();
       all.put("inOrder", report.isInOrder());

@@ -166,7 +166,7 @@ final class RestoreCommand implements Callable<Integer> {
     StateCopy.Result made =
         new StateCopy(
                 backup.resolve(Backup.STATE),
-                replica.cluster().configurationDigest(),
+                replica.cluster().storageDigest(),
                 LogCommand.views(replica))
             .to(data, id);
     BackupCommand.print(out, false, made, "Restored replica " + id);

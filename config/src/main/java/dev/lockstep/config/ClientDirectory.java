@@ -4,6 +4,7 @@ import dev.lockstep.crypto.ClientCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.List;
 
 /**
  * The folder of one client: {@value #FILE}, its key and its certificate. Checked as a whole.
@@ -21,6 +22,21 @@ public record ClientDirectory(
     KnownViews views) {
 
   static final String FILE = "client.yaml";
+
+  /**
+   * Knows no view but the first.
+   *
+   * @deprecated use {@link #open}
+   */
+  @Deprecated
+  public ClientDirectory(
+      Path path,
+      Path clusterFile,
+      ClusterConfig cluster,
+      ClientSettings settings,
+      ClientCredentials credentials) {
+    this(path, clusterFile, cluster, settings, credentials, KnownViews.of(List.of()));
+  }
 
   /**
    * Reads and checks everything that a client needs.

@@ -6,7 +6,6 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -44,6 +44,7 @@ import java.util.stream.Stream;
  * @param managers who may change the group while it runs; if nobody, {@code members} is what it is
  * @param joined replicas that became members or learners later, ascending by id: where they are;
  *     what they may do, the group has decided
+ * @param legacyRules whether release 7ce7ce7 made the cluster, whose delivery rules it keeps
  */
 public record ClusterConfig(
     String name,
@@ -58,22 +59,13 @@ public record ClusterConfig(
     List<Member> members,
     List<Domains.Restored> restored,
     View.Managers managers,
-    List<Member> joined) {
+    List<Member> joined,
+    boolean legacyRules) {
 
   private static final int ID_BYTES = 16;
-  private static final int MAX_WINDOW = 1024;
-  private static final long MIN_CHECKPOINT_PERIOD = 10;
-  private static final long MAX_CHECKPOINT_PERIOD = 1_000_000_000;
-  private static final int MAX_PORT = 65_535;
-
-  /** The old one, the new one, and two more. */
-  private static final int MAX_AUTHORITIES = 4;
 
   /** The names that clusters and clients may have. */
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,40}");
-
-  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
-  private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]{1,253}");
 
   /**
    * One replica, as others see it.
@@ -108,34 +100,14 @@ public record ClusterConfig(
 
     /** Refuses values that make no sense, with a sentence that says which. */
     public Member {
-      String key = "replicas[" + id + "].";
-      Rule.range("replicas.id", id, 0, Integer.MAX_VALUE);
-      Rule.require(
-          HOST.matcher(host).matches(),
-          key + "host is '" + host + "' but must be a host name or an address without a port");
-      Rule.range(key + "peer-port", peerPort, 0, MAX_PORT);
-      Rule.range(key + "client-port", clientPort, 0, MAX_PORT);
-      Rule.range(key + "weight", weight, 1, 1_000_000);
+      ClusterRules.checkMember(id, host, peerPort, clientPort, weight);
     }
   }
 
   /** Refuses a configuration that does not hold together, with a sentence that says why. */
   public ClusterConfig {
     members = members.stream().sorted(Comparator.comparingInt(Member::id)).toList();
-    Rule.require(
-        NAME.matcher(name).matches(),
-        "name is '" + name + "' but must be 1 to 40 letters, digits, dots, dashes, underscores");
-    Rule.require(
-        ID.matcher(id).matches(),
-        "id is '" + id + "' but must be the 32 hexadecimal digits that 'lockstep init' made");
-    Rule.range("window", window, 1, MAX_WINDOW);
-    ClusterRules.check(limits);
-    Rule.range(
-        "checkpoints.period", checkpointPeriod, MIN_CHECKPOINT_PERIOD, MAX_CHECKPOINT_PERIOD);
-    Rule.require(
-        mode == View.Mode.BYZANTINE
-            || limits.authentication() == View.RequestAuthentication.VOUCHED,
-        "requests is signed but must be vouched in mode crash, where nothing is signed");
+    ClusterRules.check(name, id, mode, window, limits, checkpointPeriod);
     ClusterRules.check(mode, faults, members);
     restored = List.copyOf(restored);
     joined = joined.stream().sorted(Comparator.comparingInt(Member::id)).toList();
@@ -143,15 +115,82 @@ public record ClusterConfig(
         joined.isEmpty() || managers.needed() > 0, "joined is there although nobody can join");
     ClusterRules.checkDistinct(Stream.concat(members.stream(), joined.stream()).toList());
     clientAuthorities = List.copyOf(clientAuthorities);
-    Rule.require(
-        clientAuthorities.size() <= MAX_AUTHORITIES,
-        "clients.authority holds "
-            + clientAuthorities.size()
-            + " certificates but may hold at most "
-            + MAX_AUTHORITIES);
+    ClusterRules.checkAuthorities(clientAuthorities);
     // What follows has rules of its own, on weights for one.
     new Domains(Digest.ZERO, restored);
-    view(mode, faults, window, limits, members);
+    ClusterRules.firstView(mode, faults, window, limits, members);
+  }
+
+  /** A cluster with the current rules. */
+  public ClusterConfig(
+      String name,
+      String id,
+      View.Mode mode,
+      int faults,
+      int window,
+      Limits limits,
+      long checkpointPeriod,
+      boolean tls,
+      List<X509Certificate> clientAuthorities,
+      List<Member> members,
+      List<Domains.Restored> restored,
+      View.Managers managers,
+      List<Member> joined) {
+    this(
+        name,
+        id,
+        mode,
+        faults,
+        window,
+        limits,
+        checkpointPeriod,
+        tls,
+        clientAuthorities,
+        members,
+        restored,
+        managers,
+        joined,
+        false);
+  }
+
+  /**
+   * Describes a cluster that release 7ce7ce7 made.
+   *
+   * @deprecated use {@link #builder}
+   */
+  @Deprecated
+  public ClusterConfig(
+      String name,
+      String id,
+      View.Mode mode,
+      int faults,
+      int window,
+      View.Limits limits,
+      long checkpointPeriod,
+      boolean tls,
+      Optional<X509Certificate> clientAuthority,
+      List<Member> members) {
+    this(
+        name,
+        id,
+        mode,
+        faults,
+        window,
+        limits.toCurrent(),
+        checkpointPeriod,
+        tls,
+        clientAuthority.stream().toList(),
+        members,
+        List.of(),
+        View.Managers.NOBODY,
+        List.of(),
+        true);
+  }
+
+  /** The newest of {@link #clientAuthorities}, which replaces this method. */
+  @Deprecated
+  public Optional<X509Certificate> clientAuthority() {
+    return clientAuthorities.stream().reduce((older, newer) -> newer);
   }
 
   /** The most faults that this many replicas tolerate. */
@@ -164,12 +203,7 @@ public record ClusterConfig(
    * {@linkplain #domains generation} too, but for endorsements of clients, which outlive it.
    */
   public Digest clusterDigest() {
-    return new Encoder(64)
-        .label("LOCKSTEP-CLUSTER")
-        .raw(HexFormat.of().parseHex(id))
-        .u8(mode.ordinal())
-        .i32(window)
-        .hash();
+    return ConfigurationDigest.ofCluster(this);
   }
 
   /** Names the generations of the cluster in what is signed. */
@@ -240,7 +274,8 @@ public record ClusterConfig(
         others,
         generations,
         managers,
-        joiners);
+        joiners,
+        legacyRules);
   }
 
   /**
@@ -249,60 +284,17 @@ public record ClusterConfig(
    * addresses, ports, TLS keys and, unless requests are signed, client authorities.
    */
   public Digest configurationDigest() {
-    Encoder out =
-        new Encoder(512)
-            .label("LOCKSTEP-CONFIGURATION")
-            .digest(domains().now())
-            .i32(faults)
-            .i64(checkpointPeriod)
-            .u8(tls ? 1 : 0)
-            .u8(limits.authentication().ordinal())
-            .i32(limits.batchRequests())
-            .i32(limits.batchBytes())
-            .i32(limits.requestBytes())
-            .i32(limits.sessionWindow())
-            .i32(limits.clientInFlight())
-            .i32(limits.sessionsPerClient())
-            .i32(limits.sessions())
-            .i32(limits.replyCacheBytes())
-            .i64(limits.sessionTimeoutMicros())
-            .i64(limits.openBoundMicros())
-            .i64(limits.clockBoundMicros())
-            .u8(isOpen() ? 0 : 1);
-    if (limits.authentication() == View.RequestAuthentication.SIGNED) {
-      // Elsewhere they only say who may connect, which replicas need not agree on.
-      clientAuthorities.forEach(
-          authority -> out.digest(Digest.hash(authority.getPublicKey().getEncoded())));
-    }
-    out.i32(members.size());
-    for (Member member : members) {
-      out.i32(member.id).i32(member.weight).bytes(member.signingKey.raw());
-    }
-    if (managers.needed() > 0) {
-      out.i32(managers.needed());
-      managers.keys().forEach(out::bytes);
-    }
-    long patience = limits.requestTimeoutMicros();
-    return (patience == 0 ? out : out.i64(patience)).hash();
+    return ConfigurationDigest.of(this);
+  }
+
+  /** What log headers name. A log that release 7ce7ce7 began keeps naming the cluster only. */
+  public Digest storageDigest() {
+    return legacyRules && restored.isEmpty() ? clusterDigest() : configurationDigest();
   }
 
   /** The first view. */
   public View view() {
-    return view(mode, faults, window, limits, members).managedBy(managers);
-  }
-
-  private static View view(
-      View.Mode mode, int faults, int window, Limits limits, List<Member> members) {
-    return new View(
-        0,
-        1,
-        mode,
-        window,
-        members.stream().map(member -> new View.Member(member.id, member.weight)).toList(),
-        faults,
-        members.stream().map(Member::id).toList(),
-        0,
-        limits);
+    return ClusterRules.firstView(mode, faults, window, limits, members).managedBy(managers);
   }
 
   /**
@@ -330,9 +322,7 @@ public record ClusterConfig(
 
   /** The same cluster with one replica at other ports. */
   public ClusterConfig withPorts(int replica, int peerPort, int clientPort) {
-    Member old = member(replica);
-    return withMember(
-        new Member(old.id, old.host, peerPort, clientPort, old.weight, old.tlsPin, old.signingKey));
+    return withAddress(replica, member(replica).host, peerPort, clientPort);
   }
 
   /** Checks this cluster's signatures; a new one each time, to be shared by all who check. */
@@ -401,6 +391,16 @@ public record ClusterConfig(
     public Builder limits(Limits limits) {
       this.limits = limits;
       return this;
+    }
+
+    /**
+     * Takes the limits of release 7ce7ce7.
+     *
+     * @deprecated use {@link #limits(Limits)}
+     */
+    @Deprecated
+    public Builder limits(View.Limits old) {
+      return limits(old.toCurrent());
     }
 
     /**

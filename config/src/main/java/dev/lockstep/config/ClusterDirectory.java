@@ -14,8 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -49,6 +47,40 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
   private static final Path MANAGER_KEY = Path.of("manager", "key.pem");
   private static final String REPLICA = "replica-";
   private static final String MEMBER_FILE = "public.yaml";
+
+  /**
+   * Knows no view but the first.
+   *
+   * @deprecated use {@link #open}
+   */
+  @Deprecated
+  public ClusterDirectory(Path path, ClusterConfig cluster) {
+    this(path, cluster, KnownViews.of(List.of()));
+  }
+
+  /**
+   * Writes a new cluster; needs the module {@code replica} on the class path.
+   *
+   * @deprecated pass {@code ReplicaLog::create} too
+   */
+  @Deprecated
+  public static ClusterDirectory create(
+      Path path, ClusterConfig cluster, ClusterKeys keys, Durability durability)
+      throws IOException {
+    return create(path, cluster, keys, durability, Folders.voteFiles());
+  }
+
+  /**
+   * Writes a new cluster; needs the module {@code replica} on the class path.
+   *
+   * @deprecated pass {@code ReplicaLog::create} too
+   */
+  @Deprecated
+  public static ClusterDirectory create(
+      Path path, ClusterConfig cluster, ClusterKeys keys, List<ReplicaSettings> settings)
+      throws IOException {
+    return create(path, cluster, keys, settings, Folders.voteFiles());
+  }
 
   /**
    * Writes a new cluster, with {@linkplain ReplicaSettings#defaults default settings}.
@@ -124,7 +156,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     ClusterConfig.Member member =
         ClusterConfig.Member.of(id, credentials, host, basePort, basePort + 1);
     Path folder = path.resolve(REPLICA + id);
-    refuseToOverwrite(folder);
+    Folders.refuseToOverwrite(folder);
     // Which configuration it will be is not known; the first start says so.
     writeReplica(
         folder,
@@ -212,19 +244,10 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     targets.add(path.resolve(AUTHORITY));
     targets.add(path.resolve(MANAGER_KEY).getParent());
     for (Path target : targets) {
-      refuseToOverwrite(target);
+      Folders.refuseToOverwrite(target);
     }
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw new ConfigException(path + " is a file but must be a folder");
-    }
-  }
-
-  private static void refuseToOverwrite(Path target) throws ConfigException {
-    if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw new ConfigException(
-          target
-              + " exists already and a cluster is never overwritten; choose another folder, or"
-              + " remove the old cluster if it is of no use any more");
     }
   }
 
@@ -296,7 +319,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     ClusterConfig.Member member =
         ClusterConfig.Member.of(id, credentials, host, basePort, basePort + 1);
     ClusterConfig changed = cluster.withJoined(member);
-    refuseToOverwrite(replica(id));
+    Folders.refuseToOverwrite(replica(id));
     writeReplica(
         ReplicaSettings.defaults(member, DATA, durability),
         credentials,
@@ -398,7 +421,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    *     the one before is not here
    */
   public Path renewAuthority() throws IOException {
-    refuseFixedAuthorities();
+    ClusterRules.refuseFixedAuthorities(cluster, clusterFile());
     authority();
     int before = 1;
     while (Files.exists(path.resolve(AUTHORITY + "-" + before), LinkOption.NOFOLLOW_LINKS)) {
@@ -420,21 +443,8 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    * @throws IOException as {@link #renewAuthority}
    */
   public void endOtherAuthorities() throws IOException {
-    refuseFixedAuthorities();
+    ClusterRules.refuseFixedAuthorities(cluster, clusterFile());
     with(cluster.withAuthorities(List.of(authority().certificate())));
-  }
-
-  private void refuseFixedAuthorities() throws ConfigException {
-    if (cluster.isOpen()) {
-      throw new ConfigException(clusterFile() + " is open to everybody; it has no authority");
-    }
-    if (cluster.view().requestsAreSigned()) {
-      throw new ConfigException(
-          "requests of "
-              + clusterFile()
-              + " are signed, so its authorities decide what is valid, and cannot change while it"
-              + " lives");
-    }
   }
 
   /**
@@ -485,16 +495,6 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
 
   /** Makes a folder for its owner only, where the file system knows owners; also those above it. */
   public static Path createPrivate(Path folder) throws IOException {
-    FileAttribute<?>[] attributes =
-        folder.getFileSystem().supportedFileAttributeViews().contains("posix")
-            ? new FileAttribute<?>[] {
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
-            }
-            : new FileAttribute<?>[] {};
-    Path above = folder.toAbsolutePath().getParent();
-    if (above != null) {
-      Files.createDirectories(above);
-    }
-    return Files.createDirectory(folder, attributes);
+    return Folders.createPrivate(folder);
   }
 }

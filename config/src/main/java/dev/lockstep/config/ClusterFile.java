@@ -48,6 +48,9 @@ final class ClusterFile {
   /** Version 2 adds {@code restored[].view}; a file without one is written as version 1. */
   private static final int VERSION = 2;
 
+  /** Stands for {@code limits.client-in-flight} in a cluster of release 7ce7ce7; never changes. */
+  private static final int LEGACY_IN_FLIGHT = 4096;
+
   private ClusterFile() {}
 
   static ClusterConfig read(Path file) throws IOException {
@@ -64,7 +67,10 @@ final class ClusterFile {
     for (Section replica : top.sections("replicas")) {
       members.add(member(replica));
     }
-    Limits limits = limits(top.section("limits"), authentication);
+    Section limitKeys = top.section("limits");
+    // Release 7ce7ce7 had neither key. Every later 'init' writes both.
+    boolean legacy = !limitKeys.names("client-in-flight") && !top.names("managers");
+    Limits limits = limits(limitKeys, authentication, legacy);
     Section checkpoints = top.section("checkpoints");
     long period = checkpoints.integer("period");
     checkpoints.end();
@@ -101,7 +107,8 @@ final class ClusterFile {
                 members,
                 restored,
                 agreed,
-                joined));
+                joined,
+                legacy));
   }
 
   private static View.Managers managers(Section section) throws IOException {
@@ -182,7 +189,8 @@ final class ClusterFile {
     return new Digest(in.getLong(), in.getLong(), in.getLong(), in.getLong());
   }
 
-  private static Limits limits(Section limits, View.RequestAuthentication authentication)
+  private static Limits limits(
+      Section limits, View.RequestAuthentication authentication, boolean legacy)
       throws IOException {
     Limits read =
         new Limits(
@@ -190,7 +198,7 @@ final class ClusterFile {
             limits.size("batch-bytes"),
             limits.size("request-bytes"),
             limits.integer("session-window"),
-            limits.integer("client-in-flight"),
+            legacy ? LEGACY_IN_FLIGHT : limits.integer("client-in-flight"),
             limits.integer("sessions-per-client"),
             limits.integer("sessions"),
             limits.size("reply-cache-bytes"),
@@ -272,10 +280,12 @@ final class ClusterFile {
                 "  session-window",
                 limits.sessionWindow(),
                 "requests that a session may have outstanding"),
-            line(
-                "  client-in-flight",
-                limits.clientInFlight(),
-                "commands that a client may have outstanding"),
+            cluster.legacyRules()
+                ? "  # No client-in-flight: this cluster was made by release 7ce7ce7, and keeps its rules."
+                : line(
+                    "  client-in-flight",
+                    limits.clientInFlight(),
+                    "commands that a client may have outstanding"),
             line(
                 "  sessions-per-client", limits.sessionsPerClient(), "live sessions of one client"),
             line("  sessions", limits.sessions(), "live sessions in total"),

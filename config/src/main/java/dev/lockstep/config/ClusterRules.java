@@ -3,10 +3,13 @@ package dev.lockstep.config;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** What the values of a cluster must be, each and together; in sentences. */
 final class ClusterRules {
@@ -26,7 +29,45 @@ final class ClusterRules {
   private static final long MILLISECOND = 1000L;
   private static final long YEAR = 365L * 24 * 3600 * 1_000_000;
 
+  private static final int MAX_WINDOW = 1024;
+  private static final long MIN_CHECKPOINT_PERIOD = 10;
+  private static final long MAX_CHECKPOINT_PERIOD = 1_000_000_000;
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+
+  /** The old one, the new one, and two more. */
+  private static final int MAX_AUTHORITIES = 4;
+
+  private static final int MAX_PORT = 65_535;
+  private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]{1,253}");
+
   private ClusterRules() {}
+
+  static void check(
+      String name, String id, View.Mode mode, int window, Limits limits, long checkpointPeriod) {
+    Rule.require(
+        ClusterConfig.NAME.matcher(name).matches(),
+        "name is '" + name + "' but must be 1 to 40 letters, digits, dots, dashes, underscores");
+    Rule.require(
+        ID.matcher(id).matches(),
+        "id is '" + id + "' but must be the 32 hexadecimal digits that 'lockstep init' made");
+    Rule.range("window", window, 1, MAX_WINDOW);
+    check(limits);
+    Rule.range(
+        "checkpoints.period", checkpointPeriod, MIN_CHECKPOINT_PERIOD, MAX_CHECKPOINT_PERIOD);
+    Rule.require(
+        mode == View.Mode.BYZANTINE
+            || limits.authentication() == View.RequestAuthentication.VOUCHED,
+        "requests is signed but must be vouched in mode crash, where nothing is signed");
+  }
+
+  static void checkAuthorities(List<X509Certificate> clientAuthorities) {
+    Rule.require(
+        clientAuthorities.size() <= MAX_AUTHORITIES,
+        "clients.authority holds "
+            + clientAuthorities.size()
+            + " certificates but may hold at most "
+            + MAX_AUTHORITIES);
+  }
 
   static void check(Limits limits) {
     Rule.range("limits.batch-requests", limits.batchRequests(), 1, MAX_BATCH_REQUESTS);
@@ -108,5 +149,43 @@ final class ClusterRules {
           keys.add(member.signingKey()),
           which + ".signing-key must not be that of another replica");
     }
+  }
+
+  static void refuseFixedAuthorities(ClusterConfig cluster, Path file) throws ConfigException {
+    if (cluster.isOpen()) {
+      throw new ConfigException(file + " is open to everybody; it has no authority");
+    }
+    if (cluster.view().requestsAreSigned()) {
+      throw new ConfigException(
+          "requests of "
+              + file
+              + " are signed, so its authorities decide what is valid, and cannot change while it"
+              + " lives");
+    }
+  }
+
+  static void checkMember(int id, String host, int peerPort, int clientPort, int weight) {
+    String key = "replicas[" + id + "].";
+    Rule.range("replicas.id", id, 0, Integer.MAX_VALUE);
+    Rule.require(
+        HOST.matcher(host).matches(),
+        key + "host is '" + host + "' but must be a host name or an address without a port");
+    Rule.range(key + "peer-port", peerPort, 0, MAX_PORT);
+    Rule.range(key + "client-port", clientPort, 0, MAX_PORT);
+    Rule.range(key + "weight", weight, 1, 1_000_000);
+  }
+
+  static View firstView(
+      View.Mode mode, int faults, int window, Limits limits, List<ClusterConfig.Member> members) {
+    return new View(
+        0,
+        1,
+        mode,
+        window,
+        members.stream().map(member -> new View.Member(member.id(), member.weight())).toList(),
+        faults,
+        members.stream().map(ClusterConfig.Member::id).toList(),
+        0,
+        limits);
   }
 }

@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ServiceLoader;
 
 /** Tells folders that are not what they should be from those that this user may not read. */
 final class Folders {
@@ -37,5 +41,38 @@ final class Folders {
       throw new ConfigException(file + " cannot be read: " + e.getMessage(), e);
     }
     throw new ConfigException(otherwise);
+  }
+
+  static void refuseToOverwrite(Path target) throws ConfigException {
+    if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+      throw new ConfigException(
+          target
+              + " exists already and a cluster is never overwritten; choose another folder, or"
+              + " remove the old cluster if it is of no use any more");
+    }
+  }
+
+  static Path createPrivate(Path folder) throws IOException {
+    FileAttribute<?>[] attributes =
+        folder.getFileSystem().supportedFileAttributeViews().contains("posix")
+            ? new FileAttribute<?>[] {
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+            }
+            : new FileAttribute<?>[] {};
+    Path above = folder.toAbsolutePath().getParent();
+    if (above != null) {
+      Files.createDirectories(above);
+    }
+    return Files.createDirectory(folder, attributes);
+  }
+
+  /** The implementation that the class path offers; this module does not depend on storage. */
+  static VoteFiles voteFiles() throws ConfigException {
+    return ServiceLoader.load(VoteFiles.class, VoteFiles.class.getClassLoader())
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ConfigException(
+                    "the data folders of a new cluster need lockstep-replica on the class path"));
   }
 }

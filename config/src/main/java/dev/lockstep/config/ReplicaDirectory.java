@@ -4,6 +4,7 @@ import dev.lockstep.crypto.ReplicaCredentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The folder of one replica: {@value #FILE}, its keys and certificate, and its data. Checked as a
@@ -24,6 +25,21 @@ public record ReplicaDirectory(
   static final String FILE = "replica.yaml";
 
   private static final String RETIRED = "retired";
+
+  /**
+   * Knows no view but the first.
+   *
+   * @deprecated use {@link #open}
+   */
+  @Deprecated
+  public ReplicaDirectory(
+      Path path,
+      Path clusterFile,
+      ClusterConfig cluster,
+      ReplicaSettings settings,
+      ReplicaCredentials credentials) {
+    this(path, clusterFile, cluster, settings, credentials, KnownViews.of(List.of()));
+  }
 
   /**
    * Reads and checks everything that a replica needs to start.
@@ -122,6 +138,6 @@ public record ReplicaDirectory(
         + ", the same at all replicas and clients.\n"
         + ClusterFile.write(cluster)
         + "\n"
-        + new ReplicaFile(clusterFile, settings).write();
+        + new ReplicaFile(clusterFile, settings).effective(cluster.limits());
   }
 }

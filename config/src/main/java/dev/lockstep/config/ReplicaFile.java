@@ -5,6 +5,8 @@ import static dev.lockstep.config.Yaml.quoted;
 
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
+import dev.lockstep.protocol.replica.requests.RequestBudgets;
+import dev.lockstep.protocol.view.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -70,6 +72,9 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
 
   private static Budgets budgets(Section budgets) throws IOException {
     Budgets defaults = Budgets.defaults();
+    // Keys of release 7ce7ce7. What a client may hold now follows from limits.client-in-flight.
+    budgets.integer("client-requests", 0);
+    budgets.quantity("client-bytes", Units.SIZE, 0);
     Budgets read =
         new Budgets(
             budgets.integer("peer-requests", defaults.peerRequests()),
@@ -78,6 +83,17 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
             budgets.quantity("transfer-rate", Units.SIZE, defaults.transferBytes()));
     budgets.end();
     return read;
+  }
+
+  /** {@link #write}, and the values in force for the deprecated keys. */
+  String effective(Limits limits) {
+    RequestBudgets room = RequestBudgets.of(limits, 0, 0);
+    String note = "deprecated and ignored; this follows from the cluster's limits";
+    return write()
+        + line("  client-requests", room.clientRequests(), note)
+        + "\n"
+        + line("  client-bytes", Units.SIZE.format(room.clientBytes()), note)
+        + "\n";
   }
 
   /** With the paths as they are. */

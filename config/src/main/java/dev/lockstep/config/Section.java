@@ -44,6 +44,16 @@ final class Section {
         file + ": " + prefix + key + " is " + node.get(key) + " but must be " + rule);
   }
 
+  /** Whether the key is there, also without a value or misspelled. */
+  boolean names(String key) {
+    for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
+      if (Spelling.isClose(names.next(), key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean has(String key) {
     known.add(key);
     return node.hasNonNull(key);

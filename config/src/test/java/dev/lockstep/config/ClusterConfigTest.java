@@ -114,7 +114,7 @@ class ClusterConfigTest {
       }
     }
     // The name, and authorities; and of a member host, two ports, and TLS key.
-    assertThat(variants).hasSize(7 + 13 + 10);
+    assertThat(variants).hasSize(7 + 13 + 11);
     assertThat(same).isEqualTo(5);
   }
 

@@ -1,9 +1,9 @@
 package dev.lockstep.network;
 
-import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.network.NetworkCounters.Event;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
+import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.bytes.DecodeException;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;

@@ -1,9 +1,9 @@
 package dev.lockstep.network;
 
-import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.network.NetworkCounters.Event;
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
+import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.bytes.DecodeException;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -276,14 +276,20 @@ final class Doorman {
             "was refused: "
                 + reason
                 + (reason == Greeting.Reason.CONFIGURATION ? ": " + difference(hello) : "")
-                + (hello instanceof Greeting.OtherVersion other ? ": it offers version " + other.version() + " of the wire format, and our newest is " + version : ""));
+                + (hello instanceof Greeting.OtherVersion other
+                    ? ": it offers version "
+                        + other.version()
+                        + " of the wire format, and our newest is "
+                        + version
+                    : ""));
         // The other end closes when it has read that; until then, or the deadline, we keep still.
         // If
         // we closed at once, what it has sent meanwhile could make TCP throw the refusal away.
         connection.greet(
             reason == Greeting.Reason.CONFIGURATION
                 ? new Greeting.Refusal(reason, judge.group().configuration())
-                : new Greeting.Refusal(reason), version);
+                : new Greeting.Refusal(reason),
+            version);
         return;
       }
       deadline.cancel(false);

@@ -37,7 +37,7 @@ final class DiskLog implements VoteLog {
             directory,
             LogConfig.of(
                 cluster.clusterDigest(),
-                cluster.configurationDigest(),
+                cluster.storageDigest(),
                 self,
                 mode,
                 cluster.view().codecLimits()),

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.rules.Rules;
+import dev.lockstep.protocol.state.CheckpointSchedule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogListener;
@@ -254,7 +255,11 @@ final class ReplicaAssembly {
       started = state.kind();
       Replica core =
           new Replica(
-              coreConfig(), Rules.standard(), signer, verifier, given.interceptor.apply(ports));
+              coreConfig(),
+              cluster.legacyRules() ? Rules.standard().withLegacyDelivery() : Rules.standard(),
+              signer,
+              verifier,
+              given.interceptor.apply(ports));
       new LogReplay(self, log, failStop)
           .run(
               state.checkpoint() == null ? 0 : state.checkpoint().instance(),
@@ -298,7 +303,12 @@ final class ReplicaAssembly {
         settings.timing(),
         settings.budgets(),
         randomDigest(),
-        new ReplicaConfig.Checkpointing(cluster.checkpointPeriod(), CodecLimits.PIECE_BYTES));
+        new ReplicaConfig.Checkpointing(
+            cluster.checkpointPeriod(),
+            CodecLimits.PIECE_BYTES,
+            cluster.legacyRules()
+                ? CheckpointSchedule.NO_BYTE_LIMIT
+                : ReplicaConfig.Checkpointing.LOG_BYTES));
   }
 
   private static Digest randomDigest() {

@@ -141,6 +141,10 @@ final class ReplicaCounters {
     counter("lockstep.client.paused", clientsPaused)
         .description("Times that all clients were not read because the protocol was behind")
         .register(registry);
+    counter("lockstep.client.reads.dropped", events[Event.READ_DROPPED.ordinal()][0])
+        .description(
+            "Reads that were refused, not executed, because too many of the client's waited")
+        .register(registry);
     counter("lockstep.service.exceptions", serviceExceptions)
         .description("Exceptions that the service threw")
         .register(registry);

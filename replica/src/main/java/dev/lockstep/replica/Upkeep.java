@@ -36,6 +36,9 @@ final class Upkeep {
   /** How often in a row too many replicas were seen without their votes. */
   private int lost;
 
+  /** Consecutive looks at which a replica without a data folder was recovering. */
+  private int recovering;
+
   /**
    * @param reader for what may take as long as the file system
    */
@@ -70,6 +73,7 @@ final class Upkeep {
   private void look() {
     space.look();
     lookForLosses();
+    lookForFirstStart();
     endRevoked();
   }
 
@@ -106,6 +110,19 @@ final class Upkeep {
           self,
           others,
           faults);
+    }
+  }
+
+  private void lookForFirstStart() {
+    boolean waits =
+        settings.data().isEmpty() && status.ask().state() == ReplicaStatus.State.LEARNING;
+    recovering = waits ? recovering + 1 : 0;
+    if (recovering == LOOKS) {
+      LOG.warn(
+          "replica {}: it has no data folder, so it assumes that it lost its votes, and waits for"
+              + " replicas that kept theirs. If the group is new, there are none: call firstStart()"
+              + " on the ServiceReplica.Builder of each replica",
+          self);
     }
   }
 

@@ -29,6 +29,15 @@ class ReplicaCountersTest {
         .isEqualTo(1);
   }
 
+  @Test
+  void droppedReadsHaveTheirOwnMetric() {
+    ReplicaCounters counters = new ReplicaCounters(0);
+    counters.count(Event.READ_DROPPED, -1);
+    SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+    counters.bindTo(metrics);
+    assertThat(metrics.get("lockstep.client.reads.dropped").functionCounter().count()).isEqualTo(1);
+  }
+
   private static double count(SimpleMeterRegistry metrics, Event event, String peer) {
     return metrics
         .get("lockstep.protocol.events")

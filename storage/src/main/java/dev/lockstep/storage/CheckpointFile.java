@@ -95,7 +95,7 @@ final class CheckpointFile {
       boolean fits =
           manifest.instance() == instance
               && CONTENT + manifest.totalBytes() + length + TRAILER == size;
-      return fits ? manifest : null;
+      return fits ? LegacyHead.convert(manifest) : null;
     } catch (DecodeException e) {
       return null;
     }

@@ -65,6 +65,13 @@ final class LogRecovery {
       // Before the first start nothing was decided under any configuration.
       if (found.state() != LogHeader.State.CREATED
           && !found.configuration().equals(config.configuration())) {
+        if (found.configuration().equals(config.cluster())) {
+          throw new LogException(
+              directory
+                  + " was begun by release 7ce7ce7, and cluster.yaml is not that release's file: it"
+                  + " must have no limits.client-in-flight, managers or restored. After a restore,"
+                  + " move this folder away and restore the backup here too");
+        }
         throw new LogException(
             directory
                 + " was written under the configuration "

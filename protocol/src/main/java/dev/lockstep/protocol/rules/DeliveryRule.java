@@ -4,6 +4,28 @@ package dev.lockstep.protocol.rules;
 public interface DeliveryRule {
   DeliveryRule STANDARD = new DeliveryRule() {};
 
+  /**
+   * The rules of release 7ce7ce7. A group that it made keeps them for life, so that each replica
+   * gets the same state from the old log, from whichever checkpoint it starts.
+   */
+  DeliveryRule LEGACY =
+      new DeliveryRule() {
+        @Override
+        public boolean isFarAhead(long groupMicros, long proposed) {
+          return false;
+        }
+
+        @Override
+        public boolean isCrowded(int taken, int limit) {
+          return false;
+        }
+
+        @Override
+        public int rememberedPerSession(int usual, int sessionWindow) {
+          return sessionWindow;
+        }
+      };
+
   /** Microseconds by which one instance can bring the expiry of sessions nearer at most (F12). */
   long SESSION_TIME_STEP_MICROS = 1_000_000;
 
@@ -56,5 +78,15 @@ public interface DeliveryRule {
    */
   default boolean isFarAhead(long groupMicros, long proposed) {
     return groupMicros - proposed > FAR_AHEAD_MICROS;
+  }
+
+  /** Whether so many sessions or OPENs leave room only for clients that have few. */
+  default boolean isCrowded(int taken, int limit) {
+    return taken >= limit - limit / 10;
+  }
+
+  /** For how many request digests there is room, for each session that the limits allow. */
+  default int rememberedPerSession(int usual, int sessionWindow) {
+    return usual;
   }
 }

@@ -34,4 +34,19 @@ public record Rules(
   public static Rules standard() {
     return STANDARD;
   }
+
+  /** These rules with {@link DeliveryRule#LEGACY}. */
+  public Rules withLegacyDelivery() {
+    return new Rules(
+        quorum,
+        voting,
+        selection,
+        entries,
+        validity,
+        DeliveryRule.LEGACY,
+        requests,
+        restart,
+        transfer,
+        views);
+  }
 }

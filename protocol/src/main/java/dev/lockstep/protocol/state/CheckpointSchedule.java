@@ -17,6 +17,9 @@ import dev.lockstep.protocol.view.View;
 public final class CheckpointSchedule implements ReplicatedPart {
   private static final int VERSION = 1;
 
+  /** As {@code logBytes}: no bytes are counted, as in a group of release 7ce7ce7. */
+  public static final long NO_BYTE_LIMIT = Long.MAX_VALUE;
+
   /** What a request takes in the log beside its operation, roughly. */
   private static final int OVERHEAD_BYTES = 128;
 
@@ -46,7 +49,9 @@ public final class CheckpointSchedule implements ReplicatedPart {
   public void onDelivered(long instance, int requests, long operationBytes) {
     lastInstance = instance;
     before = total;
-    total += operationBytes + (long) OVERHEAD_BYTES * requests;
+    if (logBytes != NO_BYTE_LIMIT) {
+      total += operationBytes + (long) OVERHEAD_BYTES * requests;
+    }
   }
 
   /** Whether it is the replica's turn after the last instance. */

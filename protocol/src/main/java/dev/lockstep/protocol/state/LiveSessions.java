@@ -32,9 +32,10 @@ final class LiveSessions {
 
   /**
    * @param limit how many sessions there may be
+   * @param remembered digests that there is room for, for each of them
    */
-  LiveSessions(int limit) {
-    most = (long) REMEMBERED * limit;
+  LiveSessions(int limit, int remembered) {
+    most = (long) remembered * limit;
   }
 
   /** The session, or null. */

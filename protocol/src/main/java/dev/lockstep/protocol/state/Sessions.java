@@ -68,7 +68,10 @@ public final class Sessions implements ReplicatedPart {
     }
     this.limits = limits;
     this.rule = rule;
-    sessions = new LiveSessions(limits.sessions());
+    sessions =
+        new LiveSessions(
+            limits.sessions(),
+            rule.rememberedPerSession(LiveSessions.REMEMBERED, limits.sessionWindow()));
   }
 
   /** Requests of this kind are executed by the protocol itself, in this way. */
@@ -222,7 +225,7 @@ public final class Sessions implements ReplicatedPart {
 
   /** The last tenth is for those who have few: else some who open many would shut out the rest. */
   private boolean hasRoom(int total, int own) {
-    boolean crowded = total >= limits.sessions() - limits.sessions() / 10;
+    boolean crowded = rule.isCrowded(total, limits.sessions());
     return total < limits.sessions() && own < limits.sessionsPerClient() && (!crowded || own < FEW);
   }
 
@@ -291,9 +294,16 @@ public final class Sessions implements ReplicatedPart {
   /** The same of a {@link #snapshot}. */
   public static long timeMicros(Bytes snapshot) throws DecodeException {
     Decoder in = new Decoder(snapshot.array(), CodecLimits.DEFAULTS);
-    in.u8();
+    checkVersion(in);
     in.i64();
     return in.i64();
+  }
+
+  private static void checkVersion(Decoder in) throws DecodeException {
+    int version = in.u8();
+    if (version != VERSION) {
+      throw in.refuse("unknown version of a session table: " + version + ", not " + VERSION);
+    }
   }
 
   /** The last delivered instance, 0 before the first. */
@@ -374,9 +384,7 @@ public final class Sessions implements ReplicatedPart {
     sessions.clear();
     opens.clear();
     Decoder in = new Decoder(snapshot.array(), CodecLimits.DEFAULTS);
-    if (in.u8() != VERSION) {
-      throw in.refuse("unknown version of a session table");
-    }
+    checkVersion(in);
     lastInstance = in.i64();
     timeMicros = in.i64();
     paceMicros = in.i64();

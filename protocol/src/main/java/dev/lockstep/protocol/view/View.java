@@ -39,7 +39,7 @@ public record View(
     int faults,
     List<Integer> leaderOrder,
     long regencyBase,
-    Limits limits,
+    dev.lockstep.protocol.view.Limits limits,
     List<Member> learners,
     Managers managers,
     List<Bytes> revoked) {
@@ -152,6 +152,58 @@ public record View(
     }
   }
 
+  /**
+   * The limits as release 7ce7ce7 had them.
+   *
+   * @deprecated use {@link dev.lockstep.protocol.view.Limits}
+   */
+  @Deprecated
+  public record Limits(
+      int batchRequests,
+      int batchBytes,
+      int requestBytes,
+      int sessionWindow,
+      int sessionsPerClient,
+      int sessions,
+      int replyCacheBytes,
+      long sessionTimeoutMicros,
+      long openBoundMicros,
+      long clockBoundMicros,
+      RequestAuthentication authentication) {
+    /** The defaults of that release. */
+    public static Limits defaults(RequestAuthentication authentication) {
+      return new Limits(
+          1024,
+          1 << 20,
+          100_000,
+          64,
+          4096,
+          100_000,
+          64 << 20,
+          600_000_000L,
+          60_000_000L,
+          500_000L,
+          authentication);
+    }
+
+    /** The same limits with 4096 commands of a client in flight. */
+    public dev.lockstep.protocol.view.Limits toCurrent() {
+      return new dev.lockstep.protocol.view.Limits(
+          batchRequests,
+          batchBytes,
+          requestBytes,
+          sessionWindow,
+          4096,
+          sessionsPerClient,
+          sessions,
+          replyCacheBytes,
+          sessionTimeoutMicros,
+          openBoundMicros,
+          clockBoundMicros,
+          authentication);
+    }
+  }
+
   /** Of a group that nobody may change. */
   public View(
       int id,
@@ -162,7 +214,7 @@ public record View(
       int faults,
       List<Integer> leaderOrder,
       long regencyBase,
-      Limits limits) {
+      dev.lockstep.protocol.view.Limits limits) {
     this(
         id,
         firstInstance,
@@ -251,7 +303,11 @@ public record View(
 
   /** A first view of replicas 0 to n-1 with the given weights, leaders in order of their ids. */
   public static View genesis(
-      Mode mode, int window, List<Integer> weights, int faults, Limits limits) {
+      Mode mode,
+      int window,
+      List<Integer> weights,
+      int faults,
+      dev.lockstep.protocol.view.Limits limits) {
     List<Member> members = new ArrayList<>();
     List<Integer> order = new ArrayList<>();
     for (int i = 0; i < weights.size(); i++) {
@@ -387,7 +443,7 @@ public record View(
     int faults = in.i32();
     List<Integer> order = in.list(OTHERS, 4, "leaders", Decoder::i32);
     long base = in.i64();
-    Limits limits = Limits.decode(in);
+    dev.lockstep.protocol.view.Limits limits = dev.lockstep.protocol.view.Limits.decode(in);
     List<Member> learners = members(in);
     Managers managers = Managers.decode(in);
     List<Bytes> revoked = version == FIRST_VERSION ? List.of() : identities(in);

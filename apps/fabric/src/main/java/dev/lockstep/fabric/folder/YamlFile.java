@@ -2,13 +2,16 @@ package dev.lockstep.fabric.folder;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import dev.lockstep.config.YamlDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 
 /** Reads and writes records as YAML, with keys in small letters and dashes. */
 final class YamlFile {
@@ -34,10 +37,20 @@ final class YamlFile {
       throw new IOException("there is no file " + file + "; 'lockstep fabric init' makes one");
     }
     try {
-      return YAML.readValue(file.toFile(), type);
+      return YAML.treeToValue(YamlDocument.read(file, 1).without(YamlDocument.VERSION), type);
     } catch (JsonProcessingException e) {
-      String where = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-      throw new IOException(file + where + ": " + e.getOriginalMessage(), e);
+      String key =
+          e instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()
+              ? ", key "
+                  + mapping.getPath().stream()
+                      .map(
+                          step ->
+                              step.getFieldName() == null
+                                  ? "" + step.getIndex()
+                                  : step.getFieldName())
+                      .collect(Collectors.joining("."))
+              : "";
+      throw new IOException(file + key + ": " + e.getOriginalMessage(), e);
     }
   }
 

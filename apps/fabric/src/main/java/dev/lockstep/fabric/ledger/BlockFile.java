@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.ledger;
 
+import dev.lockstep.config.YamlDocument;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 final class BlockFile implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(BlockFile.class);
   static final String BLOCKS = "blocks";
+  private static final String FORMAT = "format.yaml";
   static final int PREFIX_BYTES = 9;
   private static final int ENTRY_BYTES = 8;
   static final int CONFIG = 1;
@@ -48,6 +50,13 @@ final class BlockFile implements Closeable {
     this.index = index;
   }
 
+  /** Version 1 has no format file. Records of another version would be cut off as damaged. */
+  static void checkVersion(Path folder) throws IOException {
+    if (Files.exists(folder.resolve(FORMAT))) {
+      YamlDocument.read(folder.resolve(FORMAT), 1);
+    }
+  }
+
   /**
    * Opens the file, or makes an empty one.
    *
@@ -55,6 +64,7 @@ final class BlockFile implements Closeable {
    */
   static BlockFile open(Path folder) throws IOException {
     Files.createDirectories(folder);
+    checkVersion(folder);
     FileChannel blocks = channel(folder.resolve(BLOCKS));
     BlockFile file;
     try {

@@ -34,6 +34,7 @@ public final class LedgerReader {
    * @throws IOException if the folder holds no chain, or the visitor throws it
    */
   public static Read read(Path folder, Visitor visitor) throws IOException {
+    BlockFile.checkVersion(folder);
     Path file = folder.resolve(BlockFile.BLOCKS);
     if (!Files.isRegularFile(file)) {
       throw new IOException(

@@ -70,6 +70,7 @@ public final class ReadBarrier implements DeliveryListener {
     }
     if (!budget.begin(read)) {
       out.count(Event.OVER_BUDGET);
+      out.count(Event.READ_DROPPED);
       replies.refuse(read, replier, isStuck() ? Outcome.REFUSED : Outcome.BUSY);
       return;
     }
@@ -106,6 +107,7 @@ public final class ReadBarrier implements DeliveryListener {
   public void onThrottled(Request read, int replier, boolean dropped) {
     if (dropped) {
       budget.end(read);
+      out.count(Event.READ_DROPPED);
     }
     out.count(Event.OVER_BUDGET);
     replies.refuse(read, replier, Outcome.BUSY);

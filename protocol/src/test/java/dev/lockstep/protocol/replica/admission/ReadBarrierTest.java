@@ -7,6 +7,7 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
@@ -74,6 +75,7 @@ class ReadBarrierTest {
     assertThat(facts.replies)
         .extracting(reply -> ((Message.Reply) reply).outcome())
         .containsExactly(Outcome.BUSY, Outcome.REFUSED);
+    assertThat(facts.counted).filteredOn(Event.READ_DROPPED::equals).hasSize(2);
   }
 
   @Test

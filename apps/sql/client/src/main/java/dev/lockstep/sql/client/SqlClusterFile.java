@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.YamlDocument;
 import dev.lockstep.network.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -42,14 +42,17 @@ public record SqlClusterFile(String engine, List<Session> sessions) {
    */
   public static SqlClusterFile read(Path file, ClusterConfig cluster) throws IOException {
     SqlClusterFile read;
-    try {
-      read = mapper().readValue(file.toFile(), SqlClusterFile.class);
-    } catch (NoSuchFileException | java.io.FileNotFoundException e) {
+    if (Files.notExists(file)) {
       throw new IOException(
           "there is no "
               + file
-              + ": this is no cluster of databases; 'lockstep sql init' makes one",
-          e);
+              + ": this is no cluster of databases; 'lockstep sql init' makes one");
+    }
+    try {
+      read =
+          mapper()
+              .treeToValue(
+                  YamlDocument.read(file, 1).without(YamlDocument.VERSION), SqlClusterFile.class);
     } catch (JacksonException e) {
       throw new IOException(
           file + " cannot be understood: " + e.getOriginalMessage().lines().findFirst().orElse(""),
