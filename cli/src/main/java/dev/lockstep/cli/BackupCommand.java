@@ -46,7 +46,7 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    ReplicaDirectory replica = ReplicaDirectory.open(folder);
+    ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
     if (Files.exists(target)) {

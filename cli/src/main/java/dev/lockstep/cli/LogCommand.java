@@ -86,7 +86,7 @@ final class LogCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     out = spec.commandLine().getOut();
-    ReplicaDirectory replica = ReplicaDirectory.open(folder);
+    ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
     Path data = data(replica);
     int code =
         switch (action) {

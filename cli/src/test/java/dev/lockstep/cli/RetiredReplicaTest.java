@@ -45,7 +45,8 @@ class RetiredReplicaTest {
     // That machine has no views file, so only the replica's own folder says that it has left.
     assertThat(group.ok("up @other")).contains("replica 1: has left the group");
     assertThat(group.ok("down @other")).contains("replica 1: ");
-    assertThat(group.path("other/replica-1/data/log-0000000001.seg")).exists();
+    group.ok("log @other/replica-1 verify");
+    group.ok("backup @other/replica-1 @backup");
 
     // As after a crash between the two steps, or with a key that was copied back.
     Files.write(key, secret);
