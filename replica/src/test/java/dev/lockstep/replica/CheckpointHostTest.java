@@ -46,7 +46,7 @@ class CheckpointHostTest {
                   .u8(1)
                   .i64(4)
                   .i32(0)
-                  .bytes(new Bytes(new Encoder(32).u8(1).i64(4).i64(TIME).toByteArray()))
+                  .bytes(new Bytes(new Encoder(32).u8(2).i64(4).i64(TIME).toByteArray()))
                   .toByteArray()),
           List.of());
 

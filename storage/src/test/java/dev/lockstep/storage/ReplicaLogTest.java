@@ -207,14 +207,15 @@ class ReplicaLogTest {
         LogConfig.of(LogFixture.CLUSTER, other, 2, LogMode.MEMORY, LogFixture.MEMORY.limits());
     assertThatThrownBy(() -> ReplicaLog.open(directory, changed, listener))
         .isInstanceOf(LogException.class)
-        .hasMessageContaining("configuration " + LogFixture.CLUSTER)
-        .hasMessageContaining("cluster.yaml is " + other);
+        .as("the header names the cluster alone, as that release wrote it")
+        .hasMessageContaining("begun by release 7ce7ce7");
     Path fresh = directory.resolve("fresh");
     ReplicaLog.create(fresh, LogFixture.CLUSTER, 2);
     ReplicaLog.open(fresh, changed, listener).close();
     assertThatThrownBy(() -> ReplicaLog.open(fresh, LogFixture.MEMORY, listener))
         .as("the first start decides")
-        .hasMessageContaining("configuration " + other);
+        .hasMessageContaining("configuration " + other)
+        .hasMessageContaining("cluster.yaml is " + LogFixture.CLUSTER);
   }
 
   @Test

@@ -63,7 +63,7 @@ class CheckpointHeadTest {
 
   @Test
   void knowsTheTimeOfItsInstance() throws DecodeException {
-    Bytes sessions = new Bytes(new Encoder(32).u8(1).i64(9).i64(77).toByteArray());
+    Bytes sessions = new Bytes(new Encoder(32).u8(2).i64(9).i64(77).toByteArray());
     CheckpointHead some = head(9);
     CheckpointHead head =
         new CheckpointHead(9, some.headers(), some.certificates(), List.of(sessions, REPLIES));
