@@ -26,6 +26,9 @@ final class ReadAccounts {
   /** A cost is paid after this multiple of it has passed. */
   private static final int IDENTITY_FACTOR = 10;
 
+  /** The same for an identity that sends reads much faster than they are served. */
+  private static final int FLOOD_FACTOR = 50;
+
   private static final int TOTAL_FACTOR = 2;
 
   /**
@@ -51,6 +54,9 @@ final class ReadAccounts {
   private long totalPaidAt = NEVER;
   private long sweptAt = NEVER;
 
+  /** The identity whose read is being executed, if it floods. */
+  private @Nullable ClientId flooding;
+
   /** The identity that had work last, when that was, and when any other identity last had work. */
   private @Nullable ClientId latest;
 
@@ -72,10 +78,19 @@ final class ReadAccounts {
     if (cost > 0) {
       charge(client, cost, start, end);
     }
+    flooding = null;
     // Identities that are all in debt do not hold each other back: the service would stand idle.
     if (overdraft(client, end) <= 0) {
       onWork(client, end);
     }
+  }
+
+  /**
+   * The identity's next read is served while many more are held back. Receiving and refusing those
+   * is work too, so that read costs more.
+   */
+  void onFlood(ClientId client) {
+    flooding = client;
   }
 
   private void charge(ClientId client, long cost, long start, long end) {
@@ -88,7 +103,7 @@ final class ReadAccounts {
     }
     long limit = end + BURST_NANOS + MAX_WAIT_NANOS;
     totalPaidAt = Math.min(limit, total + TOTAL_FACTOR * cost);
-    own = Math.min(limit, own + IDENTITY_FACTOR * cost);
+    own = Math.min(limit, own + (client.equals(flooding) ? FLOOD_FACTOR : IDENTITY_FACTOR) * cost);
     paidAt.put(client, totalPaidAt > end + BURST_NANOS ? Math.max(own, totalPaidAt) : own);
     if (end - sweptAt > BURST_NANOS) {
       sweptAt = end;

@@ -34,6 +34,9 @@ final class ReadQueue {
   /** Reads of one identity that keep their place after BUSY. Further ones are dropped. */
   static final int MAX_KEPT = 256;
 
+  /** An identity floods while more of its reads than this wait after BUSY. */
+  static final int FLOOD_READS = 32;
+
   private record Arrival(Query query, long time) {}
 
   /** The reads of one identity; never empty. */
@@ -116,6 +119,9 @@ final class ReadQueue {
   }
 
   private Query serve(Backlog backlog) {
+    if (backlog.kept.size() > FLOOD_READS) {
+      accounts.onFlood(backlog.client);
+    }
     Query query = backlog.removeFirst();
     if (backlog.kept.isEmpty() && backlog.recent.isEmpty()) {
       backlogs.remove(backlog.client);

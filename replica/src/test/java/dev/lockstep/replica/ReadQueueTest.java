@@ -109,4 +109,27 @@ class ReadQueueTest {
         .containsExactlyInAnyOrder(new Throttled(kept, true), new Throttled(recent, true));
     assertThat(runnableAfter(ReadAccounts.MAX_WAIT_NANOS)).isEmpty();
   }
+
+  @Test
+  void readOfAnIdentityThatFloodsCostsFiveTimesAsMuch() {
+    putHeavyIntoDebt();
+    for (int i = 0; i <= ReadQueue.FLOOD_READS; i++) {
+      add(HEAVY, i, 0);
+    }
+    assertThat(runnableAfter(BUSY_AFTER_NANOS)).isEmpty();
+    now += 2 * ReadAccounts.MAX_WAIT_NANOS;
+
+    assertThat(delayAfterNextRead()).isPositive();
+    now += 2 * ReadAccounts.MAX_WAIT_NANOS;
+    assertThat(delayAfterNextRead()).isZero();
+  }
+
+  /** Serves a read of 50 ms, which is within the burst at the usual price. */
+  private long delayAfterNextRead() {
+    accounts.onWork(LIGHT, now);
+    assertThat(queue.poll(now)).isNotNull();
+    accounts.onRead(HEAVY, 1, 0, now, now + BUSY_AFTER_NANOS);
+    now += BUSY_AFTER_NANOS;
+    return accounts.delay(HEAVY, now);
+  }
 }
