@@ -15,7 +15,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -108,7 +107,7 @@ final class JdbcConnection {
     try {
       running = statement;
       statement.setMaxRows(maxRows);
-      bind(statement, parameters);
+      JdbcParameters.bind(statement, parameters);
       boolean isQuery = statement.execute();
       if (isQuery) {
         try (ResultSet results = statement.getResultSet()) {
@@ -142,52 +141,13 @@ final class JdbcConnection {
       statement.setMaxRows(0);
       statement.clearBatch();
       for (List<SqlParameter> parameters : values) {
-        bind(statement, parameters);
+        JdbcParameters.bind(statement, parameters);
         statement.addBatch();
       }
       return statement.executeLargeBatch();
     } finally {
       running = null;
     }
-  }
-
-  private void bind(PreparedStatement statement, List<SqlParameter> parameters)
-      throws SQLException {
-    for (int i = 0; i < parameters.size(); i++) {
-      bind(statement, i + 1, parameters.get(i));
-    }
-  }
-
-  private void bind(PreparedStatement statement, int index, SqlParameter parameter)
-      throws SQLException {
-    Object value = parameter.valueOrNull();
-    if (value == null) {
-      statement.setNull(index, parameter.jdbcType());
-    } else if (value instanceof Object[] array) {
-      bindArray(statement, index, array);
-    } else if (value instanceof byte[] bytes) {
-      statement.setBytes(index, bytes);
-    } else if (value instanceof String text && parameter.jdbcType() == Types.OTHER) {
-      statement.setObject(index, text, Types.OTHER);
-    } else {
-      statement.setObject(index, value);
-    }
-  }
-
-  private void bindArray(PreparedStatement statement, int index, Object[] array)
-      throws SQLException {
-    Object first = Arrays.stream(array).filter(each -> each != null).findFirst().orElse("");
-    String type =
-        first instanceof Integer
-            ? "integer"
-            : first instanceof Long
-                ? "bigint"
-                : first instanceof Boolean
-                    ? "boolean"
-                    : first instanceof java.math.BigDecimal
-                        ? "numeric"
-                        : first instanceof java.util.UUID ? "uuid" : "varchar";
-    statement.setArray(index, jdbc.createArrayOf(type, array));
   }
 
   /** Takes a column of the current row. */
