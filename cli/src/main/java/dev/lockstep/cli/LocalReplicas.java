@@ -3,7 +3,6 @@ package dev.lockstep.cli;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.fabric.folder.FabricFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +52,8 @@ public final class LocalReplicas {
 
   /** All of a service that there are to end: also those that have left the group and still run. */
   static List<LocalReplica> toEnd(ClusterDirectory cluster) throws IOException {
-    List<LocalReplica> replicas = new ArrayList<>(ofService(cluster, "down"));
+    Applications.checkUse(Application.CoreCommand.DOWN, cluster.path());
+    List<LocalReplica> replicas = new ArrayList<>(of(cluster));
     List<Path> group = cluster.replicas();
     for (ClusterConfig.Member member : cluster.cluster().everybody().toList()) {
       Path folder = cluster.replica(member.id());
@@ -65,25 +65,5 @@ public final class LocalReplicas {
       }
     }
     return replicas;
-  }
-
-  /**
-   * The same for commands that are not for ordering nodes, whose folders look alike.
-   *
-   * @param command what is to be said after {@code lockstep fabric} instead
-   */
-  static List<LocalReplica> ofService(ClusterDirectory cluster, String command) throws IOException {
-    for (Path folder : cluster.replicas()) {
-      if (FabricFolder.isNode(folder)) {
-        throw new IOException(
-            cluster.path()
-                + " is an ordering service's folder; use 'lockstep fabric "
-                + command
-                + " "
-                + cluster.path()
-                + "'");
-      }
-    }
-    return of(cluster);
   }
 }

@@ -2,14 +2,13 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
-import dev.lockstep.cli.fabric.FabricCommand;
-import dev.lockstep.cli.sql.SqlCommand;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
@@ -28,7 +27,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = Main.Version.class,
     synopsisSubcommandLabel = "COMMAND")
 public final class Main implements Runnable {
-  /** In the order of the help. */
+  /** The core commands, in the order of the help. Applications come before the last one. */
   private static final List<Class<?>> COMMANDS =
       List.of(
           DemoCommand.class,
@@ -50,14 +49,12 @@ public final class Main implements Runnable {
           LogCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
-          SqlCommand.class,
           BenchCommand.class,
           CompareCommand.class,
           TimelineCommand.class,
           TortureCommand.class,
           SoakCommand.class,
           SimCommand.class,
-          FabricCommand.class,
           CompletionCommand.class);
 
   /** The exit code for a command that was understood but did not succeed. */
@@ -110,13 +107,8 @@ public final class Main implements Runnable {
    * annotations of all takes longer than most of them run.
    */
   static CommandLine commandLine(String... args) {
-    List<Class<?>> named =
-        COMMANDS.stream()
-            .filter(type -> args.length > 0 && args[0].equals(nameOf(type)))
-            .filter(type -> type != CompletionCommand.class) // is about all others
-            .toList();
     CommandLine main = new CommandLine(new Main());
-    (named.isEmpty() ? COMMANDS : named).forEach(main::addSubcommand);
+    subcommands(args.length == 0 ? "" : args[0]).forEach(main::addSubcommand);
     withErrorsReported(main);
     for (String service : List.of("kv", "map", "view")) {
       if (main.getSubcommands().containsKey(service)) {
@@ -125,6 +117,25 @@ public final class Main implements Runnable {
       }
     }
     return main;
+  }
+
+  private static List<Class<?>> subcommands(String name) {
+    for (Class<?> command : COMMANDS) {
+      // The completion script is about all other commands.
+      if (command != CompletionCommand.class && name.equals(nameOf(command))) {
+        return List.of(command);
+      }
+    }
+    for (Application application : Applications.all()) {
+      if (name.equals(application.name())) {
+        return List.of(application.command());
+      }
+    }
+    List<Class<?>> all = new ArrayList<>(COMMANDS);
+    for (Application application : Applications.all()) {
+      all.add(all.size() - 1, application.command());
+    }
+    return all;
   }
 
   /** What the command of a class is called: {@code client-cert} is ClientCertCommand. */

@@ -4,7 +4,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
-import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
@@ -73,14 +72,7 @@ final class ReplicaCommand implements Callable<Integer> {
       return RETIRED;
     }
     ReplicaDirectory opened = found.isRetired() ? found : ReplicaDirectory.open(directory);
-    DatabaseFolder.refuse(directory, "lockstep sql replica DIR");
-    if (FabricFolder.isNode(directory)) {
-      throw new ParameterException(
-          spec.commandLine(),
-          directory
-              + " is an ordering node's folder, and another service would spoil its state; use"
-              + " 'lockstep fabric node' or 'lockstep fabric up'");
-    }
+    Applications.checkUse(Application.CoreCommand.REPLICA, directory);
     if (printConfig) {
       PrintWriter out = spec.commandLine().getOut();
       out.print(opened.effective());

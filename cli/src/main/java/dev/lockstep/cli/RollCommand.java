@@ -56,11 +56,11 @@ final class RollCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ClusterDirectory directory = folder.open();
-    DatabaseFolder.refuse(directory.path(), "lockstep sql down' and 'lockstep sql up");
+    Applications.checkUse(Application.CoreCommand.ROLL, directory.path());
     Map<Integer, ChosenService> chosen = new HashMap<>();
     List<LocalReplica> replicas = new ArrayList<>();
     // All mistakes are found before anything is stopped.
-    for (LocalReplica replica : LocalReplicas.ofService(directory, "up")) {
+    for (LocalReplica replica : LocalReplicas.of(directory)) {
       if (replica.isRetired()) {
         say("replica %d: has left the group", replica.id());
       } else if (replica.process().isPresent()) {

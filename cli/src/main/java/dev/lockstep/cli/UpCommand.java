@@ -1,8 +1,6 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.sql.client.SqlClusterFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,13 +43,8 @@ final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<LocalReplica> replicas = LocalReplicas.ofService(folder.open(), "up");
-    if (Files.exists(folder.open().path().resolve(SqlClusterFile.NAME))) {
-      throw new IOException(
-          folder.open().path()
-              + " is a replicated database's folder, and another service would spoil its state; use"
-              + " 'lockstep sql up'");
-    }
+    Applications.checkUse(Application.CoreCommand.UP, folder.open().path());
+    List<LocalReplica> replicas = LocalReplicas.of(folder.open());
     // All mistakes are found before anything starts.
     Map<Integer, ChosenService> chosen = new HashMap<>();
     for (LocalReplica replica : replicas) {

@@ -1,0 +1,50 @@
+package dev.lockstep.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Adds a subcommand to {@code lockstep}. Implementations are found with {@link
+ * java.util.ServiceLoader}: name the class in {@code
+ * META-INF/services/dev.lockstep.cli.Application}.
+ */
+@NullMarked
+public interface Application {
+  /** The core commands that must not work on an application's folder as on any other. */
+  enum CoreCommand {
+    UP,
+    DOWN,
+    ROLL,
+    REPLICA,
+    /** {@code kv} and {@code map}. */
+    CLIENT
+  }
+
+  /** The name of the subcommand, such as {@code sql}. Must not load the command's classes. */
+  String name();
+
+  /** The picocli class of the subcommand. Called only when the subcommand is needed. */
+  Class<?> command();
+
+  /** Whether this is a cluster folder of the application, or a replica or client folder in one. */
+  boolean owns(Path folder) throws IOException;
+
+  /**
+   * Called before a core command works on a folder that this application {@link #owns}. The default
+   * refuses every command, because another service would corrupt the application's state.
+   *
+   * @throws IOException to refuse, with a message that names the command to use instead
+   */
+  default void checkUse(CoreCommand command, Path folder) throws IOException {
+    String instead =
+        switch (command) {
+          case UP -> "up";
+          case DOWN -> "down";
+          case ROLL, REPLICA, CLIENT -> "--help";
+        };
+    throw new IOException(
+        "%s belongs to the application '%s'; use 'lockstep %s %s'"
+            .formatted(folder, name(), name(), instead));
+  }
+}
