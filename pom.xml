@@ -32,13 +32,16 @@
     <module>simulator</module>
     <module>testkit</module>
     <module>benchmarks</module>
+    <module>tools/commands</module>
     <module>apps/fabric</module>
+    <module>apps/fabric-cli</module>
     <module>apps/sql/messages</module>
     <module>apps/sql/client</module>
     <module>apps/sql/server</module>
     <module>apps/sql/testkit</module>
     <module>apps/sql/driver</module>
     <module>apps/sql/bench</module>
+    <module>apps/sql/cli</module>
     <module>cli</module>
     <module>system-tests</module>
     <module>apps/sql/tests</module>
@@ -165,6 +168,21 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-fabric</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-fabric-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-sql-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
