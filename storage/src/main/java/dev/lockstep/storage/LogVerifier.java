@@ -53,6 +53,13 @@ public final class LogVerifier {
     public boolean isInOrder() {
       return problems.isEmpty();
     }
+
+    /** The first problems, short enough for an error message. */
+    public String summary() {
+      int shown = Math.min(problems.size(), 2);
+      return String.join("; ", problems.subList(0, shown))
+          + (shown < problems.size() ? "; and more" : "");
+    }
   }
 
   /** Most problems that are listed one by one. */
@@ -129,11 +136,9 @@ public final class LogVerifier {
     if (found == null) {
       problem("the directory has no readable " + LogHeader.NAME);
     } else if (!found.configuration().equals(configuration)) {
-      problem(
-          "the log was written under the configuration "
-              + found.configuration()
-              + ", and cluster.yaml is "
-              + configuration);
+      // Sound certificates would look forged under this configuration.
+      problem(otherConfiguration(found.configuration(), configuration));
+      return new Report(0, 0, 0, 0, List.of(), List.copyOf(problems), 0);
     }
     // A view is certified after it began, so its certificate may stand behind its first decisions.
     views.extend(reader.certifiedViews());
@@ -172,6 +177,14 @@ public final class LogVerifier {
         checkpoints,
         List.copyOf(problems),
         unchecked);
+  }
+
+  static String otherConfiguration(Digest written, Digest given) {
+    return "the log was written under the configuration "
+        + written
+        + ", and cluster.yaml is "
+        + given
+        + "; use the cluster.yaml and views that belong to this data (a restore rewrites both)";
   }
 
   private void problem(String sentence) {

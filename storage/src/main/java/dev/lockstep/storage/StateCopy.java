@@ -99,6 +99,21 @@ public final class StateCopy {
     }
   }
 
+  /**
+   * As {@link #to}, for a source that must have been written under this configuration. A restore
+   * copies from an earlier generation, but a backup never does.
+   */
+  public Result backUpTo(Path target, int replica) throws IOException {
+    LogHeader header = LogHeader.read(Disk.SYSTEM, source);
+    if (header != null
+        && header.state() != LogHeader.State.CREATED
+        && !header.configuration().equals(configuration)) {
+      throw new LogException(
+          source + ": " + LogVerifier.otherConfiguration(header.configuration(), configuration));
+    }
+    return to(target, replica);
+  }
+
   /** Whether a copy could be made there: nothing is there, or only what {@code init} makes. */
   public static boolean isUnused(Path target) throws IOException {
     if (!Files.exists(target)) {
@@ -196,7 +211,7 @@ public final class StateCopy {
           "what was copied from "
               + source
               + " is not in order ("
-              + String.join("; ", report.problems())
+              + report.summary()
               + "); take it from another replica");
     }
     return new Result(checkpoint, bytes, log.next - 1, report.signatures());

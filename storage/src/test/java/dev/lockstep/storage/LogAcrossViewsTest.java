@@ -1,6 +1,7 @@
 package dev.lockstep.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
@@ -174,6 +175,34 @@ class LogAcrossViewsTest {
     assertThat(copied.problems()).isEmpty();
     assertThat(copied.lastDecision()).isEqualTo(12);
     assertThat(folder.resolve("copy/service.yaml")).hasContent("service: kv");
+  }
+
+  @Test
+  void anotherGenerationsConfigurationIsNamedAsTheOnlyCause() throws Exception {
+    decideUpTo(4, 0, 0, 1, 2);
+    Path data = write();
+    Digest other = new Digest(1, 2, 3, 4);
+    Domains restored = new Domains(CLUSTER, List.of(new Domains.Restored(1, other)));
+    Path copy = folder.resolve("copy");
+    assertThatThrownBy(() -> new StateCopy(data, other, views(restored)).backUpTo(copy, 1))
+        .hasMessageContaining("written under the configuration")
+        .hasMessageContaining("restore")
+        .hasMessageNotContaining("bad vote");
+    assertThat(copy).doesNotExist();
+    assertThat(LogVerifier.verify(data, other, views(restored)).problems())
+        .singleElement()
+        .asString()
+        .contains("written under the configuration");
+  }
+
+  @Test
+  void aRefusedCopyNamesOnlyTheFirstProblems() throws Exception {
+    decideUpTo(4, 0, 0, 1, 2);
+    decideUpTo(40, 0, 0, 1, 7);
+    Path data = write();
+    assertThatThrownBy(() -> copy(data, DOMAINS))
+        .hasMessageContaining("instance 5 has a certificate with a bad vote")
+        .hasMessageNotContaining("instance 8 ");
   }
 
   @Test
