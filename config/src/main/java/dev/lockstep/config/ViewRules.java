@@ -8,6 +8,9 @@ import org.jspecify.annotations.NullMarked;
 /** Applies the rules of {@code cluster.yaml} to the values that a change would put into a view. */
 @NullMarked
 public final class ViewRules {
+  /** Clocks further apart than the bound stop the group, and so the change that would undo it. */
+  private static final long MIN_CLOCK_BOUND_MICROS = 100_000;
+
   private ViewRules() {}
 
   /**
@@ -19,6 +22,13 @@ public final class ViewRules {
   public static void check(View base, ViewChange change) {
     if (!change.limits().equals(base.limits())) {
       ClusterRules.check(change.limits());
+      long bound = change.limits().clockBoundMicros();
+      Rule.require(
+          bound >= Math.min(MIN_CLOCK_BOUND_MICROS, base.limits().clockBoundMicros()),
+          "limits.clock-bound is "
+              + Units.DURATION.format(bound)
+              + " but must be at least 100 ms: a group whose clocks are further apart than the bound"
+              + " stalls, and cannot order a larger one");
     }
     for (View.Member next :
         Stream.concat(change.members().stream(), change.learners().stream()).toList()) {
