@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.api.StateSize;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,6 +26,7 @@ final class AdminServer implements AutoCloseable {
   private final Supplier<ReplicaStatus> status;
   private final Supplier<GroupStanding> group;
   private final Supplier<String> metrics;
+  private final StateSize sizeOrNull;
 
   /**
    * @param failStop is told when one of its threads fails
@@ -38,11 +40,13 @@ final class AdminServer implements AutoCloseable {
       Collection<String> hosts,
       Supplier<ReplicaStatus> status,
       Supplier<GroupStanding> group,
-      Supplier<String> metrics)
+      Supplier<String> metrics,
+      StateSize sizeOrNull)
       throws IOException {
     this.status = status;
     this.group = group;
     this.metrics = metrics;
+    this.sizeOrNull = sizeOrNull;
     server = new AdminHttp(failStop.threads(name), failStop::failed, address, hosts, this::page);
   }
 
@@ -101,6 +105,10 @@ final class AdminServer implements AutoCloseable {
         .put("durability", now.durability())
         .put("clock", now.clockRemarkOrNull())
         .put("service", now.service());
+    if (sizeOrNull != null) {
+      json.put("stateBytes", sizeOrNull.stateBytes())
+          .put("quotaBytes", sizeOrNull.quotaBytes().orElse(0));
+    }
     TransferStatus transfer = now.transfer();
     if (transfer.phase() == TransferStatus.Phase.NONE) {
       json.putNull("transfer");

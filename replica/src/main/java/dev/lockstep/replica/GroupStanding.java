@@ -18,9 +18,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param view the one that orders the replica's next instance
  * @param available the other members that are connected and keep up
+ * @param needsRestore whether it lost its votes, and too few members kept theirs to recover them
  */
 @NullMarked
-record GroupStanding(int self, ClusterConfig cluster, View view, List<Integer> available) {
+record GroupStanding(
+    int self, ClusterConfig cluster, View view, List<Integer> available, boolean needsRestore) {
+  /** Whether the other members that kept their votes are a quorum, which recovery needs. */
+  static boolean canRecover(int self, View view, List<Integer> alsoLost) {
+    VoteSet kept = new QuorumSystem(view, QuorumRule.STANDARD).none();
+    for (View.Member member : view.members()) {
+      if (member.replica() != self && !alsoLost.contains(member.replica())) {
+        kept.add(member.replica());
+      }
+    }
+    return kept.isVoteQuorum();
+  }
+
   /**
    * How many connections the replica needs to have a vote quorum in reach, given those that it has.
    * The result exceeds their number exactly if their weight is too little.
@@ -56,6 +69,7 @@ record GroupStanding(int self, ClusterConfig cluster, View view, List<Integer> a
     String role = view.anyOrNull(self) == null ? "none" : "learner";
     json.put("role", view.contains(self) ? "member" : role)
         .put("faults", view.faults())
+        .put("needsRestore", needsRestore)
         .put("misplaced", misplaced());
     ArrayNode members = json.putArray("members");
     for (View.Member member : view.members()) {

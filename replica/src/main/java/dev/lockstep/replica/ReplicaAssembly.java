@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.ManagedService;
+import dev.lockstep.api.StateSize;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
 import dev.lockstep.config.ManagerApprovals;
@@ -282,7 +283,8 @@ final class ReplicaAssembly {
                 List.of(settings.adminHost(), cluster.member(self).host()),
                 status::ask,
                 status::group,
-                metrics::scrape);
+                metrics::scrape,
+                given.service instanceof StateSize size ? size : null);
         admin.bindTo(metrics.registry());
       }
     } catch (CompletionException e) {

@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.StateSize;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,9 +21,11 @@ final class ReplicaWatch {
   private final StatusReport status;
   private final CatchUpProgress catchUp;
   private final @Nullable StateWatch state;
+  private final boolean canHaveQuota;
 
   ReplicaWatch(int self, Object service, StatusReport status, MeterRegistry registry) {
     this.status = status;
+    canHaveQuota = service instanceof ManagedService && status.view().managers().needed() > 0;
     catchUp =
         new CatchUpProgress(
             status.ask().lastDelivered(),
@@ -54,6 +57,10 @@ final class ReplicaWatch {
     }
     if (state != null) {
       state.look();
+      // A replica that is behind may not have reached the command that set the quota.
+      if (canHaveQuota && now.isHealthy() && now.lag() == 0) {
+        state.lookForQuota();
+      }
     }
   }
 }

@@ -17,6 +17,7 @@ final class StateWatch {
   private final long heapBytes;
   private final Consumer<String> warn;
   private boolean warned;
+  private boolean warnedOfNoQuota;
 
   StateWatch(StateSize service, long heapBytes, Consumer<String> warn) {
     this.service = service;
@@ -31,6 +32,18 @@ final class StateWatch {
     Gauge.builder("lockstep.state.quota.bytes", service, each -> each.quotaBytes().orElse(0))
         .description("Size above which the service refuses to grow; 0 if there is no quota")
         .register(registry);
+  }
+
+  /** Warns once if the state has begun to grow without a quota. One thread at a time. */
+  void lookForQuota() {
+    if (!warnedOfNoQuota && service.stateBytes() > 0 && service.quotaBytes().isEmpty()) {
+      warnedOfNoQuota = true;
+      warn.accept(
+          "the state has no quota, so clients can fill the heap of all replicas; a quarter of this"
+              + " heap is "
+              + (heapBytes / 4 >> 20)
+              + " MiB (lockstep kv DIR quota --help)");
+    }
   }
 
   /** Warns once each time that the heap becomes too small. One thread at a time. */

@@ -69,7 +69,7 @@ final class StatusReport {
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       LOG.debug("replica {}: no status of the group: {}", self, e.toString());
     }
-    return new GroupStanding(self, cluster, view(), List.of());
+    return new GroupStanding(self, cluster, view(), List.of(), false);
   }
 
   /** The view that orders the next instance here. */
@@ -80,7 +80,7 @@ final class StatusReport {
   private GroupStanding groupNow() {
     Replica core = protocol.runningOrNull();
     if (core == null) {
-      return new GroupStanding(self, cluster, view(), List.of());
+      return new GroupStanding(self, cluster, view(), List.of(), false);
     }
     View view = core.status().view();
     long recent = core.inspect().highestHeard() - ReplicaStatus.FAR_BEHIND;
@@ -91,7 +91,17 @@ final class StatusReport {
         view,
         protocol.connected().stream()
             .filter(peer -> view.contains(peer) && core.inspect().hasReached(peer, needed))
-            .toList());
+            .toList(),
+        view.contains(self)
+            && core.inspect().isRecovering()
+            && !GroupStanding.canRecover(self, view, alsoLost(core, view)));
+  }
+
+  /** A learner never answers a recovering replica, so its silence says nothing. */
+  private List<Integer> alsoLost(Replica core, View view) {
+    return protocol.connected().stream()
+        .filter(peer -> view.contains(peer) && core.inspect().isAskingInVain(peer))
+        .toList();
   }
 
   private ReplicaStatus now() {
@@ -107,7 +117,7 @@ final class StatusReport {
         now.view().leader(now.regency()),
         Math.max(0, core.inspect().highestHeard() - now.lastDelivered()),
         clients.clients(),
-        protocol.connected().stream().filter(core.inspect()::isAskingInVain).toList());
+        alsoLost(core, now.view()));
   }
 
   private ReplicaStatus stopped(String reason) {

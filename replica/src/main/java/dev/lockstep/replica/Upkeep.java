@@ -98,18 +98,15 @@ final class Upkeep {
 
   /** Each of them says so, since each might be the one that somebody looks at. */
   private void lookForLosses() {
-    List<Integer> others = status.ask().alsoLost();
-    int faults = status.view().faults();
-    boolean tooMany = others.size() + 1 > faults;
-    lost = tooMany && !others.isEmpty() ? lost + 1 : 0;
+    lost = status.group().needsRestore() ? lost + 1 : 0;
     if (lost == LOOKS) {
+      List<Integer> others = status.ask().alsoLost();
       LOG.error(
-          "replica {}: it has lost its votes, and so have replicas {}, but at most {} may at the same"
-              + " time: the group CANNOT go on by itself. If one of them still has its data, stop it"
-              + " and put that back; else restore a backup on all (lockstep restore --help)",
+          "replica {}: it has lost its votes{}, and the members that kept theirs are no quorum: the"
+              + " group CANNOT go on by itself. If the data still exists, stop the replica and put it"
+              + " back; else restore a backup on all (lockstep restore --help)",
           self,
-          others,
-          faults);
+          others.isEmpty() ? "" : ", as have replicas " + others);
     }
   }
 

@@ -26,6 +26,18 @@ class ProgressReportsTest {
   }
 
   @Test
+  void aStateThatGrowsWithoutAQuotaIsReportedOnce() {
+    AtomicLong size = new AtomicLong();
+    StateWatch watch = new StateWatch(size::get, 400 << 20, lines::add);
+    watch.lookForQuota();
+    assertThat(lines).isEmpty();
+    size.set(1);
+    watch.lookForQuota();
+    watch.lookForQuota();
+    assertThat(lines).singleElement().asString().contains("no quota", "100 MiB");
+  }
+
+  @Test
   void aStateThatOutgrowsTheHeapIsReportedOnceEachTime() {
     AtomicLong size = new AtomicLong();
     StateWatch watch = new StateWatch(size::get, 300 << 20, lines::add);

@@ -23,6 +23,11 @@ public final class Inspection {
     return parts.peers.highestHeard();
   }
 
+  /** Whether it lost its votes and still needs the answers of a quorum of the others. */
+  public boolean isRecovering() {
+    return parts.voice.isLearner();
+  }
+
   /**
    * Whether it lost its votes and the other replica, if it is in reach, does not help it to learn
    * them: then that one has lost its own.
