@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -111,6 +112,17 @@ public final class GroupManager {
    */
   public View change(UnaryOperator<ViewChange> change, int seconds)
       throws InterruptedException, TimeoutException {
+    return change(change, this::approvals, seconds);
+  }
+
+  /**
+   * The same for managers whose keys are on other machines.
+   *
+   * @param approvals collects what {@link #approvals} returns there for this change
+   */
+  public View change(
+      UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals, int seconds)
+      throws InterruptedException, TimeoutException {
     refresh(seconds); // others may have changed it
     View base = view();
     ViewChange wanted = change.apply(ViewChange.of(base));
@@ -119,7 +131,8 @@ public final class GroupManager {
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
-    ViewChange.Request request = new ViewChange.Request(wanted, approvals(wanted), words(wanted));
+    ViewChange.Request request =
+        new ViewChange.Request(wanted, approvals.apply(wanted), words(wanted));
     ViewChange.Result result;
     try {
       result =
@@ -136,7 +149,8 @@ public final class GroupManager {
     return view();
   }
 
-  private List<Signed> approvals(ViewChange change) {
+  /** Signs a change with each key of this manager that the view names. */
+  public List<Signed> approvals(ViewChange change) {
     byte[] statement = Statements.viewChange(domain, change.hash());
     List<Signed> approvals = new ArrayList<>();
     for (ManagerKey key : keys) {

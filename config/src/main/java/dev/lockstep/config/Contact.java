@@ -76,6 +76,17 @@ public final class Contact {
                     "nobody says where replica " + member.replica() + " is"));
   }
 
+  /**
+   * The inverse of {@link #toView}.
+   *
+   * @throws IllegalArgumentException if the keys or the address are missing or malformed
+   */
+  public static ClusterConfig.Member decode(View.Member member) {
+    checkAddress(member.address());
+    return of(member, (ClusterConfig.Member) null)
+        .orElseThrow(() -> new IllegalArgumentException("the replica's keys are malformed"));
+  }
+
   private static ClusterConfig.Member withKeys(View.Member member) throws DecodeException {
     Decoder in = new Decoder(member.key().array(), CodecLimits.DEFAULTS);
     SigningPublicKey signing = new SigningPublicKey(in.bytes(MOST, "key"));

@@ -103,6 +103,12 @@ public record ReplicaDirectory(
     }
   }
 
+  /** Replaces {@value #FILE} in a replica's folder, which is beside {@code cluster.yaml}. */
+  public static void writeSettings(Path folder, ReplicaSettings settings) throws IOException {
+    DurableFile.write(
+        folder.resolve(FILE), new ReplicaFile(Path.of("..", "cluster.yaml"), settings).write());
+  }
+
   /** Whether {@link #retire} was called on this folder. */
   public boolean isRetired() {
     return Files.exists(path.resolve(RETIRED));

@@ -20,7 +20,7 @@ public final class SnapshotInput {
   }
 
   /** Accepts the versions from {@code oldest} to {@code newest}. */
-  SnapshotInput(InputStream in, String name, int oldest, int newest) throws IOException {
+  public SnapshotInput(InputStream in, String name, int oldest, int newest) throws IOException {
     this.name = name;
     this.in = new DataInputStream(new BufferedInputStream(in, 1 << 16));
     String found = this.in.readUTF();
@@ -34,7 +34,8 @@ public final class SnapshotInput {
     }
   }
 
-  int version() {
+  /** The version that the snapshot has. */
+  public int version() {
     return version;
   }
 

@@ -65,6 +65,20 @@ public final class Ledger implements Closeable {
     }
   }
 
+  /**
+   * Opens a chain that was copied into the folder, whatever its genesis block is.
+   *
+   * @throws IOException if the folder cannot be used or holds no block
+   */
+  public static Ledger openExisting(String channel, Path folder) throws IOException {
+    BlockFile file = BlockFile.open(folder);
+    if (file.height() == 0) {
+      file.close();
+      throw new IOException(folder + " holds no block; move it away");
+    }
+    return new Ledger(channel, file);
+  }
+
   public String channel() {
     return channel;
   }

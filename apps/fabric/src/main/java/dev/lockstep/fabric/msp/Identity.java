@@ -68,6 +68,11 @@ public final class Identity {
     return roles.contains(role);
   }
 
+  /** This member with the role of an admin, for a node that acts for its organization. */
+  public Identity asAdmin() {
+    return new Identity(mspId, certificate, fingerprint, units, Set.of(Role.ADMIN));
+  }
+
   List<Unit> units() {
     return units;
   }
