@@ -17,6 +17,16 @@ public record ClientSettings(ClientConfig.Timing timing, int queuedCalls) {
     Rule.range("queued-calls", queuedCalls, 1, Integer.MAX_VALUE);
   }
 
+  /** Begins with the {@link #defaults}. */
+  public static ClientSettingsBuilder builder() {
+    return defaults().toBuilder();
+  }
+
+  /** Begins with these settings. */
+  public ClientSettingsBuilder toBuilder() {
+    return new ClientSettingsBuilder(this);
+  }
+
   /** For a local network. */
   public static ClientSettings defaults() {
     return new ClientSettings(ClientConfig.Timing.defaults(), DEFAULT_QUEUED_CALLS);

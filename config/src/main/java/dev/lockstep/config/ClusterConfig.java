@@ -18,8 +18,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  * @param joined replicas that became members or learners later, ascending by id: where they are;
  *     what they may do, the group has decided
  * @param legacyRules whether release 7ce7ce7 made the cluster, whose delivery rules it keeps
+ * @param parameters for the service, which reads them from its host; never change
  */
 public record ClusterConfig(
     String name,
@@ -60,7 +62,8 @@ public record ClusterConfig(
     List<Domains.Restored> restored,
     View.Managers managers,
     List<Member> joined,
-    boolean legacyRules) {
+    boolean legacyRules,
+    SortedMap<String, String> parameters) {
 
   private static final int ID_BYTES = 16;
 
@@ -116,6 +119,7 @@ public record ClusterConfig(
     ClusterRules.checkDistinct(Stream.concat(members.stream(), joined.stream()).toList());
     clientAuthorities = List.copyOf(clientAuthorities);
     ClusterRules.checkAuthorities(clientAuthorities);
+    parameters = ServiceParameters.checked(parameters, legacyRules);
     // What follows has rules of its own, on weights for one.
     new Domains(Digest.ZERO, restored);
     ClusterRules.firstView(mode, faults, window, limits, members);
@@ -150,7 +154,8 @@ public record ClusterConfig(
         restored,
         managers,
         joined,
-        false);
+        false,
+        new TreeMap<>());
   }
 
   /**
@@ -184,7 +189,8 @@ public record ClusterConfig(
         List.of(),
         View.Managers.NOBODY,
         List.of(),
-        true);
+        true,
+        new TreeMap<>());
   }
 
   /** The newest of {@link #clientAuthorities}, which replaces this method. */
@@ -220,62 +226,32 @@ public record ClusterConfig(
 
   /** The same cluster in another of its generations. */
   public ClusterConfig withRestored(List<Domains.Restored> generations) {
-    return with(members, generations, clientAuthorities, joined);
+    return ClusterCopies.with(this, members, generations, clientAuthorities, joined);
   }
 
   /** The same cluster with another replica that joins it. */
   public ClusterConfig withJoined(Member joiner) {
     List<Member> joiners = Stream.concat(joined.stream(), Stream.of(joiner)).toList();
-    return with(members, restored, clientAuthorities, joiners);
+    return ClusterCopies.with(this, members, restored, clientAuthorities, joiners);
   }
 
   /** The same cluster, where one replica has another TLS key. */
   ClusterConfig withTlsPin(int replica, Digest pin) {
     Member old = member(replica);
-    return withMember(
+    return ClusterCopies.withMember(
+        this,
         new Member(
             old.id, old.host, old.peerPort, old.clientPort, old.weight, pin, old.signingKey));
   }
 
   /** The same cluster, where one replica is at another place. */
   public ClusterConfig withAddress(int replica, String host, int peerPort, int clientPort) {
-    return withMember(member(replica).at(host, peerPort, clientPort));
-  }
-
-  private ClusterConfig withMember(Member changed) {
-    UnaryOperator<Member> change = member -> member.id == changed.id ? changed : member;
-    return with(
-        members.stream().map(change).toList(),
-        restored,
-        clientAuthorities,
-        joined.stream().map(change).toList());
+    return ClusterCopies.withMember(this, member(replica).at(host, peerPort, clientPort));
   }
 
   /** The same cluster with other client authorities. */
   public ClusterConfig withAuthorities(List<X509Certificate> authorities) {
-    return with(members, restored, authorities, joined);
-  }
-
-  private ClusterConfig with(
-      List<Member> others,
-      List<Domains.Restored> generations,
-      List<X509Certificate> authorities,
-      List<Member> joiners) {
-    return new ClusterConfig(
-        name,
-        id,
-        mode,
-        faults,
-        window,
-        limits,
-        checkpointPeriod,
-        tls,
-        authorities,
-        others,
-        generations,
-        managers,
-        joiners,
-        legacyRules);
+    return ClusterCopies.with(this, members, restored, authorities, joined);
   }
 
   /**
@@ -356,6 +332,7 @@ public record ClusterConfig(
 
     private final String name;
     private final List<Member> members = new ArrayList<>();
+    private final SortedMap<String, String> parameters = new TreeMap<>();
     private View.Mode mode = View.Mode.BYZANTINE;
     private Integer faults;
     private int window = DEFAULT_WINDOW;
@@ -409,6 +386,12 @@ public record ClusterConfig(
      */
     public Builder checkpointPeriod(long instances) {
       checkpointPeriod = instances;
+      return this;
+    }
+
+    /** Gives the service a parameter. */
+    public Builder parameter(String key, String value) {
+      parameters.put(key, value);
       return this;
     }
 
@@ -494,7 +477,9 @@ public record ClusterConfig(
           members,
           List.of(),
           managers,
-          List.of());
+          List.of(),
+          false,
+          parameters);
     }
   }
 }

@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -45,7 +46,7 @@ final class ClusterFile {
   private static final Map<String, Boolean> ACCESS =
       new TreeMap<>(Map.of(CERTIFIED, true, "open", false));
 
-  /** Version 2 adds {@code restored[].view}; a file without one is written as version 1. */
+  /** Version 2 adds {@code restored[].view} and {@code parameters}; without them, 1 is written. */
   private static final int VERSION = 2;
 
   /** Stands for {@code limits.client-in-flight} in a cluster of release 7ce7ce7; never changes. */
@@ -90,6 +91,7 @@ final class ClusterFile {
         joined.add(member(each));
       }
     }
+    SortedMap<String, String> parameters = ServiceParameters.read(top);
     top.end();
     View.Managers agreed = managers;
     return top.checked(
@@ -108,7 +110,8 @@ final class ClusterFile {
                 restored,
                 agreed,
                 joined,
-                legacy));
+                legacy,
+                parameters));
   }
 
   private static View.Managers managers(Section section) throws IOException {
@@ -311,11 +314,15 @@ final class ClusterFile {
                 cluster.checkpointPeriod(),
                 "instances between two checkpoints of one replica; what is older is dropped from the"
                     + " logs"),
-            restored(cluster.restored()) + managers(cluster.managers()) + joined(cluster.joined()));
+            ServiceParameters.write(cluster.parameters())
+                + restored(cluster.restored())
+                + managers(cluster.managers())
+                + joined(cluster.joined()));
   }
 
   private static String version(ClusterConfig cluster) {
-    return cluster.restored().stream().allMatch(each -> each.view() == null)
+    return cluster.parameters().isEmpty()
+            && cluster.restored().stream().allMatch(each -> each.view() == null)
         ? ""
         : line("version", VERSION, "of this file's format") + "\n";
   }

@@ -54,6 +54,7 @@ final class ConfigurationDigest {
     if (cluster.legacyRules()) {
       out.label("LEGACY-RULES");
     }
+    ServiceParameters.encode(cluster.parameters(), out);
     long patience = limits.requestTimeoutMicros();
     return (patience == 0 ? out : out.i64(patience)).hash();
   }

@@ -74,6 +74,16 @@ public record ReplicaSettings(
     this(id, data, bind, adminHost, adminPort, durability, timing, budgets, RevokedClients.NONE);
   }
 
+  /** Begins with the settings of an {@link #embedded} replica. */
+  public static ReplicaSettingsBuilder builder(int id) {
+    return embedded(id).toBuilder();
+  }
+
+  /** Begins with these settings. */
+  public ReplicaSettingsBuilder toBuilder() {
+    return new ReplicaSettingsBuilder(this);
+  }
+
   /** The same, but these clients are not let in. */
   ReplicaSettings withRevoked(RevokedClients clients) {
     return new ReplicaSettings(

@@ -54,6 +54,13 @@ final class Section {
     return false;
   }
 
+  /** All keys, for a section whose keys are the user's choice. */
+  List<String> keys() {
+    List<String> keys = new ArrayList<>();
+    node.fieldNames().forEachRemaining(keys::add);
+    return keys;
+  }
+
   boolean has(String key) {
     known.add(key);
     return node.hasNonNull(key);

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +98,7 @@ class ClusterConfigTest {
     replacements.put("members", null);
     replacements.put("managers", new View.Managers(List.of(Bytes.EMPTY), 1));
     replacements.put("joined", null);
+    replacements.put("parameters", new TreeMap<>(Map.of("a", "b")));
     replacements.put("clientAuthorities", List.of());
     replacements.put("restored", List.of(new Domains.Restored(7, Digest.ZERO)));
     variants.addAll(varied(cluster, replacements));
@@ -114,7 +116,7 @@ class ClusterConfigTest {
       }
     }
     // The name, and authorities; and of a member host, two ports, and TLS key.
-    assertThat(variants).hasSize(7 + 13 + 11);
+    assertThat(variants).hasSize(7 + 13 + 12);
     assertThat(same).isEqualTo(5);
   }
 

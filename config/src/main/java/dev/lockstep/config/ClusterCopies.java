@@ -1,0 +1,48 @@
+package dev.lockstep.config;
+
+import dev.lockstep.config.ClusterConfig.Member;
+import dev.lockstep.protocol.view.Domains;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+
+/** Copies of a configuration in which the parts that may change are replaced. */
+@NullMarked
+final class ClusterCopies {
+  private ClusterCopies() {}
+
+  static ClusterConfig withMember(ClusterConfig cluster, Member changed) {
+    UnaryOperator<Member> change = member -> member.id() == changed.id() ? changed : member;
+    return with(
+        cluster,
+        cluster.members().stream().map(change).toList(),
+        cluster.restored(),
+        cluster.clientAuthorities(),
+        cluster.joined().stream().map(change).toList());
+  }
+
+  static ClusterConfig with(
+      ClusterConfig cluster,
+      List<Member> members,
+      List<Domains.Restored> generations,
+      List<X509Certificate> authorities,
+      List<Member> joined) {
+    return new ClusterConfig(
+        cluster.name(),
+        cluster.id(),
+        cluster.mode(),
+        cluster.faults(),
+        cluster.window(),
+        cluster.limits(),
+        cluster.checkpointPeriod(),
+        cluster.tls(),
+        authorities,
+        members,
+        generations,
+        cluster.managers(),
+        joined,
+        cluster.legacyRules(),
+        cluster.parameters());
+  }
+}
