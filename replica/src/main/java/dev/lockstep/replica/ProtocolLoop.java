@@ -19,6 +19,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.RequestIntake.Asking;
 import dev.lockstep.replica.RequestIntake.Incoming;
 import io.netty.channel.EventLoop;
+import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
@@ -51,6 +52,7 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
   private final ReplicaCounters counters;
   private final FailStop failStop;
   private final FreeSpace space;
+  private final InstantSource wallClock;
   private final TransferProgress transfer;
 
   /** The core, what it acts through, and whom it hears less of; all null until the start. */
@@ -82,13 +84,15 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
       View view,
       ReplicaCounters counters,
       FailStop failStop,
-      FreeSpace space) {
+      FreeSpace space,
+      InstantSource wallClock) {
     this.self = self;
     this.loop = loop;
     limits = view.codecLimits();
     this.counters = counters;
     this.failStop = failStop;
     this.space = space;
+    this.wallClock = wallClock;
     transfer = new TransferProgress(self);
     status = CoreStatus.before(view);
   }
@@ -154,8 +158,8 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     return System.nanoTime() / 1000;
   }
 
-  private static long wallMicros() {
-    return System.currentTimeMillis() * 1000;
+  private long wallMicros() {
+    return wallClock.millis() * 1000;
   }
 
   /** Begins a turn, unless one is under way; its end comes after everything that is queued now. */

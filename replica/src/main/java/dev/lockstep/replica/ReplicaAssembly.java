@@ -69,6 +69,7 @@ final class ReplicaAssembly {
   private final LoopPorts ports;
   private final FailStop failStop;
   private final FreeSpace space;
+  private final List<ReplicaHost> hosts;
 
   // What the start finds out.
   private StartState.Kind started;
@@ -90,6 +91,7 @@ final class ReplicaAssembly {
   ReplicaAssembly(ServiceReplica.Builder given) throws IOException {
     cluster = given.cluster;
     settings = given.settings;
+    hosts = given.hosts;
     self = settings.id();
     view = cluster.view();
     signer = new ReplicaSigner(given.credentials);
@@ -106,7 +108,7 @@ final class ReplicaAssembly {
             .data()
             .map(data -> new FreeSpace(self, () -> Files.getFileStore(data).getUsableSpace()))
             .orElseGet(FreeSpace::unlimited);
-    protocol = new ProtocolLoop(self, loop, view, counters, failStop, space);
+    protocol = new ProtocolLoop(self, loop, view, counters, failStop, space, given.clock);
     metrics = new ReplicaMetrics(counters, networkCounters, protocol, space);
     status =
         new StatusReport(
@@ -135,7 +137,7 @@ final class ReplicaAssembly {
       executor =
           new ServiceExecutor(
               self,
-              given.service,
+              given.decorator.apply(given.service),
               given.state,
               given.replier,
               view.limits().replyCacheBytes(),
@@ -287,6 +289,9 @@ final class ReplicaAssembly {
                 given.service instanceof StateSize size ? size : null);
         admin.bindTo(metrics.registry());
       }
+      if (given.meters != null) {
+        metrics.mirror(new MeterMirror(given.meters, cluster.name(), self));
+      }
     } catch (CompletionException e) {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
     } catch (ExecutionException e) {
@@ -426,6 +431,7 @@ final class ReplicaAssembly {
     ending("signatures", signatures::end);
     ending("checkpoints", checkpoints::end);
     if (checkpoints.hasEnded()) {
+      hosts.forEach(ReplicaHost::release);
       closeLog();
     } else {
       // It may still rename and delete files, and with the log the folder would be let go.

@@ -13,6 +13,9 @@ final class ReplicaMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
+  /** Null unless the application gave a registry. */
+  private volatile MeterMirror mirror;
+
   ReplicaMetrics(
       ReplicaCounters counters, NetworkCounters network, ProtocolLoop protocol, FreeSpace space) {
     counters.bindTo(registry);
@@ -64,6 +67,12 @@ final class ReplicaMetrics implements AutoCloseable {
     return registry;
   }
 
+  /** Shows the meters that there are now in another registry too, until this is closed. */
+  void mirror(MeterMirror other) {
+    mirror = other;
+    other.addAll(registry);
+  }
+
   /** All of them, as Prometheus reads them. */
   String scrape() {
     return registry.scrape();
@@ -71,6 +80,9 @@ final class ReplicaMetrics implements AutoCloseable {
 
   @Override
   public void close() {
+    if (mirror != null) {
+      mirror.removeAll();
+    }
     registry.close();
   }
 }

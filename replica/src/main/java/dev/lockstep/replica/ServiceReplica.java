@@ -4,7 +4,9 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.api.ServiceHost;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.network.Transports;
@@ -14,11 +16,13 @@ import dev.lockstep.protocol.view.View;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -30,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * faulty; any number may run in one process. Its methods may be called by any thread.
  *
  * <pre>{@code
- * try (ServiceReplica replica =
- *     ServiceReplica.builder(cluster, settings, credentials, new Counter()).start()) {
+ * ReplicaDirectory directory = ReplicaDirectory.open(Path.of("cluster/replica-0"));
+ * try (ServiceReplica replica = ServiceReplica.builder(directory, new Counter()).start()) {
  *   replica.whenStopped().join();
  * }
  * }</pre>
@@ -43,8 +47,10 @@ public final class ServiceReplica implements AutoCloseable {
 
   private final int id;
   final ReplicaAssembly parts;
+  private final CompletableFuture<Void> retired;
 
-  private ServiceReplica(int id, ReplicaAssembly parts) {
+  private ServiceReplica(int id, ReplicaAssembly parts, CompletableFuture<Void> retired) {
+    this.retired = retired;
     this.id = id;
     this.parts = parts;
   }
@@ -53,6 +59,47 @@ public final class ServiceReplica implements AutoCloseable {
   public static <S extends Executable & Recoverable> Builder builder(
       ClusterConfig cluster, ReplicaSettings settings, ReplicaCredentials credentials, S service) {
     return new Builder(cluster, settings, credentials, service, service);
+  }
+
+  /**
+   * Begins the replica of a folder that {@code lockstep init} or {@code lockstep view add} made. It
+   * finds the group by the views that the folder knows. If it is removed from the group, it
+   * {@linkplain ReplicaDirectory#retire retires} the folder.
+   */
+  public static <S extends Executable & Recoverable> Builder builder(
+      ReplicaDirectory directory, S service) {
+    return builder(directory.cluster(), directory.settings(), directory.credentials(), service)
+        .in(directory);
+  }
+
+  /**
+   * As {@link #builder(ReplicaDirectory, Executable)}, for a service that needs its {@link
+   * ServiceHost}. The factory is called now, and once more for {@link Builder#another}, with a
+   * scratch folder.
+   */
+  public static <S extends Executable & Recoverable> Builder hosting(
+      ReplicaDirectory directory, Function<ServiceHost, S> factory) {
+    return hosting(directory.cluster(), directory.settings(), directory.credentials(), factory)
+        .in(directory);
+  }
+
+  /** As {@link #hosting(ReplicaDirectory, Function)}, for a configuration that is made in code. */
+  public static <S extends Executable & Recoverable> Builder hosting(
+      ClusterConfig cluster,
+      ReplicaSettings settings,
+      ReplicaCredentials credentials,
+      Function<ServiceHost, S> factory) {
+    ReplicaHost primary = ReplicaHost.primary(cluster, settings);
+    ReplicaHost scratch = ReplicaHost.scratch(cluster, settings);
+    Builder builder;
+    try {
+      builder = builder(cluster, settings, credentials, factory.apply(primary));
+    } catch (Throwable e) {
+      primary.release();
+      throw e;
+    }
+    builder.hosts = List.of(primary, scratch);
+    return builder.another(() -> factory.apply(scratch));
   }
 
   /**
@@ -70,6 +117,11 @@ public final class ServiceReplica implements AutoCloseable {
     UnaryOperator<Actions> interceptor = UnaryOperator.identity();
     boolean first;
     List<CertifiedView> views = List.of();
+    List<ReplicaHost> hosts = List.of();
+    UnaryOperator<Executable> decorator = UnaryOperator.identity();
+    InstantSource clock = InstantSource.system();
+    MeterRegistry meters;
+    private ReplicaDirectory directory;
 
     private Builder(
         ClusterConfig cluster,
@@ -84,6 +136,37 @@ public final class ServiceReplica implements AutoCloseable {
       this.state = state;
       replier = service instanceof Replier own ? own : null;
       requestVerifier = service instanceof RequestVerifier own ? own : null;
+    }
+
+    private Builder in(ReplicaDirectory folder) {
+      directory = folder;
+      return views(folder.views().chain());
+    }
+
+    /**
+     * Shows the replica's metrics in this registry too, with the tags {@code cluster} and {@code
+     * replica}, until the replica is closed. The registry stays the caller's to close.
+     */
+    public Builder meterRegistry(MeterRegistry registry) {
+      meters = Objects.requireNonNull(registry, "registry");
+      return this;
+    }
+
+    /**
+     * The wall clock from which the group's time is taken: for tests. Timeouts do not follow it.
+     */
+    public Builder clock(InstantSource source) {
+      clock = Objects.requireNonNull(source, "source");
+      return this;
+    }
+
+    /**
+     * Puts something between the replica and the service's commands: for tests that check or trace
+     * them. Snapshots and the service's other interfaces are used directly.
+     */
+    public Builder decorator(UnaryOperator<Executable> around) {
+      decorator = Objects.requireNonNull(around, "around");
+      return this;
     }
 
     /**
@@ -161,18 +244,34 @@ public final class ServiceReplica implements AutoCloseable {
      * @throws IOException if an address cannot be bound or the log cannot be opened
      */
     public ServiceReplica start() throws IOException {
-      settings.checkAgainst(cluster);
-      requireOwnKeys();
-      ReplicaAssembly parts = new ReplicaAssembly(this);
+      ReplicaAssembly parts;
+      try {
+        settings.checkAgainst(cluster);
+        requireOwnKeys();
+        parts = new ReplicaAssembly(this);
+      } catch (Throwable e) {
+        hosts.forEach(ReplicaHost::release);
+        throw e;
+      }
       try {
         parts.start(this);
       } catch (Throwable e) {
         parts.release();
         throw e;
       }
-      ServiceReplica replica = new ServiceReplica(settings.id(), parts);
+      CompletableFuture<Void> retired =
+          directory == null ? parts.retired() : parts.retired().thenRunAsync(this::retire);
+      ServiceReplica replica = new ServiceReplica(settings.id(), parts, retired);
       replica.announce(cluster);
       return replica;
+    }
+
+    private void retire() {
+      try {
+        directory.retire();
+      } catch (IOException e) {
+        LOG.error("{} cannot be retired; destroy its signing-key.pem by hand", directory.path(), e);
+      }
     }
 
     private void requireOwnKeys() {
@@ -262,11 +361,11 @@ public final class ServiceReplica implements AutoCloseable {
    * Completes when it was removed from the group and the others have all that they need of it. It
    * may be closed then; as long as it is not, it tells clients who ask where the group is now.
    *
-   * <p>Destroy its signing key then, with {@link dev.lockstep.config.ReplicaDirectory#retire} if it
-   * is in a folder: the keys of a quorum of an old view can mislead clients that missed the change.
+   * <p>Destroy its signing key then, unless it was built from a {@link ReplicaDirectory} and does
+   * so itself: the keys of a quorum of an old view can mislead clients that missed the change.
    */
   public CompletableFuture<Void> whenRetired() {
-    return parts.retired().copy();
+    return retired.copy();
   }
 
   /**

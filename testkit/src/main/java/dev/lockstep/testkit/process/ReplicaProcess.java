@@ -1,7 +1,7 @@
 package dev.lockstep.testkit.process;
 
-import dev.lockstep.api.Service;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.replica.ServiceClass;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.testkit.byzantine.Misbehaviour;
 import java.io.IOException;
@@ -20,11 +20,10 @@ public final class ReplicaProcess {
    */
   public static void main(String[] args) throws Exception {
     ReplicaDirectory directory = ReplicaDirectory.open(Path.of(args[0]));
-    Service service =
-        Class.forName(args[1]).asSubclass(Service.class).getDeclaredConstructor().newInstance();
+    ServiceClass service = ServiceClass.of(Class.forName(args[1]));
+    // No second instance reads a checkpoint back: it would distort what is measured.
     ServiceReplica.Builder builder =
-        ServiceReplica.builder(
-            directory.cluster(), directory.settings(), directory.credentials(), service);
+        ServiceReplica.hosting(directory, service::create).another(null);
     if (args.length > 2) {
       Misbehaviour.parse(args[2]).applyTo(builder);
     }

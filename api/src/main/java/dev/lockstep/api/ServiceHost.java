@@ -1,0 +1,37 @@
+package dev.lockstep.api;
+
+import java.nio.file.Path;
+import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Where a service runs. A service gets its host through a public constructor that takes one. Safe
+ * for any thread.
+ *
+ * <p>{@link #cluster} and {@link #parameters} are the same on all replicas, so the state and the
+ * replies may depend on them. They must not depend on {@link #directory} or {@link #replica}.
+ */
+@NullMarked
+public interface ServiceHost {
+  /**
+   * The 32-byte digest with which the group was founded. It never changes. A new array each time.
+   */
+  byte[] cluster();
+
+  /**
+   * The {@code parameters} of {@code cluster.yaml}. Unmodifiable, and fixed for the group's life.
+   */
+  SortedMap<String, String> parameters();
+
+  /**
+   * A folder for files that the service can make again or fetch, created by the first call. It
+   * survives restarts of a replica that has a data folder, but it is in no checkpoint or backup, so
+   * it may be empty or outdated at any start.
+   *
+   * @throws java.io.UncheckedIOException if the folder cannot be created
+   */
+  Path directory();
+
+  /** The id of this replica. */
+  int replica();
+}

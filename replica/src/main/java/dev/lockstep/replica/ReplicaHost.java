@@ -1,0 +1,108 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.ServiceHost;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The host of one service object in a replica. */
+@NullMarked
+final class ReplicaHost implements ServiceHost {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
+
+  private final ClusterConfig cluster;
+  private final int replica;
+
+  /** Null if the replica has no data folder: the service then gets a temporary one. */
+  private final @Nullable Path place;
+
+  private final boolean scratch;
+  private @Nullable Path created;
+
+  private ReplicaHost(
+      ClusterConfig cluster, ReplicaSettings settings, String folder, boolean scratch) {
+    this.cluster = cluster;
+    replica = settings.id();
+    place = settings.data().map(data -> data.resolve(folder)).orElse(null);
+    this.scratch = scratch || place == null;
+  }
+
+  /** For the object that executes commands. */
+  static ReplicaHost primary(ClusterConfig cluster, ReplicaSettings settings) {
+    return new ReplicaHost(cluster, settings, "service", false);
+  }
+
+  /** For the object that reads a checkpoint back. Its folder starts empty. */
+  static ReplicaHost scratch(ClusterConfig cluster, ReplicaSettings settings) {
+    return new ReplicaHost(cluster, settings, "service-scratch", true);
+  }
+
+  @Override
+  public byte[] cluster() {
+    return new Encoder(Digest.BYTES).digest(cluster.clusterDigest()).toByteArray();
+  }
+
+  @Override
+  public SortedMap<String, String> parameters() {
+    return cluster.parameters();
+  }
+
+  @Override
+  public synchronized Path directory() {
+    if (created == null) {
+      try {
+        created = create();
+      } catch (IOException e) {
+        throw new UncheckedIOException("the service's folder cannot be created: " + e, e);
+      }
+    }
+    return created;
+  }
+
+  private Path create() throws IOException {
+    if (place == null) {
+      return Files.createTempDirectory("lockstep-service-");
+    }
+    if (scratch && Files.exists(place)) {
+      delete(place);
+    }
+    return Files.createDirectories(place);
+  }
+
+  @Override
+  public int replica() {
+    return replica;
+  }
+
+  /** Deletes the folder if it is a scratch or temporary one. */
+  synchronized void release() {
+    if (scratch && created != null) {
+      try {
+        delete(created);
+      } catch (IOException | UncheckedIOException e) {
+        LOG.warn("replica {}: {} cannot be deleted: {}", replica, created, e.toString());
+      }
+      created = null;
+    }
+  }
+
+  private static void delete(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}
