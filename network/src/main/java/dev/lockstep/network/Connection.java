@@ -532,7 +532,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       LOG.error("{}: error while serving {}", owner, channel.remoteAddress(), cause);
     }
     close();
-    WatchedLoops.reportError(channel.eventLoop(), root);
+    WatchedLoops.reportError(root);
   }
 
   /** Ends the connection at once; what waits to be sent is lost. */

@@ -4,17 +4,12 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -42,7 +37,12 @@ public final class Transports {
    * @param threadName the threads are called by it, with a number behind
    */
   public static EventLoopGroup loops(int count, String threadName) {
-    return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(threadName), handlers());
+    return LoopGroups.create(count, new DefaultThreadFactory(threadName), null);
+  }
+
+  /** As {@link #loops(int, String)}, with threads that do not keep the JVM alive. */
+  public static EventLoopGroup daemonLoops(int count, String threadName) {
+    return LoopGroups.create(count, new DefaultThreadFactory(threadName, true), null);
   }
 
   /**
@@ -54,11 +54,7 @@ public final class Transports {
    */
   public static EventLoopGroup loops(
       int count, ThreadFactory threads, Consumer<Throwable> onFailure) {
-    return new WatchedLoops(count, threads, onFailure);
-  }
-
-  static IoHandlerFactory handlers() {
-    return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    return WatchedLoops.create(count, threads, onFailure);
   }
 
   /** What carries bytes and what encrypts them here, for logs and reports. */
@@ -69,15 +65,14 @@ public final class Transports {
   }
 
   static Class<? extends SocketChannel> channels(EventLoopGroup loops) {
-    return isEpoll(loops) ? EpollSocketChannel.class : NioSocketChannel.class;
+    return LoopGroups.isEpoll(loops) ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
-  static Class<? extends ServerChannel> serverChannels(EventLoopGroup loops) {
-    return isEpoll(loops) ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
-  }
-
-  private static boolean isEpoll(EventLoopGroup loops) {
-    return loops instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class);
+  /** The kind of listening channel that these loops can serve. */
+  public static Class<? extends ServerChannel> serverChannels(EventLoopGroup loops) {
+    return LoopGroups.isEpoll(loops)
+        ? EpollServerSocketChannel.class
+        : NioServerSocketChannel.class;
   }
 
   /**

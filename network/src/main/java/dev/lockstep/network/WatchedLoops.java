@@ -1,68 +1,73 @@
 package dev.lockstep.network;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.AbstractScheduledEventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Event loops that tell what their tasks throw; see {@link Transports}. */
-final class WatchedLoops extends MultiThreadIoEventLoopGroup {
+/**
+ * Event loops that tell what their tasks throw; see {@link Transports}. The loops of Netty 4.1
+ * cannot be subclassed, so tasks are wrapped as they leave the queue, which timers pass too.
+ */
+final class WatchedLoops {
+  private static final ThreadLocal<Consumer<Throwable>> WATCHER = new ThreadLocal<>();
+
+  private static final String WAKE_UP = AbstractScheduledEventExecutor.class.getName() + "$";
+
+  private WatchedLoops() {}
+
   /**
    * @param onFailure called on the loop
    */
-  WatchedLoops(int count, ThreadFactory threads, Consumer<Throwable> onFailure) {
-    super(count, threads, Transports.handlers(), onFailure);
-  }
-
-  @Override
-  @SuppressWarnings("unchecked") // what the constructor gave
-  protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... given) {
-    return new Loop(this, executor, handlers, (Consumer<Throwable>) given[0]);
+  static EventLoopGroup create(int count, ThreadFactory threads, Consumer<Throwable> onFailure) {
+    ThreadFactory watched =
+        loop ->
+            threads.newThread(
+                () -> {
+                  WATCHER.set(onFailure);
+                  loop.run();
+                });
+    return LoopGroups.create(count, watched, () -> new Tasks(onFailure));
   }
 
   /** If it is an Error, tells whoever watches the loop, if anybody does. On the loop. */
-  static void reportError(EventLoop loop, Throwable failure) {
-    if (failure instanceof Error && loop instanceof Loop watched) {
-      watched.onFailure.accept(failure);
+  static void reportError(Throwable failure) {
+    Consumer<Throwable> watcher = WATCHER.get();
+    if (failure instanceof Error && watcher != null) {
+      watcher.accept(failure);
     }
   }
 
-  private static final class Loop extends SingleThreadIoEventLoop {
-    private final Consumer<Throwable> onFailure;
+  private static final class Tasks extends ConcurrentLinkedQueue<Runnable> {
+    private final transient Consumer<Throwable> onFailure;
 
-    Loop(
-        WatchedLoops group,
-        Executor executor,
-        IoHandlerFactory handlers,
-        Consumer<Throwable> onFailure) {
-      super(group, executor, handlers);
+    Tasks(Consumer<Throwable> onFailure) {
       this.onFailure = onFailure;
     }
 
     @Override
-    public void execute(Runnable task) {
-      super.execute(watched(task));
+    public Runnable poll() {
+      Runnable task = super.poll();
+      // Netty knows its wake-up task by identity. Wrapped, it would keep a loop from shutting down.
+      if (task == null || task.getClass().getName().startsWith(WAKE_UP)) {
+        return task;
+      }
+      return () -> run(task);
     }
 
-    @Override
-    public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-      return super.schedule(watched(task), delay, unit);
-    }
-
-    private Runnable watched(Runnable task) {
-      return () -> {
-        try {
-          task.run();
-        } catch (Throwable e) {
-          onFailure.accept(e);
-        }
-      };
+    private void run(Runnable task) {
+      try {
+        task.run();
+      } catch (Throwable e) {
+        onFailure.accept(e);
+      }
+      if (task instanceof ScheduledFuture<?> timer
+          && !timer.isCancelled()
+          && timer.cause() != null) {
+        onFailure.accept(timer.cause());
+      }
     }
   }
 }
