@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.network.Transports;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -9,10 +10,21 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMessageDecoderResult;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -95,11 +107,11 @@ final class AdminHttp implements AutoCloseable {
     workers =
         new ThreadPoolExecutor(
             1, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING), threads);
-    loops = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
+    loops = Transports.loops(1, threads, this::failed);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
-            .channel(NioServerSocketChannel.class)
+            .channel(Transports.serverChannels(loops))
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override
@@ -155,34 +167,45 @@ final class AdminHttp implements AutoCloseable {
               deadline.cancel(false);
               connections.remove(channel);
             });
-    channel.pipeline().addLast(new Reader());
+    channel.pipeline().addLast(codec(), new Reader());
   }
 
-  /** Collects one request; what comes after it is not looked at. */
-  private final class Reader extends SimpleChannelInboundHandler<ByteBuf> {
-    private final StringBuilder request = new StringBuilder();
+  private static HttpServerCodec codec() {
+    HttpDecoderConfig config =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(REQUEST_BYTES)
+            .setMaxHeaderSize(REQUEST_BYTES);
+    try {
+      // Scripts end lines with LF alone. With one request per connection, none can be smuggled in.
+      return new HttpServerCodec(config.setStrictLineParsing(false));
+    } catch (NoSuchMethodError olderNettyIsLenient) {
+      return new HttpServerCodec(config);
+    }
+  }
+
+  private void failed(Throwable cause) {
+    if (cause instanceof Error) {
+      onFailure.accept(cause);
+    }
+  }
+
+  /** Keeps further bytes from the decoder. Left unread, they would reset the connection. */
+  private static final class Discard extends SimpleChannelInboundHandler<ByteBuf> {
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {}
+  }
+
+  /** Answers the head of the first request; what comes after it is not looked at. */
+  private final class Reader extends SimpleChannelInboundHandler<HttpObject> {
     private boolean complete;
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-      if (complete) {
-        return;
-      }
-      request.append(bytes.toString(StandardCharsets.ISO_8859_1));
-      if (request.length() > REQUEST_BYTES) {
-        bad(context.channel(), 431);
-      } else if (request.indexOf("\r\n\r\n") >= 0 || request.indexOf("\n\n") >= 0) {
+    protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
+      // The decoder also reports a head that the closing of its connection cut short.
+      if (!complete && part instanceof HttpRequest request && context.channel().isActive()) {
         complete = true;
-        String[] lines = request.toString().split("\r?\n");
-        if (isMeant(hostOrNull(lines))) {
-          handle(context.channel(), lines[0].strip());
-        } else {
-          complete = true;
-          counts.get(Event.BAD_REQUEST).increment();
-          send(
-              context.channel(),
-              new Answer(403, "text/plain", "ask by address, or by the name in cluster.yaml\n"));
-        }
+        context.pipeline().addFirst(new Discard());
+        handle(context.channel(), request);
       }
     }
 
@@ -199,35 +222,40 @@ final class AdminHttp implements AutoCloseable {
     }
 
     /** What the request is for, without the port; null if it does not say so. */
-    private String hostOrNull(String[] lines) {
-      for (int i = 1; i < lines.length && !lines[i].isEmpty(); i++) {
-        if (lower(lines[i]).startsWith("host:")) {
-          String host = lower(lines[i].substring("host:".length()).strip());
-          return host.startsWith("[")
-              ? host.replaceFirst("^\\[([^\\]]*)\\].*", "$1")
-              : host.replaceFirst(":\\d*$", "");
-        }
+    private String hostOrNull(HttpRequest request) {
+      String host = request.headers().get(HttpHeaderNames.HOST);
+      if (host == null) {
+        return null;
       }
-      return null;
+      return host.startsWith("[")
+          ? host.replaceFirst("^\\[([^\\]]*)\\].*", "$1")
+          : lower(host).replaceFirst(":\\d*$", "");
     }
 
-    private void bad(Channel channel, int code) {
-      complete = true;
+    private void handle(Channel channel, HttpRequest request) {
+      DecoderResult decoded = request.decoderResult();
+      HttpVersion version = request.protocolVersion();
+      if (decoded.cause() instanceof TooLongFrameException
+          || (decoded instanceof HttpMessageDecoderResult head
+              && head.totalSize() > REQUEST_BYTES)) {
+        bad(channel, 431, "not understood\n");
+      } else if (decoded.isFailure() || !version.text().startsWith("HTTP/1.")) {
+        bad(channel, 400, "not understood\n");
+      } else if (!isMeant(hostOrNull(request))) {
+        bad(channel, 403, "ask by address, or by the name in cluster.yaml\n");
+      } else if (!request.method().equals(HttpMethod.GET)) {
+        bad(channel, 405, "not understood\n");
+      } else {
+        enqueue(channel, new QueryStringDecoder(request.uri()).rawPath());
+      }
+    }
+
+    private void bad(Channel channel, int code, String why) {
       counts.get(Event.BAD_REQUEST).increment();
-      send(channel, new Answer(code, "text/plain", "not understood\n"));
+      send(channel, new Answer(code, "text/plain", why));
     }
 
-    private void handle(Channel channel, String line) {
-      String[] words = line.split(" ");
-      if (words.length != 3 || !words[2].startsWith("HTTP/1.")) {
-        bad(channel, 400);
-        return;
-      }
-      if (!words[0].equals("GET")) {
-        bad(channel, 405);
-        return;
-      }
-      String path = words[1].split("\\?", 2)[0];
+    private void enqueue(Channel channel, String path) {
       try {
         workers.execute(() -> answer(channel, path));
       } catch (RejectedExecutionException e) {
@@ -248,26 +276,23 @@ final class AdminHttp implements AutoCloseable {
 
     private void send(Channel channel, Answer answer) {
       byte[] body = answer.body.getBytes(StandardCharsets.UTF_8);
-      String head =
-          "HTTP/1.1 "
-              + answer.code
-              + (answer.code == 200 ? " OK" : " Error")
-              + "\r\nContent-Type: "
-              + answer.type
-              + "\r\nContent-Length: "
-              + body.length
-              + "\r\nConnection: close\r\n\r\n";
-      channel
-          .writeAndFlush(Unpooled.wrappedBuffer(head.getBytes(StandardCharsets.ISO_8859_1), body))
-          .addListener(ChannelFutureListener.CLOSE);
+      FullHttpResponse response =
+          new DefaultFullHttpResponse(
+              HttpVersion.HTTP_1_1,
+              HttpResponseStatus.valueOf(answer.code),
+              Unpooled.wrappedBuffer(body));
+      response
+          .headers()
+          .set("Content-Type", answer.type)
+          .setInt("Content-Length", body.length)
+          .set("Connection", "close");
+      channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       context.close(); // the other end's trouble, or it is gone
-      if (cause instanceof Error) {
-        onFailure.accept(cause);
-      }
+      failed(cause);
     }
   }
 

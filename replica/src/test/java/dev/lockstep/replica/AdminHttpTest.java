@@ -97,6 +97,23 @@ class AdminHttpTest {
   }
 
   @Test
+  void limitsTheRequestLineAndTheHeadersTogether() throws Exception {
+    String half = "x".repeat(5000);
+    assertThat(say("GET /a HTTP/1.1\r\nCookie: " + half + "\r\n\r\n")).startsWith("HTTP/1.1 200");
+    assertThat(say("GET /a?" + half + " HTTP/1.1\r\nCookie: " + half + "\r\n\r\n"))
+        .startsWith("HTTP/1.1 431");
+    assertThat(say("GET /a HTTP/1.1\r\nCookie: " + half + half)).startsWith("HTTP/1.1 431");
+  }
+
+  @Test
+  void answersOneRequestOfAScript() throws Exception {
+    assertThat(say("GET /a HTTP/1.0\n\n")).startsWith("HTTP/1.1 200").endsWith("\r\n\r\nä\n");
+    assertThat(say("GET /a HTTP/1.1\r\n\r\n".repeat(3))).containsOnlyOnce("HTTP/1.1 200");
+    assertThat(say("GET /a HTTP/2.0\r\n\r\n")).startsWith("HTTP/1.1 400");
+    assertThat(server.count(AdminHttp.Event.ANSWERED)).isEqualTo(2);
+  }
+
+  @Test
   void answersThoughOthersSayNothingOrHalfARequest() throws Exception {
     List<Socket> open = new ArrayList<>();
     try {
@@ -112,6 +129,7 @@ class AdminHttpTest {
       // What is left is closed in time: the first read sees the end.
       assertThat(open.get(199).getInputStream().read()).isEqualTo(-1);
       assertThat(server.count(AdminHttp.Event.TIMED_OUT)).isPositive();
+      assertThat(server.count(AdminHttp.Event.BAD_REQUEST)).isZero();
     } finally {
       for (Socket socket : open) {
         socket.close();
