@@ -35,6 +35,13 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-config</artifactId>
     </dependency>
+    <!-- Only for programs that pass a MeterRegistry, and so have it already. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>${micrometer.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
