@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.broadcast.BroadcastRules;
 import dev.lockstep.fabric.broadcast.BroadcastVerdict;
 import dev.lockstep.fabric.config.ChannelConfig;
-import dev.lockstep.fabric.crypto.Ecdsa;
+import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands;
@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.Envelope;
 
@@ -135,17 +136,18 @@ public final class Samples {
   /** What a frontend makes of an envelope, its signature included. */
   public static BroadcastVerdict judge(
       Envelope envelope, Function<String, ChannelConfig> channels, Instant nowOrNull) {
-    Ecdsa.Signed signature = BroadcastRules.signatureOrNull(envelope, channels);
-    boolean signed = signature != null && Ecdsa.areValid(List.of(signature));
+    boolean signed = BroadcastRules.isSigned(envelope, channels);
     return BroadcastRules.judge(envelope, channels, nowOrNull, signed);
   }
 
-  /** The command that submits envelopes, without hints about their signatures. */
+  /** The command that submits envelopes. */
   public static byte[] submit(List<ByteString> envelopes) {
-    return Commands.submit(
-        envelopes.stream()
-            .map(each -> new Commands.Submission(each.toByteArray(), new byte[0]))
-            .toList());
+    return Commands.submit(envelopes);
+  }
+
+  /** The four nodes, from 0. */
+  public static List<NodeIdentity> nodes() {
+    return IntStream.range(0, 4).mapToObj(id -> NodeIdentity.of(id, orderer(id + 1))).toList();
   }
 
   public static String hex(ByteString bytes) {

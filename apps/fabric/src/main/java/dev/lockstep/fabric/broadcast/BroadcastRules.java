@@ -2,12 +2,11 @@ package dev.lockstep.fabric.broadcast;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.EnvelopeForm;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.config.ConfigUpdates;
-import dev.lockstep.fabric.crypto.Ecdsa;
 import dev.lockstep.fabric.msp.Identity;
-import dev.lockstep.fabric.policy.SignedData;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -24,28 +23,38 @@ public final class BroadcastRules {
 
   private BroadcastRules() {}
 
-  /**
-   * The signature that the creator of an envelope is to have made, so that it can be checked
-   * together with others; null if there is none that could be valid.
-   */
-  public static Ecdsa.Signed signatureOrNull(
-      Envelope envelope, Function<String, ChannelConfig> channels) {
+  /** Whether a member of the envelope's channel signed it. This is the expensive check. */
+  public static boolean isSigned(Envelope envelope, Function<String, ChannelConfig> channels) {
     try {
       ParsedHeaders headers = ParsedHeaders.of(envelope);
       ChannelConfig config = channels.apply(headers.channel().getChannelId());
       if (config == null || tooLarge(EnvelopeForm.sizeBytes(envelope), config)) {
-        return null;
+        return false;
       }
-      SignedData signature = headers.signature(envelope);
-      Identity member = config.msps().memberOrNull(signature.identity());
-      return member == null
-          ? null
-          : new Ecdsa.Signed(
-              member.certificate().getPublicKey(),
-              signature.data(),
-              signature.signature().toByteArray());
+      Identity member = config.msps().memberOrNull(headers.creator());
+      return member != null && member.hasSigned(envelope);
     } catch (RefusedException e) {
-      return null;
+      return false;
+    }
+  }
+
+  /**
+   * The oldest rules by which the nodes order an envelope that {@link #judge} accepted. Nodes of
+   * earlier releases execute only version 1.
+   */
+  public static RulesVersion rulesNeeded(Envelope envelope, ChannelConfig config) {
+    try {
+      ParsedHeaders headers = ParsedHeaders.of(envelope);
+      if (headers.channel().getType() == HeaderType.CONFIG_UPDATE_VALUE) {
+        ConfigUpdates.propose(config, envelope, RulesVersion.V1);
+        return RulesVersion.V1;
+      }
+      return config.msps().memberOrNull(headers.creator(), RulesVersion.V1) == null
+              && config.msps().memberOrNull(headers.creator()) != null
+          ? RulesVersion.V2
+          : RulesVersion.V1;
+    } catch (RefusedException e) {
+      return RulesVersion.V2;
     }
   }
 
@@ -58,7 +67,7 @@ public final class BroadcastRules {
    * @param channels the configuration of a channel, or null if there is no such channel
    * @param nowOrNull the time at which certificates must not have expired; null if that is not
    *     asked, as at the nodes, whose clocks may differ
-   * @param signed whether {@link #signatureOrNull its signature} is valid
+   * @param signed what {@link #isSigned} says
    */
   public static BroadcastVerdict judge(
       Envelope envelope,
@@ -125,7 +134,7 @@ public final class BroadcastRules {
     }
     ByteString creator;
     try {
-      creator = headers.signature(envelope).identity();
+      creator = headers.creator();
     } catch (RefusedException e) {
       return BroadcastVerdict.badRequest(channelId, e.getMessage());
     }

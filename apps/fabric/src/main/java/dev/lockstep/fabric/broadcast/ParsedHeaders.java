@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.broadcast;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.policy.SignedData;
@@ -39,11 +40,13 @@ record ParsedHeaders(Payload payload, ChannelHeader channel) {
 
   /** The envelope's own signature, unchecked. */
   SignedData signature(Envelope envelope) throws RefusedException {
+    return new SignedData(envelope.getPayload().toByteArray(), creator(), envelope.getSignature());
+  }
+
+  /** The serialized identity that is said to have signed. */
+  ByteString creator() throws RefusedException {
     try {
-      return new SignedData(
-          envelope.getPayload().toByteArray(),
-          SignatureHeader.parseFrom(payload.getHeader().getSignatureHeader()).getCreator(),
-          envelope.getSignature());
+      return SignatureHeader.parseFrom(payload.getHeader().getSignatureHeader()).getCreator();
     } catch (InvalidProtocolBufferException e) {
       throw new RefusedException(
           "could not convert message to signedData: GetSignatureHeaderFromBytes failed, err "

@@ -3,7 +3,9 @@ package dev.lockstep.fabric.config;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.Blocks;
+import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.Msp;
 import dev.lockstep.fabric.msp.MspManager;
 import dev.lockstep.fabric.policy.PolicyTree;
@@ -54,6 +56,7 @@ public final class ChannelConfig {
 
   private final String channelId;
   private final Config config;
+  private final ChannelGroup channel;
   private final OrdererGroup orderer;
   private final Map<String, String> organizations;
   private final List<String> endpoints;
@@ -63,6 +66,7 @@ public final class ChannelConfig {
   private ChannelConfig(
       String channelId,
       Config config,
+      ChannelGroup channel,
       OrdererGroup orderer,
       Map<String, String> organizations,
       List<String> endpoints,
@@ -70,6 +74,7 @@ public final class ChannelConfig {
       PolicyTree policies) {
     this.channelId = channelId;
     this.config = config;
+    this.channel = channel;
     this.orderer = orderer;
     this.organizations = organizations;
     this.endpoints = List.copyOf(endpoints);
@@ -83,9 +88,15 @@ public final class ChannelConfig {
    * @throws RefusedException if peers or this service could not work with it, with the reason
    */
   public static ChannelConfig of(String channelId, Config config) throws RefusedException {
+    return of(channelId, config, RulesVersion.CURRENT);
+  }
+
+  /** The same by a given version of the rules. Each version loads all that earlier ones load. */
+  static ChannelConfig of(String channelId, Config config, RulesVersion rules)
+      throws RefusedException {
     requireChannelId(channelId);
     try {
-      return build(channelId, config);
+      return build(channelId, config, rules);
     } catch (RefusedException e) {
       throw new RefusedException("initializing channelconfig failed: " + e.getMessage(), e);
     }
@@ -96,6 +107,11 @@ public final class ChannelConfig {
    * trusted is taken for granted.
    */
   public static ChannelConfig ofBlock(Block block) throws RefusedException {
+    return ofBlock(block, RulesVersion.CURRENT);
+  }
+
+  /** The same by a given version of the rules. */
+  public static ChannelConfig ofBlock(Block block, RulesVersion rules) throws RefusedException {
     Envelope envelope = Blocks.configEnvelopeOrNull(block);
     if (envelope == null) {
       throw new RefusedException("the block holds no channel configuration");
@@ -104,7 +120,7 @@ public final class ChannelConfig {
       Payload payload = Payload.parseFrom(envelope.getPayload());
       ChannelHeader header = ChannelHeader.parseFrom(payload.getHeader().getChannelHeader());
       ConfigEnvelope config = ConfigEnvelope.parseFrom(payload.getData());
-      return of(header.getChannelId(), config.getConfig());
+      return of(header.getChannelId(), config.getConfig(), rules);
     } catch (InvalidProtocolBufferException e) {
       throw new RefusedException("the block's channel configuration is malformed", e);
     }
@@ -120,20 +136,23 @@ public final class ChannelConfig {
     }
   }
 
-  private static ChannelConfig build(String channelId, Config config) throws RefusedException {
+  private static ChannelConfig build(String channelId, Config config, RulesVersion rules)
+      throws RefusedException {
     ConfigGroup root = config.getChannelGroup();
-    ChannelGroup channel = ChannelGroup.of(root);
-    OrdererGroup orderer = OrdererGroup.of(root.getGroupsOrDefault(ChannelGroup.ORDERER, null));
+    ChannelGroup channel = ChannelGroup.of(root, rules);
+    OrdererGroup orderer =
+        OrdererGroup.of(root.getGroupsOrDefault(ChannelGroup.ORDERER, null), rules);
     List<String> endpoints = new ArrayList<>(channel.ordererAddresses());
     endpoints.addAll(orderer.endpoints());
     Map<String, String> organizations = new TreeMap<>();
     List<Msp> msps = new ArrayList<>();
     OrganizationGroups.add(ChannelGroup.ORDERER, orderer.organizations(), organizations, msps);
     OrganizationGroups.add(ChannelGroup.APPLICATION, channel.applications(), organizations, msps);
-    MspManager manager = new MspManager(distinct(msps));
+    MspManager manager = new MspManager(distinct(msps), channel.hasV3());
     return new ChannelConfig(
         channelId,
         config,
+        channel,
         orderer,
         organizations,
         endpoints,
@@ -179,6 +198,11 @@ public final class ChannelConfig {
     return orderer.isInMaintenance();
   }
 
+  /** Whether the channel has the capability V3_0. */
+  public boolean hasV3() {
+    return channel.hasV3();
+  }
+
   /** How blocks are cut. */
   public BatchLimits batch() {
     return orderer.batch();
@@ -201,6 +225,12 @@ public final class ChannelConfig {
       }
     }
     return null;
+  }
+
+  /** The member that peers take a signature with this consenter number for; null if none. */
+  public Identity consenterOrNull(int number) {
+    ByteString serialized = hasV3() ? consenterIdentityOrNull(number) : null;
+    return serialized == null ? null : msps.memberOrNull(serialized);
   }
 
   /** Host and port of each orderer that clients are told of. */

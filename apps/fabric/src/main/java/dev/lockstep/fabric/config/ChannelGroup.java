@@ -3,6 +3,7 @@ package dev.lockstep.fabric.config;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,14 +20,17 @@ import org.hyperledger.fabric.protos.peer.ACLs;
  * What the channel group says, but for the orderers.
  *
  * @param ordererAddresses of all orderers, where they are not listed by organisation
+ * @param hasV3 whether the channel has the capability V3_0
  * @param applications the organisations of peers and clients by name
  */
-record ChannelGroup(List<String> ordererAddresses, Map<String, ConfigGroup> applications) {
+record ChannelGroup(
+    List<String> ordererAddresses, boolean hasV3, Map<String, ConfigGroup> applications) {
   static final String ORDERER = "Orderer";
   static final String APPLICATION = "Application";
 
   private static final Set<String> GROUPS = Set.of(ORDERER, APPLICATION);
   private static final Set<String> CAPABILITIES = Set.of("V1_4_3", "V2_0", "V3_0");
+  private static final Set<String> SUPERSEDED = Set.of("V1_1", "V1_3", "V1_4_2");
   private static final Map<String, Parser<? extends Message>> VALUES =
       Map.of(
           "HashingAlgorithm", HashingAlgorithm.parser(),
@@ -40,7 +44,7 @@ record ChannelGroup(List<String> ordererAddresses, Map<String, ConfigGroup> appl
   /** The hashes of all envelopes side by side, and no tree of hashes. */
   private static final int FLAT = -1;
 
-  static ChannelGroup of(ConfigGroup root) throws RefusedException {
+  static ChannelGroup of(ConfigGroup root, RulesVersion rules) throws RefusedException {
     for (String name : root.getGroupsMap().keySet()) {
       if (!GROUPS.contains(name)) {
         throw new RefusedException("Disallowed channel group: " + name);
@@ -57,8 +61,12 @@ record ChannelGroup(List<String> ordererAddresses, Map<String, ConfigGroup> appl
       throw new RefusedException(
           "BlockDataHashStructure width only supported at MaxUint32 in this version");
     }
-    values.requireCapabilities("Channel", CAPABILITIES);
-    return new ChannelGroup(values.addresses("OrdererAddresses"), applications(root));
+    values.requireCapabilities(
+        "Channel", CAPABILITIES, rules == RulesVersion.V1 ? Set.of() : SUPERSEDED);
+    return new ChannelGroup(
+        values.addresses("OrdererAddresses"),
+        values.capabilities().contains("V3_0"),
+        applications(root));
   }
 
   private static Map<String, ConfigGroup> applications(ConfigGroup root) throws RefusedException {

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Timestamp;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.EnvelopeForm;
+import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.policy.SignedData;
+import dev.lockstep.fabric.policy.Signers;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
@@ -75,6 +78,12 @@ public final class ConfigEnvelopes {
    */
   public static ChannelConfig check(ChannelConfig current, Envelope envelope)
       throws RefusedException {
+    return check(current, envelope, RulesVersion.CURRENT).next();
+  }
+
+  /** The same by a given version of the rules, with the update that was applied. */
+  public static ConfigUpdates.Proposal check(
+      ChannelConfig current, Envelope envelope, RulesVersion rules) throws RefusedException {
     if (EnvelopeForm.sizeBytes(envelope) > current.batch().absoluteMaxBytes()) {
       throw new RefusedException(
           "the envelope of the new configuration is larger than the channel allows");
@@ -99,7 +108,8 @@ public final class ConfigEnvelopes {
     SignedData outer =
         new SignedData(
             envelope.getPayload().toByteArray(), signature.getCreator(), envelope.getSignature());
-    String refusal = current.refusalOrNull(current.writersPolicy(), List.of(outer));
+    List<Identity> signers = Signers.of(List.of(outer), current.msps(), rules);
+    String refusal = current.policies().refusalOrNull(current.writersPolicy(), signers);
     if (refusal != null) {
       throw new RefusedException(
           "the new configuration is not signed by one who may broadcast: " + refusal);
@@ -110,11 +120,11 @@ public final class ConfigEnvelopes {
               "config currently at sequence %d, cannot validate config at sequence %d",
               current.sequence(), config.getConfig().getSequence()));
     }
-    ConfigUpdates.Proposal proposal = ConfigUpdates.propose(current, config.getLastUpdate());
+    ConfigUpdates.Proposal proposal = ConfigUpdates.propose(current, config.getLastUpdate(), rules);
     if (!proposal.envelope().equals(config)) {
       throw new RefusedException(
           "ConfigEnvelope LastUpdate did not produce the supplied config result");
     }
-    return proposal.next();
+    return proposal;
   }
 }

@@ -3,6 +3,7 @@ package dev.lockstep.fabric.config;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.policy.Policy;
 import dev.lockstep.fabric.policy.PolicyTree;
@@ -47,6 +48,12 @@ public final class ConfigUpdates {
    *     that is not valid
    */
   public static Proposal propose(ChannelConfig current, Envelope update) throws RefusedException {
+    return propose(current, update, RulesVersion.CURRENT);
+  }
+
+  /** The same by a given version of the rules. */
+  public static Proposal propose(ChannelConfig current, Envelope update, RulesVersion rules)
+      throws RefusedException {
     ConfigUpdateEnvelope signed;
     try {
       signed = parse(update);
@@ -56,13 +63,13 @@ public final class ConfigUpdates {
     }
     ConfigGroup group;
     try {
-      group = authorized(current, signed);
+      group = authorized(current, signed, rules);
     } catch (RefusedException e) {
       throw new RefusedException("error authorizing update: " + e.getMessage(), e);
     }
     Config config =
         Config.newBuilder().setSequence(current.sequence() + 1).setChannelGroup(group).build();
-    ChannelConfig next = ChannelConfig.of(current.channelId(), config);
+    ChannelConfig next = ChannelConfig.of(current.channelId(), config, rules);
     current.requireMayBecome(next);
     return new Proposal(
         ConfigEnvelope.newBuilder().setConfig(config).setLastUpdate(update).build(), next);
@@ -97,7 +104,8 @@ public final class ConfigUpdates {
     }
   }
 
-  private static ConfigGroup authorized(ChannelConfig current, ConfigUpdateEnvelope signed)
+  private static ConfigGroup authorized(
+      ChannelConfig current, ConfigUpdateEnvelope signed, RulesVersion rules)
       throws RefusedException {
     ConfigUpdate update;
     try {
@@ -122,7 +130,7 @@ public final class ConfigUpdates {
     try {
       requireVersions(now, delta);
       // Last, since to check signatures is what costs time.
-      requireConsent(current.policies(), now, delta, Signers.of(signatures, current.msps()));
+      requireConsent(current.policies(), now, delta, Signers.of(signatures, current.msps(), rules));
     } catch (RefusedException e) {
       throw new RefusedException("error validating DeltaSet: " + e.getMessage(), e);
     }

@@ -63,18 +63,30 @@ final class ConfigValues {
     return orDefault(name, OrdererAddresses.parser()).getAddressesList();
   }
 
-  /** Refuses capabilities that are not among those supported here. */
-  void requireCapabilities(String of, Set<String> supported) throws RefusedException {
-    Capabilities capabilities = orDefault("Capabilities", Capabilities.parser());
-    for (String name : new TreeSet<>(capabilities.getCapabilitiesMap().keySet())) {
-      if (!supported.contains(name)) {
+  /** The names of the group's capabilities, sorted. */
+  Set<String> capabilities() throws RefusedException {
+    return new TreeSet<>(
+        orDefault("Capabilities", Capabilities.parser()).getCapabilitiesMap().keySet());
+  }
+
+  /**
+   * Refuses capabilities that are not among those supported here.
+   *
+   * @param superseded earlier ones, which have no effect beside a supported one
+   */
+  void requireCapabilities(String of, Set<String> supported, Set<String> superseded)
+      throws RefusedException {
+    Set<String> capabilities = capabilities();
+    boolean hasSupported = capabilities.stream().anyMatch(supported::contains);
+    for (String name : capabilities) {
+      if (!supported.contains(name) && !(hasSupported && superseded.contains(name))) {
         throw new RefusedException(
             String.format(
                 "%s capability %s is required but not supported; supported are %s",
                 of, name, new TreeSet<>(supported)));
       }
     }
-    if (capabilities.getCapabilitiesCount() == 0) {
+    if (capabilities.isEmpty()) {
       throw new RefusedException(
           of
               + " has no capabilities, and this ordering service needs one of "

@@ -3,6 +3,7 @@ package dev.lockstep.fabric.config;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +38,7 @@ record OrdererGroup(
     List<String> endpoints,
     Map<String, ConfigGroup> organizations) {
   private static final Set<String> CAPABILITIES = Set.of("V1_4_2", "V2_0");
+  private static final Set<String> SUPERSEDED = Set.of("V1_1");
   private static final Map<String, Parser<? extends Message>> VALUES =
       Map.of(
           "BatchSize", BatchSize.parser(),
@@ -48,21 +50,22 @@ record OrdererGroup(
           "Capabilities", Capabilities.parser(),
           "Orderers", Orderers.parser());
 
-  static OrdererGroup of(ConfigGroup groupOrNull) throws RefusedException {
+  static OrdererGroup of(ConfigGroup groupOrNull, RulesVersion rules) throws RefusedException {
     if (groupOrNull == null) {
       throw new RefusedException("the configuration has no Orderer group");
     }
     try {
-      return read(groupOrNull);
+      return read(groupOrNull, rules);
     } catch (RefusedException e) {
       throw new RefusedException(
           "could not create channel Orderer sub-group config: " + e.getMessage(), e);
     }
   }
 
-  private static OrdererGroup read(ConfigGroup group) throws RefusedException {
+  private static OrdererGroup read(ConfigGroup group, RulesVersion rules) throws RefusedException {
     ConfigValues values = new ConfigValues("/Channel/Orderer", group, VALUES);
-    values.requireCapabilities("Orderer", CAPABILITIES);
+    values.requireCapabilities(
+        "Orderer", CAPABILITIES, rules == RulesVersion.V1 ? Set.of() : SUPERSEDED);
     ConsensusType type = values.required("ConsensusType", ConsensusType.parser());
     ConsensusKind kind = kind(type.getType());
     Map<String, ConfigGroup> organizations = new TreeMap<>(group.getGroupsMap());

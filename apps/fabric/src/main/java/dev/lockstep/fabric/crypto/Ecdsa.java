@@ -4,16 +4,13 @@ import dev.lockstep.crypto.SignatureProvider;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.Key;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * ECDSA with SHA-256 as the peers check it: the DER of the two numbers r and s, and s in the lower
@@ -22,18 +19,9 @@ import java.util.List;
  * nodes and peers that disagree about a signature would block each other. Thread-safe.
  */
 public final class Ecdsa {
-  /** To check more signatures at once takes no less time for each. */
-  public static final int MOST_TOGETHER = P256Batch.MOST;
-
   private static final SignatureProvider P256 = SignatureProvider.best();
-  private static final BusyKeys BUSY_KEYS = new BusyKeys();
   private static final String OTHER_CURVES = "SHA256withECDSAinP1363Format";
   private static final int P256_BITS = 256;
-
-  /** A hint is the y of the point whose x is r. */
-  private static final int HINT_BYTES = 32;
-
-  private static final byte[] NO_HINT = {};
 
   /** P-521 is the largest curve there is. */
   private static final int MAX_ORDER_BYTES = 66;
@@ -44,7 +32,7 @@ public final class Ecdsa {
   public static <K extends Key> K prepared(K key, Class<K> type) {
     try {
       return key instanceof ECKey ecKey && isP256(ecKey) ? type.cast(P256.p256Key(key)) : key;
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | RuntimeException e) {
       return key; // what is wrong with it shows where it is used
     }
   }
@@ -91,114 +79,6 @@ public final class Ecdsa {
   public static boolean verify(PublicKey key, byte[] data, byte[] signature) {
     BigInteger[] numbers = numbersOrNull(key, signature);
     return numbers != null && verify((ECPublicKey) key, data, numbers);
-  }
-
-  /**
-   * A signature that is to be checked.
-   *
-   * @param signature DER
-   * @param hint of somebody who has checked it, who need not be believed; empty if there is none
-   */
-  public record Signed(PublicKey key, byte[] data, byte[] signature, byte[] hint) {
-    public Signed(PublicKey key, byte[] data, byte[] signature) {
-      this(key, data, signature, NO_HINT);
-    }
-  }
-
-  /**
-   * What was found.
-   *
-   * @param hint makes it faster to check the same signature again, together with others; empty if
-   *     there is none
-   */
-  public record Verdict(boolean valid, byte[] hint) {
-    public static final Verdict NOT_VALID = new Verdict(false, NO_HINT);
-  }
-
-  /**
-   * Checks many signatures at once, which takes less time if keys come again and again.
-   *
-   * @return a verdict for each
-   */
-  public static List<Verdict> check(List<Signed> all) {
-    Verdict[] verdicts = new Verdict[all.size()];
-    List<P256Batch.Item> items = new ArrayList<>();
-    List<Integer> indexes = new ArrayList<>();
-    for (int i = 0; i < verdicts.length; i++) {
-      P256Batch.Item item = itemOrNull(all.get(i));
-      if (item != null) {
-        items.add(item);
-        indexes.add(i);
-      }
-    }
-    for (int from = 0; from < items.size(); from += P256Batch.MOST) {
-      int to = Math.min(items.size(), from + P256Batch.MOST);
-      if (to - from >= P256Batch.FEWEST) {
-        P256Batch.Verdict[] found = P256Batch.verify(items.subList(from, to));
-        for (int k = 0; k < found.length; k++) {
-          verdicts[indexes.get(from + k)] = verdictOrNull(found[k]);
-        }
-      }
-    }
-    for (int i = 0; i < verdicts.length; i++) {
-      if (verdicts[i] == null) {
-        Signed each = all.get(i);
-        verdicts[i] = new Verdict(verify(each.key, each.data, each.signature), NO_HINT);
-      }
-    }
-    return List.of(verdicts);
-  }
-
-  private static Verdict verdictOrNull(P256Batch.Verdict found) {
-    if (found == null || !found.valid()) {
-      return found == null ? null : Verdict.NOT_VALID;
-    }
-    byte[] hint = new byte[HINT_BYTES];
-    put(found.yOrNull(), hint, HINT_BYTES);
-    return new Verdict(true, hint);
-  }
-
-  /** For those whose key comes often, if they can be valid. */
-  private static P256Batch.Item itemOrNull(Signed signed) {
-    BigInteger[] numbers = numbersOrNull(signed.key, signed.signature);
-    if (numbers == null || !isP256((ECPublicKey) signed.key)) {
-      return null;
-    }
-    P256Multiples multiples = BUSY_KEYS.multiplesOrNull((ECPublicKey) signed.key);
-    return multiples == null
-        ? null
-        : new P256Batch.Item(multiples, hash(signed.data), numbers[0], numbers[1]);
-  }
-
-  /** Whether all signatures are valid. With good hints that takes a fraction of the time. */
-  public static boolean areValid(List<Signed> all) {
-    List<Signed> others = new ArrayList<>();
-    List<Signed> hinted = new ArrayList<>();
-    List<P256Sum.Item> items = new ArrayList<>();
-    for (Signed each : all) {
-      P256Batch.Item item = each.hint.length == HINT_BYTES ? itemOrNull(each) : null;
-      if (item == null) {
-        others.add(each);
-      } else {
-        hinted.add(each);
-        items.add(new P256Sum.Item(item, new BigInteger(1, each.hint)));
-      }
-    }
-    for (int from = 0; from < items.size(); from += P256Sum.MOST) {
-      int to = Math.min(items.size(), from + P256Sum.MOST);
-      if (to - from < P256Sum.FEWEST || !P256Sum.areValid(items.subList(from, to))) {
-        others.addAll(hinted.subList(from, to));
-      }
-    }
-    return check(others).stream().allMatch(Verdict::valid);
-  }
-
-  private static BigInteger hash(byte[] data) {
-    try {
-      return new BigInteger(1, MessageDigest.getInstance("SHA-256").digest(data));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /** The numbers r and s, if both may be; null if not, or if the key is no key of a curve. */

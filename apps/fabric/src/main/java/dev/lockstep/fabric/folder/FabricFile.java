@@ -3,6 +3,7 @@ package dev.lockstep.fabric.folder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.follow.NodeIdentity;
 import java.io.ByteArrayInputStream;
@@ -15,6 +16,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,9 +29,23 @@ import org.hyperledger.fabric.protos.msp.SerializedIdentity;
  *
  * @param channels the genesis block of each channel
  * @param nodes by id
+ * @param rules the newest {@link RulesVersion} that all nodes can execute; 1 if the file has none
  */
-public record FabricFile(List<String> channels, List<Node> nodes) {
+public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
   static final String NAME = "fabric.yaml";
+
+  /** For a new service. */
+  public FabricFile(List<String> channels, List<Node> nodes) {
+    this(channels, nodes, RulesVersion.CURRENT.number());
+  }
+
+  RulesVersion rulesVersion() throws IOException {
+    try {
+      return RulesVersion.of(rules);
+    } catch (RefusedException e) {
+      throw new IOException(NAME + ", key rules: " + e.getMessage(), e);
+    }
+  }
 
   /**
    * A node as the others see it.
@@ -51,7 +67,7 @@ public record FabricFile(List<String> channels, List<Node> nodes) {
 
   /** Reads the file of a folder. */
   static FabricFile read(Path file) throws IOException {
-    return YamlFile.read(file, FabricFile.class);
+    return YamlFile.read(file, FabricFile.class, Map.of("rules", RulesVersion.V1.number()));
   }
 
   /**
@@ -104,7 +120,7 @@ public record FabricFile(List<String> channels, List<Node> nodes) {
   List<NodeIdentity> signers(Path folder) throws IOException {
     List<NodeIdentity> signers = new ArrayList<>();
     for (Node node : nodes) {
-      Map<ByteString, PublicKey> keys = new HashMap<>();
+      Map<ByteString, PublicKey> keys = new LinkedHashMap<>();
       for (String each : node.certificates) {
         Path file = folder.resolve(each);
         try {

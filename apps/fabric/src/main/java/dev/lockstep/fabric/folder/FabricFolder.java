@@ -174,7 +174,8 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
           ClientDirectory.open(folder.resolve(settings.client())).credentials(),
           others,
           fabric.signers(root),
-          cluster.faults() + 1);
+          cluster.faults() + 1,
+          fabric.rulesVersion());
       return new RunningNode(
           node,
           settings.frontend() == null

@@ -5,12 +5,14 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import dev.lockstep.config.YamlDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Reads and writes records as YAML, with keys in small letters and dashes. */
@@ -33,11 +35,18 @@ final class YamlFile {
    * @throws IOException with one sentence that names the file and what is wrong
    */
   static <T> T read(Path file, Class<T> type) throws IOException {
+    return read(file, type, Map.of());
+  }
+
+  /** The same, with values for the top-level keys that files of earlier releases lack. */
+  static <T> T read(Path file, Class<T> type, Map<String, ?> defaults) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new IOException("there is no file " + file + "; 'lockstep fabric init' makes one");
     }
     try {
-      return YAML.treeToValue(YamlDocument.read(file, 1).without(YamlDocument.VERSION), type);
+      ObjectNode tree = YamlDocument.read(file, 1).without(YamlDocument.VERSION);
+      defaults.forEach((key, value) -> tree.putIfAbsent(key, YAML.valueToTree(value)));
+      return YAML.treeToValue(tree, type);
     } catch (JsonProcessingException e) {
       String key =
           e instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.crypto.Ecdsa;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import java.security.PublicKey;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -16,7 +16,7 @@ import java.util.Map;
 public record NodeIdentity(int node, Map<ByteString, PublicKey> keys) {
   /** Prepares the keys: each checks a signature of every block. */
   public NodeIdentity {
-    keys = new HashMap<>(keys);
+    keys = new LinkedHashMap<>(keys);
     keys.replaceAll((identity, key) -> Ecdsa.prepared(key, PublicKey.class));
   }
 

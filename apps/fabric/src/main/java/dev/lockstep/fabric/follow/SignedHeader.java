@@ -6,8 +6,11 @@ import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.crypto.Ecdsa;
 import java.security.PublicKey;
+import java.util.Collection;
+import java.util.List;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
+import org.hyperledger.fabric.protos.common.IdentifierHeader;
 import org.hyperledger.fabric.protos.common.Metadata;
 import org.hyperledger.fabric.protos.common.MetadataSignature;
 import org.hyperledger.fabric.protos.common.OrdererBlockMetadata;
@@ -20,6 +23,8 @@ import org.hyperledger.fabric.protos.common.SignatureHeader;
  */
 record SignedHeader(
     BlockHeader header, ByteString value, long lastConfig, MetadataSignature signature) {
+  /** More than a nonce or a signature on the largest curve needs. */
+  private static final int MAX_FIELD_BYTES = 160;
 
   /** The node's own signature of a block that it sent, which must be the only one; null if none. */
   static SignedHeader checkedOrNull(NodeIdentity node, Block block) {
@@ -36,23 +41,59 @@ record SignedHeader(
         return null;
       }
       MetadataSignature signature = metadata.getSignatures(0);
-      SignatureHeader signer = SignatureHeader.parseFrom(signature.getSignatureHeader());
-      PublicKey key = node.keys().get(signer.getCreator());
-      if (key == null) {
-        return null;
-      }
+      ByteString signer = signature.getSignatureHeader().concat(signature.getIdentifierHeader());
       byte[] signed =
           metadata
               .getValue()
-              .concat(signature.getSignatureHeader())
+              .concat(signer)
               .concat(ByteString.copyFrom(BlockHeaders.der(block.getHeader())))
               .toByteArray();
-      return Ecdsa.verify(key, signed, signature.getSignature().toByteArray())
+      byte[] bytes = signature.getSignature().toByteArray();
+      return keys(node, signature).stream().anyMatch(key -> Ecdsa.verify(key, signed, bytes))
           ? new SignedHeader(block.getHeader(), metadata.getValue(), lastConfig, signature)
           : null;
     } catch (InvalidProtocolBufferException e) {
       return null;
     }
+  }
+
+  /**
+   * The node's keys that may have made a signature. None unless it has the form that correct nodes
+   * write: a peer refuses the whole block if it cannot parse one signer's header.
+   */
+  private static Collection<PublicKey> keys(NodeIdentity node, MetadataSignature signature)
+      throws InvalidProtocolBufferException {
+    MetadataSignature.Builder expected =
+        MetadataSignature.newBuilder().setSignature(signature.getSignature());
+    Collection<PublicKey> keys;
+    ByteString nonce;
+    if (signature.getSignatureHeader().isEmpty()) {
+      IdentifierHeader signer = IdentifierHeader.parseFrom(signature.getIdentifierHeader());
+      nonce = signer.getNonce();
+      expected.setIdentifierHeader(
+          IdentifierHeader.newBuilder()
+              .setIdentifier(signer.getIdentifier())
+              .setNonce(nonce)
+              .build()
+              .toByteString());
+      keys = node.keys().values();
+    } else {
+      SignatureHeader signer = SignatureHeader.parseFrom(signature.getSignatureHeader());
+      nonce = signer.getNonce();
+      expected.setSignatureHeader(
+          SignatureHeader.newBuilder()
+              .setCreator(signer.getCreator())
+              .setNonce(nonce)
+              .build()
+              .toByteString());
+      PublicKey key = node.keys().get(signer.getCreator());
+      keys = key == null ? List.of() : List.of(key);
+    }
+    boolean usual =
+        expected.build().equals(signature)
+            && nonce.size() <= MAX_FIELD_BYTES
+            && signature.getSignature().size() <= MAX_FIELD_BYTES;
+    return usual ? keys : List.of();
   }
 
   boolean saysTheSame(SignedHeader other) {

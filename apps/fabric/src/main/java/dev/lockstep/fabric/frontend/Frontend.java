@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.broadcast.DeliverRequest;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.deliver.Access;
@@ -43,8 +44,6 @@ public final class Frontend implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
   private static final long SENDING_BYTES = 256L << 20;
   private static final int MOST_STREAMS = 4_096;
-  private static final int COMMAND_BYTES = 512 << 10;
-  private static final int COMMAND_OVERHEAD_BYTES = 1024;
 
   /** How often the group is asked whether channels were added. */
   private static final int LOOK_SECONDS = 5;
@@ -120,14 +119,13 @@ public final class Frontend implements AutoCloseable {
       for (Map.Entry<String, byte[]> each : settings.genesis.entrySet()) {
         openChannel(each.getKey(), each.getValue());
       }
-      int commandBytes =
-          Math.min(COMMAND_BYTES, cluster.limits().requestBytes() - COMMAND_OVERHEAD_BYTES);
       orders =
           new Orders(
               channels::get,
               new SignatureChecks(executor),
-              new Submitter(proxy, commandBytes),
-              settings.identity);
+              new Submitter(proxy, cluster.limits().requestBytes()),
+              settings.identity,
+              () -> settings.signers);
       executor.scheduleWithFixedDelay(
           this::lookForChannels, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     } catch (IOException | RuntimeException e) {
@@ -181,11 +179,20 @@ public final class Frontend implements AutoCloseable {
             executor);
   }
 
+  /** Fails, to be tried again, if the group's answer is not the channel's genesis block. */
   private CompletableFuture<Void> fetchChannel(String id) {
     return proxy
-        .invokeUnorderedAsync(Commands.genesis(id))
+        .invokeUnorderedAsync(Commands.genesis(id, RulesVersion.V1))
+        .thenCompose(
+            genesis ->
+                genesis.length > 0
+                    ? CompletableFuture.completedFuture(genesis)
+                    : proxy.invokeUnorderedAsync(Commands.genesis(id)))
         .thenAcceptAsync(
             genesis -> {
+              if (genesis.length == 0) {
+                throw new IllegalStateException("the group has no genesis block of channel " + id);
+              }
               try {
                 openChannel(id, genesis);
                 LOG.info("channel {} was added", id);

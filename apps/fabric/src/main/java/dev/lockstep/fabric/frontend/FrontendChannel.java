@@ -2,11 +2,11 @@ package dev.lockstep.fabric.frontend;
 
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.block.BlockHeaders;
-import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.fabric.ledger.StoredConfigs;
 import dev.lockstep.fabric.msp.Identity;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,21 +48,8 @@ final class FrontendChannel implements ChainFollower.Target {
   FrontendChannel(Ledger ledger, Runnable onConfig) throws IOException {
     this.ledger = ledger;
     this.onConfig = onConfig;
-    Block last = Block.parseFrom(ledger.block(ledger.height() - 1).bytes());
-    newest = last.getHeader();
-    long lastConfig = newest.getNumber() == 0 ? 0 : Blocks.lastConfigNumber(last);
-    try {
-      config = ChannelConfig.ofBlock(Block.parseFrom(ledger.block(lastConfig).bytes()));
-    } catch (RefusedException e) {
-      throw new IOException(
-          "the configuration in block "
-              + lastConfig
-              + " of channel "
-              + ledger.channel()
-              + " cannot be used: "
-              + e.getMessage(),
-          e);
-    }
+    newest = Block.parseFrom(ledger.block(ledger.height() - 1).bytes()).getHeader();
+    config = StoredConfigs.after(ledger, newest.getNumber());
   }
 
   Ledger ledger() {

@@ -2,17 +2,24 @@ package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.broadcast.BroadcastRules;
 import dev.lockstep.fabric.broadcast.BroadcastVerdict;
+import dev.lockstep.fabric.broadcast.NodeRules;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.config.ConfigEnvelopes;
-import dev.lockstep.fabric.crypto.Ecdsa;
+import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Status;
 
@@ -29,20 +36,24 @@ final class Orders {
   private final SignatureChecks signatures;
   private final Submitter submitter;
   private final SigningIdentity identity;
+  private final Supplier<List<NodeIdentity>> nodes;
 
   /**
    * @param channels null for a channel that is not there
    * @param identity with which new configurations are signed
+   * @param nodes the current ordering nodes
    */
   Orders(
       Function<String, FrontendChannel> channels,
       SignatureChecks signatures,
       Submitter submitter,
-      SigningIdentity identity) {
+      SigningIdentity identity,
+      Supplier<List<NodeIdentity>> nodes) {
     this.channels = channels;
     this.signatures = signatures;
     this.submitter = submitter;
     this.identity = identity;
+    this.nodes = nodes;
   }
 
   /**
@@ -57,27 +68,34 @@ final class Orders {
     } catch (InvalidProtocolBufferException e) {
       return refused(Status.BAD_REQUEST, "the message is no envelope");
     }
-    Ecdsa.Signed signature = BroadcastRules.signatureOrNull(envelope, this::configOrNull);
-    return signature == null
-        ? take(bytes, envelope, Ecdsa.Verdict.NOT_VALID, CONFIG_ATTEMPTS)
-        : signatures
-            .check(signature)
-            .thenCompose(signed -> take(bytes, envelope, signed, CONFIG_ATTEMPTS));
+    return signatures.check(
+        () -> BroadcastRules.isSigned(envelope, this::configOrNull),
+        signed -> take(bytes, envelope, signed, CONFIG_ATTEMPTS));
   }
 
   private CompletableFuture<Verdict> take(
-      ByteString bytes, Envelope envelope, Ecdsa.Verdict signed, int attempts) {
+      ByteString bytes, Envelope envelope, boolean signed, int attempts) {
+    // The configuration may change meanwhile, and all that follows must see the same one.
+    Map<String, ChannelConfig> seen = new HashMap<>();
     BroadcastVerdict verdict =
-        BroadcastRules.judge(envelope, this::configOrNull, Instant.now(), signed.valid());
+        BroadcastRules.judge(
+            envelope, id -> seen.computeIfAbsent(id, this::configOrNull), Instant.now(), signed);
     if (!verdict.isAccepted()) {
       return refused(verdict.status(), verdict.info());
     }
+    ChannelConfig config = seen.get(verdict.channelId());
+    RulesVersion rules = BroadcastRules.rulesNeeded(envelope, config);
     if (verdict.proposalOrNull() == null) {
-      return submitter.submit(bytes, signed.hint());
+      return submitter.submit(bytes, rules, false);
     }
-    Envelope config = ConfigEnvelopes.wrap(verdict.proposalOrNull(), identity, Instant.now());
+    try {
+      NodeRules.check(config, verdict.proposalOrNull().next(), nodes.get());
+    } catch (RefusedException e) {
+      return refused(Status.BAD_REQUEST, e.getMessage());
+    }
+    Envelope wrapped = ConfigEnvelopes.wrap(verdict.proposalOrNull(), identity, Instant.now());
     return submitter
-        .submit(config.toByteString(), new byte[0])
+        .submit(wrapped.toByteString(), rules, true)
         .thenCompose(
             ordered ->
                 ordered.isStale()
@@ -98,7 +116,7 @@ final class Orders {
   private CompletableFuture<Verdict> again(
       ByteString bytes,
       Envelope envelope,
-      Ecdsa.Verdict signed,
+      boolean signed,
       int attempts,
       String channel,
       Verdict stale) {

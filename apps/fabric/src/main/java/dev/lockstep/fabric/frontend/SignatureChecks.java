@@ -1,15 +1,14 @@
 package dev.lockstep.fabric.frontend;
 
-import dev.lockstep.fabric.crypto.Ecdsa;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
- * Checks signatures that come while others are checked together, which takes a fraction of the time
- * that they take one by one. One that comes alone does not wait. Thread-safe.
+ * Verifies signatures on all threads of an executor and reports the results in the order of the
+ * calls, so that the envelopes of a stream keep their order. Thread-safe.
  */
 final class SignatureChecks {
   private final Executor executor;
@@ -17,49 +16,56 @@ final class SignatureChecks {
   /** Guarded by itself, as is what follows. */
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
 
-  private boolean busy;
+  private boolean reporting;
 
-  private record Waiting(Ecdsa.Signed signature, CompletableFuture<Ecdsa.Verdict> verdict) {}
+  private record Waiting(CompletableFuture<Boolean> checked, CompletableFuture<Boolean> reported) {}
 
   SignatureChecks(Executor executor) {
     this.executor = executor;
   }
 
   /**
-   * What is to be said of a signature. Verdicts come in the order in which signatures came, and
-   * what depends on one is done before the next one comes.
+   * Runs a check, and then the next step with its result. The steps run one at a time, in order.
+   *
+   * @param check counts as false if it throws
    */
-  CompletableFuture<Ecdsa.Verdict> check(Ecdsa.Signed signature) {
-    Waiting waiting = new Waiting(signature, new CompletableFuture<>());
+  <T> CompletableFuture<T> check(
+      BooleanSupplier check, Function<Boolean, CompletableFuture<T>> step) {
+    Waiting waiting = new Waiting(new CompletableFuture<>(), new CompletableFuture<>());
+    CompletableFuture<T> result = waiting.reported.thenCompose(step);
     synchronized (queue) {
       queue.add(waiting);
-      if (busy) {
-        return waiting.verdict;
-      }
-      busy = true;
     }
-    executor.execute(this::work);
-    return waiting.verdict;
+    executor.execute(
+        () -> {
+          try {
+            waiting.checked.complete(check.getAsBoolean());
+          } finally {
+            waiting.checked.complete(false);
+            report();
+          }
+        });
+    return result;
   }
 
-  /** One turn; others that wait for the executor get theirs between two. */
-  private void work() {
-    List<Waiting> together = new ArrayList<>();
+  private void report() {
     synchronized (queue) {
-      while (!queue.isEmpty() && together.size() < Ecdsa.MOST_TOGETHER) {
-        together.add(queue.remove());
-      }
-    }
-    List<Ecdsa.Verdict> verdicts = Ecdsa.check(together.stream().map(Waiting::signature).toList());
-    for (int i = 0; i < verdicts.size(); i++) {
-      together.get(i).verdict.complete(verdicts.get(i));
-    }
-    synchronized (queue) {
-      if (queue.isEmpty()) {
-        busy = false;
+      if (reporting) {
         return;
       }
+      reporting = true;
     }
-    executor.execute(this::work);
+    while (true) {
+      Waiting first;
+      synchronized (queue) {
+        first = queue.peek();
+        if (first == null || !first.checked.isDone()) {
+          reporting = false;
+          return;
+        }
+        queue.remove();
+      }
+      first.reported.complete(first.checked.join());
+    }
   }
 }

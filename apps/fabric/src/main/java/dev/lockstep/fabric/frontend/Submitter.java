@@ -1,7 +1,9 @@
 package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.services.command.RefusedException;
@@ -9,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.hyperledger.fabric.protos.common.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,13 +27,23 @@ final class Submitter {
   /** With more, a busy frontend would send many small commands, and each costs an agreement. */
   private static final int UNDER_WAY = 2;
 
-  /** Fewer wait for the command before them: nodes check many signatures for less than few. */
+  /** Fewer wait for the command before them, because each command costs an agreement. */
   private static final int MANY = 256;
 
   /** More than what an envelope has around it in a command. */
   private static final int OVERHEAD_BYTES = 48;
 
+  private static final int COMMAND_BYTES = 512 << 10;
+  private static final int REQUEST_OVERHEAD_BYTES = 1024;
+
+  private static final Verdict NOT_UPGRADED =
+      new Verdict(
+          Status.FORBIDDEN,
+          "the ordering nodes refused the message, which needs 'rules: 2' in their fabric.yaml",
+          -1);
+
   private final Invoker group;
+  private final int requestBytes;
   private final int commandBytes;
 
   /** Guarded by itself. */
@@ -38,27 +51,41 @@ final class Submitter {
 
   private int underWay;
 
-  private record Waiting(Commands.Submission submission, CompletableFuture<Verdict> verdict) {}
+  /** Whether the nodes admitted the last command of version 2. */
+  private boolean upgraded;
+
+  /** A configuration travels alone, because nodes refuse a command as a whole. */
+  private record Waiting(
+      ByteString envelope,
+      RulesVersion rules,
+      boolean isConfig,
+      CompletableFuture<Verdict> verdict) {}
 
   /**
-   * @param commandBytes most bytes of a command; one that is larger all alone is sent all the same,
-   *     and the group says what it thinks of it
+   * @param requestBytes the group's limit for one request
    */
-  Submitter(Invoker group, int commandBytes) {
+  Submitter(Invoker group, int requestBytes) {
     this.group = group;
-    this.commandBytes = commandBytes;
+    this.requestBytes = requestBytes;
+    this.commandBytes = Math.min(COMMAND_BYTES, requestBytes - REQUEST_OVERHEAD_BYTES);
   }
 
   /**
    * Has an envelope ordered.
    *
-   * @param hint about its signature, see {@link Commands.Submission}
+   * @param rules the oldest version that accepts it
    * @return the verdict of the group; SERVICE_UNAVAILABLE if there is none. Never fails
    */
-  CompletableFuture<Verdict> submit(ByteString envelope, byte[] hint) {
-    Waiting waiting =
-        new Waiting(
-            new Commands.Submission(envelope.toByteArray(), hint), new CompletableFuture<>());
+  CompletableFuture<Verdict> submit(ByteString envelope, RulesVersion rules, boolean isConfig) {
+    if (envelope.size() > requestBytes - REQUEST_OVERHEAD_BYTES) {
+      String info =
+          String.format(
+              "message is %d bytes and exceeds the %d bytes that the ordering nodes allow"
+                  + " (limits.request-bytes in cluster.yaml)",
+              envelope.size(), requestBytes - REQUEST_OVERHEAD_BYTES);
+      return CompletableFuture.completedFuture(new Verdict(Status.BAD_REQUEST, info, -1));
+    }
+    Waiting waiting = new Waiting(envelope, rules, isConfig, new CompletableFuture<>());
     synchronized (queue) {
       queue.add(waiting);
     }
@@ -75,9 +102,10 @@ final class Submitter {
         }
         underWay++;
         command = next();
+        byte[] bytes = Commands.submit(command.stream().map(Waiting::envelope).toList());
         // Called in here, so that no other thread's command overtakes this one.
         group
-            .invokeOrderedAsync(Commands.submit(command.stream().map(Waiting::submission).toList()))
+            .invokeOrderedAsync(Commands.withRules(rulesOf(command), bytes))
             .whenComplete((reply, failure) -> onReply(command, reply, failure));
       }
     }
@@ -87,8 +115,8 @@ final class Submitter {
     List<Waiting> command = new ArrayList<>();
     long bytes = OVERHEAD_BYTES;
     while (!queue.isEmpty() && command.size() < Commands.MOST_ENVELOPES) {
-      bytes += queue.peek().submission.envelope().length + OVERHEAD_BYTES;
-      if (bytes > commandBytes && !command.isEmpty()) {
+      bytes += queue.peek().envelope.size() + OVERHEAD_BYTES;
+      if (!command.isEmpty() && (bytes > commandBytes || !mayShare(command.get(0), queue.peek()))) {
         break;
       }
       command.add(queue.remove());
@@ -96,11 +124,30 @@ final class Submitter {
     return command;
   }
 
+  private boolean mayShare(Waiting first, Waiting other) {
+    return !first.isConfig && !other.isConfig && (upgraded || first.rules == other.rules);
+  }
+
+  private static RulesVersion rulesOf(List<Waiting> command) {
+    return command.stream().allMatch(each -> each.rules == RulesVersion.V1)
+        ? RulesVersion.V1
+        : RulesVersion.V2;
+  }
+
   private void onReply(List<Waiting> command, byte[] reply, Throwable failure) {
+    boolean needsV2 = rulesOf(command) == RulesVersion.V2;
     synchronized (queue) {
       underWay--;
+      if (needsV2) {
+        upgraded = failure == null;
+      }
     }
     if (failure != null) {
+      if (needsV2 && isRefusal(failure)) {
+        command.stream()
+            .filter(each -> each.rules == RulesVersion.V2)
+            .forEach(each -> each.verdict.complete(NOT_UPGRADED));
+      }
       fail(command, failure.getMessage());
     } else {
       try {
@@ -114,6 +161,12 @@ final class Submitter {
       }
     }
     send();
+  }
+
+  private static boolean isRefusal(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof InvocationException refused
+        && refused.outcome() == InvocationException.Outcome.REFUSED;
   }
 
   private static void fail(List<Waiting> command, String reason) {

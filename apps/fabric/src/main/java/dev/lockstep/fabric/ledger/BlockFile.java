@@ -253,6 +253,15 @@ final class BlockFile implements Closeable {
     return new StoredBlock(number, record.bytes, record.config);
   }
 
+  /** Removes the blocks from this number on. Nobody may be reading. */
+  void truncate(long number) throws IOException {
+    end = offset(number);
+    height = number;
+    index.truncate(number * ENTRY_BYTES);
+    blocks.truncate(end);
+    sync();
+  }
+
   /** Waits until everything appended is on the disk. */
   void sync() throws IOException {
     blocks.force(false);

@@ -45,8 +45,15 @@ public final class Ledger implements Closeable {
    * @throws IOException if the folder cannot be used, or holds another channel's chain
    */
   public static Ledger open(String channel, Path folder, byte[] genesis) throws IOException {
+    if (genesis.length == 0) {
+      throw new IOException("the genesis block of channel " + channel + " is empty");
+    }
     BlockFile file = BlockFile.open(folder);
     try {
+      if (file.height() == 1 && file.read(0).bytes().length == 0) {
+        // Frontends of earlier releases stored an empty answer of the group as block 0.
+        file.truncate(0);
+      }
       StoredBlock first = new StoredBlock(0, genesis, true);
       if (file.height() == 0) {
         file.append(first);

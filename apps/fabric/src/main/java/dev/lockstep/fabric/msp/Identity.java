@@ -2,10 +2,14 @@ package dev.lockstep.fabric.msp;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.crypto.Ecdsa;
+import dev.lockstep.fabric.crypto.Eddsa;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.hyperledger.fabric.protos.common.Envelope;
 
 /**
  * A member of an organisation: its certificate leads to the organisation's authorities, is not
@@ -18,6 +22,7 @@ public final class Identity {
 
   private final String mspId;
   private final X509Certificate certificate;
+  private final PublicKey publicKey;
   private final ByteString fingerprint;
   private final List<Unit> units;
   private final Set<Role> roles;
@@ -30,6 +35,7 @@ public final class Identity {
       Set<Role> roles) {
     this.mspId = mspId;
     this.certificate = certificate;
+    this.publicKey = Ecdsa.prepared(certificate.getPublicKey(), PublicKey.class);
     this.fingerprint = fingerprint;
     this.units = List.copyOf(units);
     this.roles = Set.copyOf(roles);
@@ -60,7 +66,25 @@ public final class Identity {
 
   /** Whether it made this signature. */
   public boolean verify(byte[] data, ByteString signature) {
-    return Ecdsa.verify(certificate.getPublicKey(), data, signature.toByteArray());
+    return hasEcdsaKey()
+        ? Ecdsa.verify(publicKey, data, signature.toByteArray())
+        : Eddsa.verify(publicKey, data, signature.toByteArray());
+  }
+
+  /** Whether it signed this envelope. */
+  public boolean hasSigned(Envelope envelope) {
+    return verify(envelope.getPayload().toByteArray(), envelope.getSignature());
+  }
+
+  /** Whether its certificate is for this key. */
+  public boolean hasKey(PublicKey key) {
+    return key instanceof ECPublicKey other
+        && publicKey instanceof ECPublicKey own
+        && own.getW().equals(other.getW());
+  }
+
+  boolean hasEcdsaKey() {
+    return publicKey instanceof ECPublicKey;
   }
 
   /** Whether it has this role. Roles exist only where the organisation has node OUs. */

@@ -3,6 +3,8 @@ package dev.lockstep.fabric.msp;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.crypto.Eddsa;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
@@ -31,20 +33,26 @@ public final class MspManager {
   private static final int MAX_DEPTH = 8;
 
   private final Map<String, Msp> msps = new TreeMap<>();
-  private final Map<ByteString, Identity> members =
+  private final boolean allowsEd25519;
+  private final Map<ByteString, Member> members =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<ByteString, Identity> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<ByteString, Member> eldest) {
           return size() > REMEMBERED;
         }
       };
 
+  /** An identity, and by which versions of the rules it may sign. */
+  private record Member(Identity identity, boolean signsInV1, boolean signsInV2) {}
+
   /**
    * With these organisations.
    *
+   * @param allowsEd25519 whether the channel has the capability V3_0
    * @throws RefusedException if two have the same id
    */
-  public MspManager(Collection<Msp> msps) throws RefusedException {
+  public MspManager(Collection<Msp> msps, boolean allowsEd25519) throws RefusedException {
+    this.allowsEd25519 = allowsEd25519;
     for (Msp msp : msps) {
       if (this.msps.put(msp.id(), msp) != null) {
         throw new RefusedException("two organisations have the MSP id " + msp.id());
@@ -54,7 +62,22 @@ public final class MspManager {
 
   /** The member that these bytes name; null if they name none. */
   public Identity memberOrNull(ByteString serialized) {
-    Identity known = rememberedOrNull(serialized);
+    return memberOrNull(serialized, RulesVersion.CURRENT);
+  }
+
+  /** The member that these bytes name, if it may sign by these rules; else null. */
+  public Identity memberOrNull(ByteString serialized, RulesVersion rules) {
+    Member member = lookUpOrNull(serialized);
+    if (member == null) {
+      return null;
+    }
+    return (rules == RulesVersion.V1 ? member.signsInV1 : member.signsInV2)
+        ? member.identity
+        : null;
+  }
+
+  private Member lookUpOrNull(ByteString serialized) {
+    Member known = rememberedOrNull(serialized);
     if (known != null) {
       return known;
     }
@@ -69,7 +92,12 @@ public final class MspManager {
       }
       X509Certificate certificate =
           CertificateParts.certificate(identity.getIdBytes(), "the identity");
-      Identity member = msp.identity(certificate);
+      Identity found = msp.identity(certificate);
+      Member member =
+          new Member(
+              found,
+              found.hasEcdsaKey(),
+              found.hasEcdsaKey() || allowsEd25519 && Eddsa.isKey(certificate.getPublicKey()));
       remember(serialized, member);
       return member;
     } catch (InvalidProtocolBufferException | RefusedException e) {
@@ -77,13 +105,13 @@ public final class MspManager {
     }
   }
 
-  private Identity rememberedOrNull(ByteString serialized) {
+  private Member rememberedOrNull(ByteString serialized) {
     synchronized (members) {
       return members.get(serialized);
     }
   }
 
-  private void remember(ByteString serialized, Identity member) {
+  private void remember(ByteString serialized, Member member) {
     synchronized (members) {
       members.put(serialized, member);
     }
@@ -94,9 +122,9 @@ public final class MspManager {
    * is no certificate in it.
    */
   public Instant expiryOrNull(ByteString serialized) {
-    Identity known = rememberedOrNull(serialized);
+    Member known = rememberedOrNull(serialized);
     if (known != null) {
-      return known.expiresAt();
+      return known.identity.expiresAt();
     }
     if (serialized.size() > MAX_SERIALIZED_BYTES) {
       return null;
@@ -120,7 +148,7 @@ public final class MspManager {
         case ROLE -> hasRole(member, MSPRole.parseFrom(principal.getPrincipal()));
         case ORGANIZATION_UNIT ->
             isOf(member, OrganizationUnit.parseFrom(principal.getPrincipal()));
-        case IDENTITY -> isSame(member, memberOrNull(principal.getPrincipal()));
+        case IDENTITY -> isSame(member, lookUpOrNull(principal.getPrincipal()));
         case ANONYMITY ->
             MSPIdentityAnonymity.parseFrom(principal.getPrincipal()).getAnonymityType()
                 == MSPIdentityAnonymity.MSPIdentityAnonymityType.NOMINAL;
@@ -157,8 +185,8 @@ public final class MspManager {
                     unit.getOrganizationalUnitIdentifier(), unit.getCertifiersIdentifier()));
   }
 
-  private static boolean isSame(Identity member, Identity wantedOrNull) {
-    return wantedOrNull != null && member.key().equals(wantedOrNull.key());
+  private static boolean isSame(Identity member, Member wantedOrNull) {
+    return wantedOrNull != null && member.key().equals(wantedOrNull.identity.key());
   }
 
   private boolean isAll(Identity member, CombinedPrincipal combined, int depth) {

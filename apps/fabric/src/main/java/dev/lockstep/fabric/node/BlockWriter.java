@@ -1,8 +1,12 @@
 package dev.lockstep.fabric.node;
 
+import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.block.BlockSigner;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredBlock;
+import dev.lockstep.fabric.ledger.StoredConfigs;
+import dev.lockstep.fabric.msp.SigningIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +20,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.MetadataSignature;
@@ -45,7 +48,7 @@ final class BlockWriter implements AutoCloseable {
 
   private final String name;
   private final Map<String, Channel> channels = new ConcurrentHashMap<>();
-  private final Function<OrderedBlock, MetadataSignature> signer;
+  private final SigningIdentity identity;
   private final ExecutorService signatures;
   private final Gap gap;
   private final Consumer<String> onFatal;
@@ -64,13 +67,15 @@ final class BlockWriter implements AutoCloseable {
 
   private static final class Channel {
     private final Ledger ledger;
+    private final NodeSigner signer;
 
     /** Number of the next block to be queued. Guarded by the channel. */
     private long next;
 
-    private Channel(Ledger ledger) {
+    private Channel(Ledger ledger, SigningIdentity identity) throws IOException {
       this.ledger = ledger;
       next = ledger.height();
+      signer = new NodeSigner(identity, StoredConfigs.after(ledger, next - 1));
     }
   }
 
@@ -86,20 +91,23 @@ final class BlockWriter implements AutoCloseable {
 
   /**
    * @param name of the node, for its threads
-   * @param signer called on several threads at a time
+   * @param identity with which blocks are signed
    * @param signingThreads at least 1
    * @param onFatal called when this node must not go on; the reason is one sentence
    */
   BlockWriter(
       String name,
       List<Ledger> ledgers,
-      Function<OrderedBlock, MetadataSignature> signer,
+      SigningIdentity identity,
       int signingThreads,
       Gap gap,
-      Consumer<String> onFatal) {
+      Consumer<String> onFatal)
+      throws IOException {
     this.name = name;
-    ledgers.forEach(this::add);
-    this.signer = signer;
+    this.identity = identity;
+    for (Ledger ledger : ledgers) {
+      add(ledger);
+    }
     this.gap = gap;
     this.onFatal = onFatal;
     signatures =
@@ -109,8 +117,8 @@ final class BlockWriter implements AutoCloseable {
   }
 
   /** Takes up another channel. On the service's thread. */
-  void add(Ledger ledger) {
-    channels.put(ledger.channel(), new Channel(ledger));
+  void add(Ledger ledger) throws IOException {
+    channels.put(ledger.channel(), new Channel(ledger, identity));
   }
 
   // ---- what arrives -------------------------------------------------------------------------
@@ -186,12 +194,27 @@ final class BlockWriter implements AutoCloseable {
     if (failed) {
       return;
     }
+    BlockSigner signer;
+    try {
+      signer = channel.signer.next(block);
+    } catch (RefusedException e) {
+      fail(
+          "block "
+              + block.number()
+              + " of channel "
+              + block.channel()
+              + " cannot be used: "
+              + e.getMessage());
+      return;
+    }
     roomKb.acquireUninterruptibly(kilobytes(block));
     queue.add(
         new Store(
             channel.ledger,
             block,
-            CompletableFuture.supplyAsync(() -> signer.apply(block), signatures)));
+            CompletableFuture.supplyAsync(
+                () -> signer.sign(block.header(), Blocks.signedValue(block.lastConfig())),
+                signatures)));
   }
 
   private static int kilobytes(OrderedBlock block) {

@@ -1,11 +1,14 @@
 package dev.lockstep.fabric.node;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.hyperledger.fabric.protos.common.Status;
 
@@ -18,6 +21,9 @@ import org.hyperledger.fabric.protos.common.Status;
  * HEIGHTS  u8 3                                   reply: i32 count, count times channel, i64 height,
  *                                                 i64 configuration sequence, i32 waiting messages
  * </pre>
+ *
+ * <p>A command for version 2 of the rules has u8 1, i32 -2 in front. Earlier releases take that for
+ * a malformed SUBMIT and do not admit it, so their logs hold none.
  */
 public final class Commands {
   static final int SUBMIT = 1;
@@ -33,6 +39,8 @@ public final class Commands {
   private static final int MOST_HINT_BYTES = 64;
   private static final int MOST_INFO_BYTES = 4096;
   private static final int MOST_CHANNEL_BYTES = 512;
+
+  private static final byte[] V2_PREFIX = new ByteWriter().u8(SUBMIT).i32(-2).toByteArray();
 
   private Commands() {}
 
@@ -66,18 +74,34 @@ public final class Commands {
    */
   public record ChannelHeight(String channel, long height, long configSequence, int waiting) {}
 
-  /**
-   * An envelope as a frontend submits it.
-   *
-   * @param hint with which the nodes check its signature faster, and which they need not believe;
-   *     see {@link dev.lockstep.fabric.crypto.Ecdsa.Verdict}; may be empty
-   */
-  public record Submission(byte[] envelope, byte[] hint) {}
+  /** A command's version of the rules, and a reader at its operation. */
+  record Opened(RulesVersion rules, ByteReader in) {}
+
+  /** The same command, to be executed by this version of the rules. */
+  public static byte[] withRules(RulesVersion rules, byte[] command) {
+    return rules == RulesVersion.V1
+        ? command
+        : ByteBuffer.allocate(V2_PREFIX.length + command.length)
+            .put(V2_PREFIX)
+            .put(command)
+            .array();
+  }
+
+  static Opened open(byte[] command) throws RefusedException {
+    ByteReader in = new ByteReader(command);
+    int length = V2_PREFIX.length;
+    if (command.length < length || !Arrays.equals(command, 0, length, V2_PREFIX, 0, length)) {
+      return new Opened(RulesVersion.V1, in);
+    }
+    in.u8();
+    in.i32();
+    return new Opened(RulesVersion.V2, in);
+  }
 
   /** The command that submits envelopes, of any channels. */
-  public static byte[] submit(List<Submission> submissions) {
-    ByteWriter out = new ByteWriter().u8(SUBMIT).i32(submissions.size());
-    submissions.forEach(each -> out.bytes(each.envelope).bytes(each.hint));
+  public static byte[] submit(List<ByteString> envelopes) {
+    ByteWriter out = new ByteWriter().u8(SUBMIT).i32(envelopes.size());
+    envelopes.forEach(each -> out.bytes(each.toByteArray()).bytes(new byte[0]));
     return out.toByteArray();
   }
 
@@ -104,7 +128,15 @@ public final class Commands {
    * The query for the genesis block of a channel that was added; the answer is empty for others.
    */
   public static byte[] genesis(String channel) {
-    return new ByteWriter().u8(GENESIS).text(channel).toByteArray();
+    return genesis(channel, RulesVersion.CURRENT);
+  }
+
+  /**
+   * The same by a given version of the rules. In version 1 the answer is also empty if the query is
+   * ordered. That cannot change, because replies are part of the replicated state.
+   */
+  public static byte[] genesis(String channel, RulesVersion rules) {
+    return withRules(rules, new ByteWriter().u8(GENESIS).text(channel).toByteArray());
   }
 
   static byte[] readJoin(ByteReader in) throws RefusedException {
@@ -120,16 +152,17 @@ public final class Commands {
   }
 
   /** What a SUBMIT holds whose first byte has been read. */
-  static List<Submission> readSubmissions(ByteReader in) throws RefusedException {
+  static List<byte[]> readSubmissions(ByteReader in) throws RefusedException {
     int count = in.count(2 * Integer.BYTES);
     if (count > MOST_ENVELOPES) {
       throw new RefusedException(
           dev.lockstep.services.command.Status.MALFORMED,
           "A command holds " + count + " envelopes, but at most " + MOST_ENVELOPES + " may be.");
     }
-    List<Submission> submissions = new ArrayList<>(count);
+    List<byte[]> submissions = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      submissions.add(new Submission(in.bytes(MOST_ENVELOPE_BYTES), in.bytes(MOST_HINT_BYTES)));
+      submissions.add(in.bytes(MOST_ENVELOPE_BYTES));
+      in.bytes(MOST_HINT_BYTES); // unused; frontends of earlier releases fill it
     }
     in.end();
     return submissions;

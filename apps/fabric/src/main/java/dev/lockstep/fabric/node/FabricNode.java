@@ -7,8 +7,7 @@ import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.RefusedException;
-import dev.lockstep.fabric.block.BlockSigner;
-import dev.lockstep.fabric.block.Blocks;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.follow.NodeIdentity;
@@ -109,12 +108,11 @@ public final class FabricNode implements AutoCloseable {
         genesis.put(each.getKey(), Block.parseFrom(each.getValue()));
         openLedger(each.getKey(), each.getValue());
       }
-      BlockSigner signer = BlockSigner.withCertificate(settings.identity);
       writer =
           new BlockWriter(
               "fabric-" + id,
               List.copyOf(ledgers.values()),
-              block -> signer.sign(block.header(), Blocks.signedValue(block.lastConfig())),
+              settings.identity,
               Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
               this::onMissing,
               failed::complete);
@@ -165,13 +163,16 @@ public final class FabricNode implements AutoCloseable {
    * @param client of the group, with an identity of this node's own
    * @param others the servers of the other nodes; of all of them, who signs
    * @param enough how many nodes one of which is certainly correct, f+1
+   * @param rules the newest version that all nodes can execute
    */
   public synchronized void start(
       ClusterConfig cluster,
       ClientCredentials client,
       Map<Integer, InetSocketAddress> others,
       List<NodeIdentity> identities,
-      int enough) {
+      int enough,
+      RulesVersion rules) {
+    service.admit(rules, () -> identities);
     proxy = ServiceProxy.builder(cluster, client).build();
     timers.start(proxy);
     others.forEach(

@@ -7,8 +7,9 @@ import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
-import dev.lockstep.fabric.crypto.Ecdsa;
+import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.services.command.ByteReader;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.Status;
 
@@ -50,6 +52,7 @@ public final class OrderingService implements Service, RequestVerifier {
   private final Map<String, RulesAtConfig> rules = new ConcurrentHashMap<>();
 
   private final CheckedEnvelopes checked = new CheckedEnvelopes(CHECKED_BYTES);
+  private final Admission admission = new Admission(rules::get, checked);
   private final Listener listener;
 
   /** The channels that the group began with, sorted. */
@@ -120,42 +123,19 @@ public final class OrderingService implements Service, RequestVerifier {
   // ---- before the order ---------------------------------------------------------------------
 
   /**
-   * Checks the signatures of envelopes while they wait to be ordered. A command with one that is
-   * not valid is refused as a whole: no correct frontend sends it.
+   * Says which commands this node vouches for. Until then it vouches for no configuration. Neither
+   * argument affects execution, so nodes may differ in them.
+   *
+   * @param newest the newest version of the rules that all nodes can execute
+   * @param nodes the current nodes; called on any thread
    */
-  @Override
-  public boolean isValid(UUID client, byte[] command) {
-    try {
-      ByteReader in = new ByteReader(command);
-      return in.u8() != Commands.SUBMIT || checkTogether(Commands.readSubmissions(in));
-    } catch (dev.lockstep.services.command.RefusedException e) {
-      return false;
-    }
+  public void admit(RulesVersion newest, Supplier<List<NodeIdentity>> nodes) {
+    admission.configure(newest, nodes);
   }
 
-  /** Checks all signatures with one sum; if all are valid, none has to be checked again. */
-  private boolean checkTogether(List<Commands.Submission> submissions) {
-    List<ParsedEnvelope> envelopes = new ArrayList<>();
-    List<Ecdsa.Signed> signatures = new ArrayList<>();
-    try {
-      for (Commands.Submission each : submissions) {
-        ParsedEnvelope envelope = ParsedEnvelope.of(each.envelope());
-        RulesAtConfig known = rules.get(envelope.channel());
-        Ecdsa.Signed signature =
-            known == null ? null : known.signatureOrNull(envelope, each.hint());
-        if (signature != null) {
-          envelopes.add(envelope);
-          signatures.add(signature);
-        }
-      }
-    } catch (RefusedException e) {
-      return false;
-    }
-    if (!Ecdsa.areValid(signatures)) {
-      return false;
-    }
-    envelopes.forEach(checked::put);
-    return true;
+  @Override
+  public boolean isValid(UUID client, byte[] command) {
+    return admission.isValid(client, command);
   }
 
   // ---- commands -----------------------------------------------------------------------------
@@ -164,14 +144,18 @@ public final class OrderingService implements Service, RequestVerifier {
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     cutOverdue(context.timestampMicros());
     try {
-      ByteReader in = new ByteReader(command);
+      Commands.Opened opened = Commands.open(command);
+      ByteReader in = opened.in();
+      RulesVersion version = opened.rules();
       switch (in.u8()) {
         case Commands.SUBMIT:
-          return submit(Commands.readSubmissions(in), context);
+          return submit(Commands.readSubmissions(in), version, context);
         case Commands.HEIGHTS:
           return heights();
         case Commands.JOIN:
-          return Commands.verdicts(List.of(join(Commands.readJoin(in), context)));
+          return Commands.verdicts(List.of(join(Commands.readJoin(in), version, context)));
+        case Commands.GENESIS:
+          return version == RulesVersion.V1 ? new byte[0] : genesis(Commands.readGenesis(in));
         default:
           return new byte[0];
       }
@@ -183,19 +167,23 @@ public final class OrderingService implements Service, RequestVerifier {
   @Override
   public byte[] executeUnordered(byte[] query, MessageContext context) {
     try {
-      ByteReader in = new ByteReader(query);
+      ByteReader in = Commands.open(query).in();
       switch (in.u8()) {
         case Commands.HEIGHTS:
           return heights();
         case Commands.GENESIS:
-          ChannelState channel = channels.get(Commands.readGenesis(in));
-          return channel == null ? new byte[0] : channel.genesis.toByteArray();
+          return genesis(Commands.readGenesis(in));
         default:
           return new byte[0];
       }
     } catch (dev.lockstep.services.command.RefusedException e) {
       return new byte[0];
     }
+  }
+
+  private byte[] genesis(String id) {
+    ChannelState channel = channels.get(id);
+    return channel == null ? new byte[0] : channel.genesis.toByteArray();
   }
 
   private byte[] heights() {
@@ -211,19 +199,16 @@ public final class OrderingService implements Service, RequestVerifier {
             .toList());
   }
 
-  private byte[] submit(List<Commands.Submission> submissions, MessageContext context) {
-    // It came from the log or from a peer. One by one, catching up would cost more than keeping up.
-    if (submissions.size() > 1 && !checked.contains(Digest.hash(submissions.get(0).envelope()))) {
-      checkTogether(submissions);
-    }
+  private byte[] submit(List<byte[]> submissions, RulesVersion version, MessageContext context) {
+    admission.verifyAhead(submissions);
     List<Verdict> verdicts = new ArrayList<>(submissions.size());
-    for (Commands.Submission each : submissions) {
-      verdicts.add(submit(each.envelope(), context));
+    for (byte[] each : submissions) {
+      verdicts.add(submit(each, version, context));
     }
     return Commands.verdicts(verdicts);
   }
 
-  private Verdict submit(byte[] bytes, MessageContext context) {
+  private Verdict submit(byte[] bytes, RulesVersion version, MessageContext context) {
     Digest digest = Digest.hash(bytes);
     ParsedEnvelope known = checked.takeOrNull(digest);
     ParsedEnvelope envelope;
@@ -241,9 +226,9 @@ public final class OrderingService implements Service, RequestVerifier {
     }
     Instant now = time(context);
     if (envelope.isConfig()) {
-      return submitConfig(channel, envelope, now);
+      return submitConfig(channel, envelope, version, now);
     }
-    Verdict verdict = channel.rules.checkMessage(envelope, known != null, now);
+    Verdict verdict = channel.rules.checkMessage(envelope, known != null, version, now);
     if (verdict.status() == Status.SUCCESS) {
       channel.window.add(digest);
       order(channel, envelope, context);
@@ -256,20 +241,20 @@ public final class OrderingService implements Service, RequestVerifier {
   }
 
   /** An admin of the orderers of a channel that is there may add others. */
-  private Verdict join(byte[] request, MessageContext context) {
+  private Verdict join(byte[] request, RulesVersion version, MessageContext context) {
     try {
       ParsedEnvelope envelope = ParsedEnvelope.of(request);
       ChannelState known = channels.get(envelope.channel());
       if (known == null) {
         return Verdict.refused(Status.BAD_REQUEST, "channel does not exist");
       }
-      Verdict sender = known.rules.checkJoin(envelope, time(context));
+      Verdict sender = known.rules.checkJoin(envelope, version, time(context));
       if (sender.status() != Status.SUCCESS) {
         return sender;
       }
       ByteString genesis = envelope.payload().getData();
       Block block = Block.parseFrom(genesis);
-      String id = ChannelConfig.ofBlock(block).channelId();
+      String id = ChannelConfig.ofBlock(block, version).channelId();
       if (block.getHeader().getNumber() != 0) {
         return Verdict.refused(Status.BAD_REQUEST, "the block is no genesis block");
       }
@@ -310,7 +295,8 @@ public final class OrderingService implements Service, RequestVerifier {
   }
 
   /** A configuration is alone in its block, and what waits before it comes into one before it. */
-  private Verdict submitConfig(ChannelState channel, ParsedEnvelope envelope, Instant now) {
+  private Verdict submitConfig(
+      ChannelState channel, ParsedEnvelope envelope, RulesVersion version, Instant now) {
     RulesAtConfig after;
     try {
       if (channel.rules.isStale(envelope)) {
@@ -319,7 +305,7 @@ public final class OrderingService implements Service, RequestVerifier {
             "the configuration has changed meanwhile, to sequence " + channel.rules.sequence(),
             channel.rules.sequence());
       }
-      after = channel.rules.checkConfig(envelope, now);
+      after = channel.rules.checkConfig(envelope, version, now);
     } catch (RefusedException e) {
       return Verdict.refused(Status.BAD_REQUEST, e.getMessage());
     }

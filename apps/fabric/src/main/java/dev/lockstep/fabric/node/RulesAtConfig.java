@@ -3,11 +3,11 @@ package dev.lockstep.fabric.node;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.BatchLimits;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.config.ConfigEnvelopes;
-import dev.lockstep.fabric.crypto.Ecdsa;
 import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import java.time.Instant;
@@ -91,29 +91,13 @@ public final class RulesAtConfig {
     return config.batch().timeoutMicros();
   }
 
-  /** The signature that the creator is to have made; null if he is no member. */
-  Ecdsa.Signed signatureOrNull(ParsedEnvelope envelope, byte[] hint) {
-    Identity member = config.msps().memberOrNull(envelope.creator());
-    return member == null
-        ? null
-        : new Ecdsa.Signed(
-            member.certificate().getPublicKey(),
-            envelope.envelope().getPayload().toByteArray(),
-            envelope.envelope().getSignature().toByteArray(),
-            hint);
-  }
-
-  private static boolean isSigned(Identity member, ParsedEnvelope envelope) {
-    return member.verify(
-        envelope.envelope().getPayload().toByteArray(), envelope.envelope().getSignature());
-  }
-
   /**
    * Whether a message may be ordered.
    *
    * @param knownSigned whether its signature was found valid before
    */
-  public Verdict checkMessage(ParsedEnvelope envelope, boolean knownSigned, Instant now) {
+  public Verdict checkMessage(
+      ParsedEnvelope envelope, boolean knownSigned, RulesVersion version, Instant now) {
     if (envelope.type() == HeaderType.CONFIG_UPDATE_VALUE || envelope.isConfig()) {
       return Verdict.refused(
           Status.BAD_REQUEST, "message is of type that cannot be processed directly");
@@ -121,17 +105,22 @@ public final class RulesAtConfig {
     if (envelope.type() == ORDERER_TRANSACTION) {
       return Verdict.refused(Status.BAD_REQUEST, "message is of type that is no longer supported");
     }
-    return checkSender(envelope, knownSigned, now);
+    return checkSender(envelope, knownSigned, version, now);
   }
 
   /** Whether the sender of an envelope may broadcast it, whatever it holds. */
-  public Verdict checkSender(ParsedEnvelope envelope, boolean knownSigned, Instant now) {
-    return checkSender(envelope, config.writersPolicy(), knownSigned, now);
+  public Verdict checkSender(
+      ParsedEnvelope envelope, boolean knownSigned, RulesVersion version, Instant now) {
+    return checkSender(envelope, config.writersPolicy(), knownSigned, version, now);
   }
 
   private Verdict checkSender(
-      ParsedEnvelope envelope, String policy, boolean knownSigned, Instant now) {
-    Identity member = config.msps().memberOrNull(envelope.creator());
+      ParsedEnvelope envelope,
+      String policy,
+      boolean knownSigned,
+      RulesVersion version,
+      Instant now) {
+    Identity member = config.msps().memberOrNull(envelope.creator(), version);
     Instant expiry = config.msps().expiryOrNull(envelope.creator());
     if (expiry != null && now.isAfter(expiry)) {
       return Verdict.refused(Status.BAD_REQUEST, "broadcast client identity expired");
@@ -146,7 +135,7 @@ public final class RulesAtConfig {
               + most
               + " bytes");
     }
-    boolean signed = member != null && (knownSigned || isSigned(member, envelope));
+    boolean signed = member != null && (knownSigned || member.hasSigned(envelope.envelope()));
     String refusal = config.policies().refusalOrNull(policy, signed ? List.of(member) : List.of());
     return refusal == null
         ? Verdict.ORDERED
@@ -154,9 +143,9 @@ public final class RulesAtConfig {
   }
 
   /** Whether an envelope is the request of an admin of the orderers to add a channel. */
-  Verdict checkJoin(ParsedEnvelope envelope, Instant now) {
+  Verdict checkJoin(ParsedEnvelope envelope, RulesVersion version, Instant now) {
     return envelope.type() == ORDERER_TRANSACTION
-        ? checkSender(envelope, ChannelConfig.ORDERER_ADMINS, false, now)
+        ? checkSender(envelope, ChannelConfig.ORDERER_ADMINS, false, version, now)
         : Verdict.refused(Status.BAD_REQUEST, "the request is not one to add a channel");
   }
 
@@ -178,12 +167,13 @@ public final class RulesAtConfig {
    *
    * @throws RefusedException if not, with the reason
    */
-  RulesAtConfig checkConfig(ParsedEnvelope envelope, Instant now) throws RefusedException {
-    Verdict sender = checkSender(envelope, false, now);
+  RulesAtConfig checkConfig(ParsedEnvelope envelope, RulesVersion version, Instant now)
+      throws RefusedException {
+    Verdict sender = checkSender(envelope, false, version, now);
     if (sender.status() != Status.SUCCESS) {
       throw new RefusedException(sender.info());
     }
-    ChannelConfig next = ConfigEnvelopes.check(config, envelope.envelope());
+    ChannelConfig next = ConfigEnvelopes.check(config, envelope.envelope(), version).next();
     return new RulesAtConfig(configOf(envelope).toByteString(), next);
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.fabric.policy;
 
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.MspManager;
 import java.util.ArrayList;
@@ -22,11 +23,17 @@ public final class Signers {
    * Once a signer is found good no more of its signatures are checked.
    */
   public static List<Identity> of(List<SignedData> signatures, MspManager msps) {
+    return of(signatures, msps, RulesVersion.CURRENT);
+  }
+
+  /** The same by a given version of the rules. */
+  public static List<Identity> of(
+      List<SignedData> signatures, MspManager msps, RulesVersion rules) {
     List<Identity> signers = new ArrayList<>();
     Set<Identity.Key> seen = new HashSet<>();
     for (SignedData signature :
         signatures.subList(0, Math.min(signatures.size(), MAX_SIGNATURES))) {
-      Identity signer = msps.memberOrNull(signature.identity());
+      Identity signer = msps.memberOrNull(signature.identity(), rules);
       if (signer != null
           && !seen.contains(signer.key())
           && signer.verify(signature.data(), signature.signature())) {

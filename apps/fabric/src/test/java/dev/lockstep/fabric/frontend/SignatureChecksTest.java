@@ -1,57 +1,73 @@
 package dev.lockstep.fabric.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.fabric.Samples;
-import dev.lockstep.fabric.crypto.Ecdsa;
-import dev.lockstep.fabric.msp.SigningIdentity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class SignatureChecksTest {
-  private final SigningIdentity user = Samples.user("User1", 1);
-  private final VirtualTime time = new VirtualTime();
-  private final SignatureChecks checks = new SignatureChecks(time);
+  private final List<Runnable> tasks = new ArrayList<>();
+  private final List<String> results = new ArrayList<>();
+  private final SignatureChecks checks = new SignatureChecks(tasks::add);
 
-  private Ecdsa.Signed signed(int number, boolean well) {
-    byte[] data = {(byte) number};
-    byte[] signature = user.sign(well ? data : new byte[2]).toByteArray();
-    return new Ecdsa.Signed(user.certificate().getPublicKey(), data, signature);
-  }
-
-  private int turns() {
-    int turns = 0;
-    while (time.step()) {
-      turns++;
-    }
-    return turns;
+  private void check(int number, BooleanSupplier check) {
+    checks.check(
+        check, valid -> CompletableFuture.completedFuture(results.add(number + " " + valid)));
   }
 
   @Test
-  void whatComesMeanwhileIsCheckedTogetherAndInItsOrder() {
-    int count = 2 * Ecdsa.MOST_TOGETHER + 1;
-    List<String> verdicts = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      int number = i;
-      checks
-          .check(signed(i, i % 7 != 3))
-          .thenAccept(verdict -> verdicts.add(number + " " + verdict.valid()));
-    }
-    assertThat(turns()).isEqualTo(3);
-    List<String> expected = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      expected.add(i + " " + (i % 7 != 3));
-    }
-    assertThat(verdicts).isEqualTo(expected);
+  void resultsKeepTheOrderOfTheCalls() {
+    check(0, () -> true);
+    check(1, () -> false);
+    check(2, () -> true);
+    tasks.get(2).run();
+    tasks.get(1).run();
+    assertThat(results).isEmpty();
+    tasks.get(0).run();
+    assertThat(results).containsExactly("0 true", "1 false", "2 true");
   }
 
   @Test
-  void oneAloneIsCheckedAtOnceAndSoIsTheNext() {
-    for (int i = 0; i < 2; i++) {
-      var verdict = checks.check(signed(i, true));
-      assertThat(turns()).isEqualTo(1);
-      assertThat(verdict).isCompletedWithValueMatching(Ecdsa.Verdict::valid);
+  void aCheckThatThrowsFailsAndHoldsUpNoOther() {
+    check(
+        0,
+        () -> {
+          throw new IllegalStateException();
+        });
+    check(1, () -> true);
+    tasks.get(1).run();
+    assertThatThrownBy(tasks.get(0)::run).isInstanceOf(IllegalStateException.class);
+    assertThat(results).containsExactly("0 false", "1 true");
+  }
+
+  @Test
+  void checksRunInParallel() throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(2);
+    CountDownLatch both = new CountDownLatch(2);
+    BooleanSupplier meets =
+        () -> {
+          both.countDown();
+          try {
+            return both.await(1, TimeUnit.MINUTES);
+          } catch (InterruptedException e) {
+            return false;
+          }
+        };
+    try {
+      SignatureChecks parallel = new SignatureChecks(threads);
+      var first = parallel.check(meets, CompletableFuture::completedFuture);
+      var second = parallel.check(meets, CompletableFuture::completedFuture);
+      assertThat(first.get() && second.get()).isTrue();
+    } finally {
+      threads.shutdownNow();
     }
   }
 }

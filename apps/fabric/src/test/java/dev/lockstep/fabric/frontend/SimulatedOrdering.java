@@ -140,8 +140,9 @@ final class SimulatedOrdering {
           new Orders(
               any -> channel,
               new SignatureChecks(world.time),
-              new Submitter(group.client(), 256 << 10),
-              signer);
+              new Submitter(group.client(), 12 << 20),
+              signer,
+              () -> identities);
       runs = true;
       world.note("frontend " + id + " starts at " + channel.next());
     }

@@ -4,6 +4,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.msp.SigningIdentity;
@@ -44,6 +45,10 @@ final class TestNetwork implements AutoCloseable {
   interface Variation {
     default ClusterConfig.Builder cluster(ClusterConfig.Builder usual) {
       return usual;
+    }
+
+    default RulesVersion rules() {
+      return RulesVersion.CURRENT;
     }
 
     default long logBytes(long usual) {
@@ -144,7 +149,9 @@ final class TestNetwork implements AutoCloseable {
   private void connect(int id) {
     Map<Integer, InetSocketAddress> others = new HashMap<>(addresses);
     others.remove(id);
-    nodes.get(id).start(cluster, client(), others, signers, cluster.faults() + 1);
+    nodes
+        .get(id)
+        .start(cluster, client(), others, signers, cluster.faults() + 1, variation.rules());
   }
 
   /** Starts a closed node again on new ports, which only replicas and new clients learn. */

@@ -137,4 +137,21 @@ class LedgerTest {
     Block header = Block.parseFrom(new StoredBlock(17, real.toByteArray(), false).withoutData());
     assertThat(header).isEqualTo(Block.parseFrom(real).toBuilder().clearData().build());
   }
+
+  @Test
+  void anEmptyGenesisBlockIsNotStored() {
+    assertThatThrownBy(() -> Ledger.open("c", folder, new byte[0]))
+        .hasMessageContaining("is empty");
+  }
+
+  @Test
+  void anEmptyGenesisBlockOfAnEarlierReleaseIsReplaced() throws IOException {
+    try (BlockFile file = BlockFile.open(folder)) {
+      file.append(new StoredBlock(0, new byte[0], true));
+    }
+    try (Ledger ledger = Ledger.open("c", folder, new byte[] {7})) {
+      assertThat(ledger.height()).isEqualTo(1);
+      assertThat(ledger.block(0).bytes()).containsExactly(7);
+    }
+  }
 }

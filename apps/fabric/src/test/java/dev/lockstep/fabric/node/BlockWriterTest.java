@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.block.BlockHeaders;
-import dev.lockstep.fabric.block.BlockSigner;
-import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredBlock;
 import java.io.IOException;
@@ -47,12 +45,11 @@ class BlockWriterTest {
   void open() throws IOException {
     ledger =
         Ledger.open(CHANNEL, folder, Samples.bytes("genesis/" + CHANNEL + ".block").toByteArray());
-    BlockSigner signer = BlockSigner.withCertificate(Samples.orderer(1));
     writer =
         new BlockWriter(
             "test",
             List.of(ledger),
-            block -> signer.sign(block.header(), Blocks.signedValue(block.lastConfig())),
+            Samples.orderer(1),
             3,
             (channel, height) -> missing.add(height),
             fatal::add);

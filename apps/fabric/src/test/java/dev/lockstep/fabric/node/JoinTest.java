@@ -51,6 +51,10 @@ class JoinTest {
   }
 
   private Verdict execute(byte[] command) throws Exception {
+    return Commands.readVerdicts(ordered(command), 1).get(0);
+  }
+
+  private byte[] ordered(byte[] command) {
     MessageContext context =
         new MessageContext(
             new MessageContext.BatchContext(++instance, 0, 0, 1_795_810_000_000_000L, 0),
@@ -58,7 +62,7 @@ class JoinTest {
             1,
             instance,
             0);
-    return Commands.readVerdicts(service.executeOrdered(command, context), 1).get(0);
+    return service.executeOrdered(command, context);
   }
 
   private Verdict join(SigningIdentity by, String existing, ByteString genesis) throws Exception {
@@ -80,6 +84,14 @@ class JoinTest {
     assertThat(service.executeUnordered(Commands.genesis(ADDED), null))
         .isEqualTo(GENESIS.toByteArray());
     assertThat(join(Samples.ordererAdmin(), FIRST, GENESIS).info()).contains("exists already");
+  }
+
+  @Test
+  void queriesHaveTheSameAnswerWhenTheyAreOrdered() throws Exception {
+    join(Samples.ordererAdmin(), FIRST, GENESIS);
+    for (byte[] query : List.of(Commands.genesis(ADDED), Commands.heights())) {
+      assertThat(ordered(query)).isNotEmpty().isEqualTo(service.executeUnordered(query, null));
+    }
   }
 
   @Test

@@ -238,11 +238,11 @@ class OrderingSimulationTest {
       }
       var in = new dev.lockstep.services.command.ByteReader(command);
       in.u8();
-      List<Commands.Submission> envelopes = Commands.readSubmissions(in);
+      List<byte[]> envelopes = Commands.readSubmissions(in);
       List<Verdict> verdicts = Commands.readVerdicts(answers.get(i), envelopes.size());
       for (int k = 0; k < verdicts.size(); k++) {
         if (verdicts.get(k).status() == Status.SUCCESS) {
-          acknowledged.add(ByteString.copyFrom(envelopes.get(k).envelope()));
+          acknowledged.add(ByteString.copyFrom(envelopes.get(k)));
         }
       }
     }

@@ -1,0 +1,85 @@
+package dev.lockstep.fabric.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.fabric.Cases;
+import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.Samples;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.hyperledger.fabric.protos.common.Status;
+import org.junit.jupiter.api.Test;
+
+/** What a node vouches for, whatever a frontend has checked. */
+class AdmissionTest {
+  private static final UUID CLIENT = new UUID(1, 2);
+
+  private static OrderingService service(String channel, RulesVersion rules) throws Exception {
+    OrderingService service =
+        new OrderingService(Map.of(channel, Cases.genesis(channel)), block -> {});
+    service.admit(rules, Samples::nodes);
+    return service;
+  }
+
+  private static byte[] submit(ByteString envelope) {
+    return Commands.submit(List.of(envelope));
+  }
+
+  private static Status execute(OrderingService service, byte[] command) throws Exception {
+    MessageContext context =
+        new MessageContext(
+            new MessageContext.BatchContext(1, 0, 0, Cases.NOW.toEpochMilli() * 1000, 0),
+            CLIENT,
+            1,
+            1,
+            0);
+    return Commands.readVerdicts(service.executeOrdered(command, context), 1).get(0).status();
+  }
+
+  @Test
+  void aCommandOfVersion2IsAdmittedOnlyOnceItIsEnabled() throws Exception {
+    byte[] command =
+        Commands.withRules(RulesVersion.V2, submit(Cases.bytes("plain/ed25519.envelope")));
+    assertThat(service("plain", RulesVersion.V1).isValid(CLIENT, command)).isFalse();
+    assertThat(service("plain", RulesVersion.V2).isValid(CLIENT, command)).isTrue();
+  }
+
+  @Test
+  void theCommandAloneDecidesByWhichRulesItIsExecuted() throws Exception {
+    byte[] command = submit(Cases.bytes("plain/ed25519.envelope"));
+    for (RulesVersion enabled : RulesVersion.values()) {
+      OrderingService service = service("plain", enabled);
+      assertThat(execute(service, command)).isEqualTo(Status.FORBIDDEN);
+      assertThat(execute(service, Commands.withRules(RulesVersion.V2, command)))
+          .isEqualTo(Status.SUCCESS);
+    }
+  }
+
+  @Test
+  void aConsenterThatIsNoNodeIsNotAdmitted() throws Exception {
+    assertThat(
+            service("fifth", RulesVersion.V1)
+                .isValid(CLIENT, submit(Cases.uncheckedConfig("fifth"))))
+        .isFalse();
+  }
+
+  @Test
+  void aConfigurationIsAdmittedBeforeAndAfterItIsExecuted() throws Exception {
+    OrderingService service = service("maint", RulesVersion.V1);
+    byte[] command = submit(Cases.uncheckedConfig("maint"));
+    assertThat(service.isValid(CLIENT, command)).isTrue();
+    assertThat(execute(service, command)).isEqualTo(Status.SUCCESS);
+    assertThat(service.isValid(CLIENT, command)).isTrue();
+  }
+
+  @Test
+  void aConfigurationOfAChannelThatIsNotKnownYetIsNotAdmitted() throws Exception {
+    assertThat(
+            service("plain", RulesVersion.V2)
+                .isValid(CLIENT, submit(Cases.uncheckedConfig("maint"))))
+        .isFalse();
+  }
+}
