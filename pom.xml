@@ -30,6 +30,7 @@
     <module>client</module>
     <module>histories</module>
     <module>simulator</module>
+    <module>tools/launch</module>
     <module>testkit</module>
     <module>benchmarks</module>
     <module>tools/commands</module>
@@ -183,6 +184,11 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-sql-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-launch</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.launch.ProcessLog;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,14 +32,14 @@ class TextTest {
   @Test
   void theLastWordsOfAProcessAreFoundHoweverLongItsLogIs() throws Exception {
     Path log = folder.resolve("replica.log");
-    assertThat(ProcessLog.lastWords(log)).isEqualTo("nothing");
+    assertThat(ProcessLog.lastLine(log, 0)).isEqualTo("nothing");
     byte[] noText = {-1, '\n', 'e', 'n', 'd', 27, '[', 'm', '\n', ' ', '\n'};
     Files.write(log, noText);
-    assertThat(ProcessLog.lastWords(log)).isEqualTo("end?[m");
+    assertThat(ProcessLog.lastLine(log, 0)).isEqualTo("end?[m");
     try (var file = new RandomAccessFile(log.toFile(), "rw")) {
       file.seek(1L << 32); // more than an array could hold
       file.write("\nfar\n".getBytes(StandardCharsets.UTF_8));
     }
-    assertThat(ProcessLog.lastWords(log)).isEqualTo("far");
+    assertThat(ProcessLog.lastLine(log, 0)).isEqualTo("far");
   }
 }

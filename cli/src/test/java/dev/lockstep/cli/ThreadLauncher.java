@@ -1,11 +1,12 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.launch.Launcher;
+import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,27 +16,27 @@ import java.util.stream.Stream;
 /** Runs the {@code lockstep replica} command on threads of this JVM, which saves starting JVMs. */
 final class ThreadLauncher implements Launcher, AutoCloseable {
   private final Map<Path, Running> started = new ConcurrentHashMap<>();
-  private final Launcher before = LocalReplica.launcher;
+  private final Launcher before = BackgroundProcesses.launcher;
 
   /** Replaces the launcher of all commands until it is closed. */
   ThreadLauncher() {
-    LocalReplica.launcher = this;
+    BackgroundProcesses.launcher = this;
   }
 
   @Override
-  public ProcessHandle start(LocalReplica replica, List<String> arguments) throws IOException {
+  public ProcessHandle start(ProcessSpec replica) throws IOException {
     PrintWriter log =
         new PrintWriter(
             Files.newBufferedWriter(
-                replica.log(), StandardOpenOption.CREATE, StandardOpenOption.APPEND));
-    Running running = new Running(arguments.toArray(String[]::new), log);
+                replica.logFile(), StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+    Running running = new Running(replica.arguments().toArray(String[]::new), log);
     started.put(replica.folder(), running);
     running.thread.start();
     return running;
   }
 
   @Override
-  public Optional<ProcessHandle> process(LocalReplica replica) {
+  public Optional<ProcessHandle> find(ProcessSpec replica) {
     return Optional.<ProcessHandle>ofNullable(started.get(replica.folder()))
         .filter(ProcessHandle::isAlive);
   }
@@ -44,7 +45,7 @@ final class ThreadLauncher implements Launcher, AutoCloseable {
   public void close() {
     started.values().forEach(Running::destroy);
     started.values().forEach(running -> running.exit.join());
-    LocalReplica.launcher = before;
+    BackgroundProcesses.launcher = before;
   }
 
   private static final class Running implements ProcessHandle {

@@ -9,6 +9,7 @@ import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.PidFile;
 import dev.lockstep.protocol.client.ClientConfig.Timing;
 import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.testkit.workload.MapWorkload;

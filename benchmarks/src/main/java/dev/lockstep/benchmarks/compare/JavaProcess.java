@@ -1,5 +1,6 @@
 package dev.lockstep.benchmarks.compare;
 
+import dev.lockstep.launch.JavaCommand;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,16 +33,11 @@ final class JavaProcess {
    */
   static List<String> command(
       Class<?> main, String classPath, String temporary, List<String> options) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(OPTIONS);
-    command.addAll(options);
-    command.addAll(ProcessCluster.PAGES);
-    command.add("-Djava.io.tmpdir=" + temporary);
-    command.add("-cp");
-    command.add(classPath);
-    command.add(main.getName());
-    return command;
+    List<String> all = new ArrayList<>(OPTIONS);
+    all.addAll(options);
+    all.addAll(ProcessCluster.PAGES);
+    all.add("-Djava.io.tmpdir=" + temporary);
+    return JavaCommand.of(all, classPath, main);
   }
 
   /** Reads on, so that the process is never held up by what it prints. */

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.cli.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,27 @@ class SqlCommandTest {
     // What does not depend on the service works on any cluster.
     assertThat(run("down", shop)).isZero();
     assertThat(out).contains("replica 0: does not run");
+  }
+
+  @Test
+  void initJoinsReplicasWhoseOwnersMadeTheirKeys() throws Exception {
+    List<String> files = new ArrayList<>();
+    for (int id = 0; id < 4; id++) {
+      Path owner = directory.resolve("owner-" + id);
+      assertThat(run("replica-keygen", owner.toString(), "" + id, "--host=db" + id)).isZero();
+      files.add(owner.resolve("replica-" + id + "/public.yaml").toString());
+    }
+    Path shop = directory.resolve("shop");
+    String join = "--join=" + String.join(",", files);
+    assertThat(run("sql", "init", shop.toString(), join, "--database=jdbc:postgresql://x/y"))
+        .isEqualTo(2);
+    assertThat(err).contains("--database does not go with --join");
+    assertThat(run("sql", "init", shop.toString(), join, "--faults=2")).isEqualTo(2);
+    assertThat(shop).doesNotExist();
+
+    assertThat(run("sql", "init", shop.toString(), join)).isZero();
+    assertThat(Files.readString(shop.resolve("sql.yaml"))).contains("db0", "db3", "7003");
+    assertThat(shop.resolve("replica-0")).doesNotExist();
   }
 
   @Test

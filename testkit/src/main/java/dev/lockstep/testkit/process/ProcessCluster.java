@@ -10,6 +10,7 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.launch.JavaCommand;
 import dev.lockstep.network.Transports;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Limits;
@@ -274,17 +275,14 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   private List<String> command(int id) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(COMPILERS);
-    command.addAll(MEMORY);
-    command.addAll(PAGES);
+    List<String> options = new ArrayList<>(COMPILERS);
+    options.addAll(MEMORY);
+    options.addAll(PAGES);
     // Where the launch script gave this process an archive of its classes, a replica has it too.
-    command.addAll(CLASSES);
-    command.addAll(javaOptions);
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
-    command.add(ReplicaProcess.class.getName());
+    options.addAll(CLASSES);
+    options.addAll(javaOptions);
+    List<String> command =
+        JavaCommand.of(options, System.getProperty("java.class.path"), ReplicaProcess.class);
     command.add(directory.replica(id).toString());
     command.add(service.getName());
     return command;

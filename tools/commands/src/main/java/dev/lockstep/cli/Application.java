@@ -1,7 +1,9 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -29,6 +31,12 @@ public interface Application {
 
   /** Whether this is a cluster folder of the application, or a replica or client folder in one. */
   boolean owns(Path folder) throws IOException;
+
+  /**
+   * The background processes of a cluster folder that belong on this machine, for {@link
+   * BackgroundProcesses}.
+   */
+  List<ProcessSpec> processes(Path clusterFolder) throws IOException;
 
   /**
    * Called before a core command works on a folder that this application {@link #owns}. The default

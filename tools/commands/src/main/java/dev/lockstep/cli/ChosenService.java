@@ -4,6 +4,7 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.Services;
 import java.io.File;
@@ -44,18 +45,18 @@ record ChosenService(ServiceRecord named, boolean isChange) {
     return Services.names().contains(service);
   }
 
-  /** The arguments of the {@code lockstep} command that runs the replica with this service. */
-  List<String> arguments(LocalReplica replica) {
+  /** The {@code lockstep} command that runs the replica with this service. */
+  ReplicaProcesses.Command command(ReplicaDirectory replica) {
     List<String> arguments =
         new ArrayList<>(
-            List.of("replica", replica.folder().toString(), "--service", named.service()));
+            List.of("replica", replica.path().toString(), "--service", named.service()));
     if (!isBuiltIn(named.service())) {
       arguments.addAll(List.of("--classpath", named.classpath()));
     }
     if (isChange) {
       arguments.add("--change-service");
     }
-    return arguments;
+    return new ReplicaProcesses.Command(arguments, className(named.service()));
   }
 
   /**

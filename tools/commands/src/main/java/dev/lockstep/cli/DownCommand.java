@@ -1,16 +1,10 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,46 +47,11 @@ public final class DownCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    Map<LocalReplica, CompletableFuture<ProcessHandle>> ending = new LinkedHashMap<>();
-    boolean all = true;
-    for (LocalReplica replica : chosen(LocalReplicas.toEnd(folder.open()))) {
-      Optional<ProcessHandle> process = replica.process();
-      if (process.isPresent()) {
-        process.get().destroy();
-        ending.put(replica, process.get().onExit());
-      } else if (replica.isInUse()) {
-        // Started by something else, or the file that named it is lost.
-        LocalReplica.Answer answer = replica.ask();
-        all = false;
-        out.printf(
-            "replica %d: RUNS, but was not started by 'lockstep up'; end it where it was started%s%n",
-            replica.id(),
-            answer.statusOrNull() == null
-                ? ""
-                : " (process " + answer.statusOrNull().path("process").asText() + ")");
-      } else {
-        replica.forget();
-        out.printf("replica %d: does not run%n", replica.id());
-      }
-    }
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
-    for (Map.Entry<LocalReplica, CompletableFuture<ProcessHandle>> each : ending.entrySet()) {
-      LocalReplica replica = each.getKey();
-      boolean killed = false;
-      if (!ended(each.getValue(), deadline - System.nanoTime())) {
-        // Looked up again: meanwhile it may have ended, and its id been given away.
-        replica.process().ifPresent(ProcessHandle::destroyForcibly);
-        killed = true;
-        if (!ended(each.getValue(), TimeUnit.SECONDS.toNanos(timeout))) {
-          throw new IOException("replica " + replica.id() + " cannot be ended");
-        }
-      }
-      replica.forget();
-      out.printf("replica %d: %s%n", replica.id(), killed ? "killed" : "ended");
-      out.flush();
-    }
-    out.flush();
+    List<ProcessSpec> processes =
+        chosen(LocalReplicas.toEnd(folder.open())).stream().map(LocalReplica::spec).toList();
+    boolean all =
+        BackgroundProcesses.printingTo(spec.commandLine().getOut())
+            .down(processes, Duration.ofSeconds(timeout));
     return all ? 0 : Main.FAILED;
   }
 
@@ -108,17 +67,5 @@ public final class DownCommand implements Callable<Integer> {
       }
     }
     return all.stream().filter(replica -> only.contains(replica.id())).toList();
-  }
-
-  private static boolean ended(CompletableFuture<ProcessHandle> exit, long nanos)
-      throws InterruptedException {
-    try {
-      exit.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the end of a process cannot be waited for", e);
-    }
   }
 }

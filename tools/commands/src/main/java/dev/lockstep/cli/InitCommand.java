@@ -3,26 +3,20 @@ package dev.lockstep.cli;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
-import dev.lockstep.config.Durability;
-import dev.lockstep.config.Hosts;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
-import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code lockstep init} command. */
@@ -35,17 +29,14 @@ import picocli.CommandLine.Spec;
           + " own needs its folder there, and cluster.yaml beside it. Nothing that exists is"
           + " overwritten."
     },
+    footer =
+        "%nThe first port of a replica is for peers, the next for clients, and the next for the admin endpoint.",
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class InitCommand implements Callable<Integer> {
   private static final int DEFAULT_FAULTS = 1;
   private static final int MAX_REPLICAS = 64;
-  private static final int PORTS_PER_REPLICA = 10;
-  private static final int MAX_PORT = 65_535;
-
-  @Parameters(paramLabel = "DIR", description = "The folder to make.")
-  private Path directory;
 
   @Option(
       names = "--replicas",
@@ -65,31 +56,7 @@ final class InitCommand implements Callable<Integer> {
       description = "Replicas may crash but never lie: 2F+1 of them are enough, not 3F+1.")
   private boolean crashOnly;
 
-  @Option(
-      names = "--host-list",
-      paramLabel = "HOST",
-      converter = HostConverter.class,
-      split = ",",
-      description = "Names or addresses of the replicas' machines (default: all on this one).")
-  private List<String> hosts;
-
-  @Option(
-      names = "--join",
-      paramLabel = "FILE",
-      split = ",",
-      description =
-          "Make the cluster of replicas that 'lockstep replica-keygen' made, perhaps on other"
-              + " machines: their files public.yaml.")
-  private List<Path> join;
-
-  @Option(
-      names = "--base-port",
-      paramLabel = "PORT",
-      defaultValue = "7000",
-      description =
-          "First port of a machine: for peers, the next for clients, the next for the admin"
-              + " endpoint; ten more for each further replica there (default: ${DEFAULT-VALUE}).")
-  private int basePort;
+  @Mixin private InitOptions options;
 
   @Option(
       names = "--window",
@@ -110,15 +77,6 @@ final class InitCommand implements Callable<Integer> {
   private boolean noTls;
 
   @Option(
-      names = "--durability",
-      paramLabel = "durable|memory|async",
-      defaultValue = "durable",
-      description =
-          "durable: nothing is lost even if all machines lose power; memory: written but not"
-              + " synced; async: synced in the background (default: ${DEFAULT-VALUE}).")
-  private Durability durability;
-
-  @Option(
       names = "--name",
       paramLabel = "NAME",
       defaultValue = "lockstep",
@@ -135,7 +93,7 @@ final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    ClusterDirectory made = join == null ? create() : joined();
+    ClusterDirectory made = create();
     if (json) {
       Json.print(spec.commandLine().getOut(), summary(made));
     } else {
@@ -145,34 +103,8 @@ final class InitCommand implements Callable<Integer> {
   }
 
   private ClusterDirectory create() throws IOException {
-    List<String> places = places(mode());
-    checkPorts(places);
-    ClusterKeys keys = ClusterKeys.generate(places.size());
-    ClusterConfig cluster = cluster(keys, builder -> builder.hosts(keys, places, basePort));
-    return ClusterDirectory.create(directory, cluster, keys, durability, ReplicaLog::create);
-  }
-
-  private ClusterDirectory joined() throws IOException {
-    for (String option : List.of("--replicas", "--host-list", "--base-port", "--durability")) {
-      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-        throw bad(option + " does not go with --join: the replicas are made already");
-      }
-    }
-    List<ClusterConfig.Member> members = ClusterDirectory.members(join);
-    for (ClusterConfig.Member member : members) {
-      try {
-        Hosts.parse(member.host());
-      } catch (IllegalArgumentException e) {
-        throw bad("replica " + member.id() + ": " + e.getMessage());
-      }
-    }
-    ClusterKeys keys = ClusterKeys.generate(0);
-    return ClusterDirectory.join(
-        directory,
-        cluster(
-            keys,
-            builder -> builder.members(members).clientAuthority(keys.authority().certificate())),
-        keys);
+    options.refuseWithJoin("--replicas");
+    return options.create(name, options.joins() ? 0 : count(mode()), this::configure);
   }
 
   private View.Mode mode() {
@@ -183,12 +115,11 @@ final class InitCommand implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), sentence);
   }
 
-  /** One host for each replica. */
-  private List<String> places(View.Mode mode) {
-    if (hosts != null) {
-      if (replicas != null && replicas != hosts.size()) {
-        throw bad(
-            "--replicas is " + replicas + " but --host-list names " + hosts.size() + " machines");
+  private int count(View.Mode mode) {
+    if (options.hostCount().isPresent()) {
+      int hosts = options.hostCount().getAsInt();
+      if (replicas != null && replicas != hosts) {
+        throw bad("--replicas is " + replicas + " but --host-list names " + hosts + " machines");
       }
       return hosts;
     }
@@ -209,38 +140,23 @@ final class InitCommand implements Callable<Integer> {
                   + " replicas, and there are at most "
                   + MAX_REPLICAS);
     }
-    return Collections.nCopies(count, "127.0.0.1");
+    return count;
   }
 
-  private void checkPorts(List<String> places) {
-    int sharing =
-        places.stream().mapToInt(place -> Collections.frequency(places, place)).max().orElse(1);
-    int most = MAX_PORT + 1 - sharing * PORTS_PER_REPLICA;
-    if (basePort < 1 || basePort > most) {
-      throw bad("--base-port is " + basePort + " but must be 1 to " + most);
+  private void configure(ClusterConfig.Builder builder, ClusterKeys keys) {
+    builder
+        .mode(mode())
+        .window(window)
+        .limits(
+            Limits.defaults(
+                signed ? View.RequestAuthentication.SIGNED : View.RequestAuthentication.VOUCHED))
+        .managers(List.of(keys.manager()), 1)
+        .tls(!noTls);
+    if (faults != null) {
+      builder.faults(faults);
     }
-  }
-
-  private ClusterConfig cluster(ClusterKeys keys, UnaryOperator<ClusterConfig.Builder> replicas) {
-    try {
-      ClusterConfig.Builder builder =
-          ClusterConfig.builder(name)
-              .mode(mode())
-              .window(window)
-              .limits(
-                  Limits.defaults(
-                      signed
-                          ? View.RequestAuthentication.SIGNED
-                          : View.RequestAuthentication.VOUCHED))
-              .managers(List.of(keys.manager()), 1)
-              .tls(!noTls);
-      replicas.apply(builder);
-      if (faults != null) {
-        builder.faults(faults);
-      }
-      return open ? builder.open().build() : builder.build();
-    } catch (IllegalArgumentException e) {
-      throw bad(e.getMessage());
+    if (open) {
+      builder.open();
     }
   }
 
@@ -281,7 +197,7 @@ final class InitCommand implements Callable<Integer> {
     rows.put(made.clusterFile().toString(), "the cluster, public");
     for (ClusterConfig.Member member : cluster.members()) {
       rows.put(
-          join == null ? made.replica(member.id()) + "/" : "replica " + member.id(),
+          options.joins() ? "replica " + member.id() : made.replica(member.id()) + "/",
           member.host() + ", ports " + member.peerPort() + " and " + member.clientPort());
     }
     rows.put(made.firstClient() + "/", "a first client");

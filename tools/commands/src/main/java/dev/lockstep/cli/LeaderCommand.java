@@ -1,6 +1,8 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -70,7 +72,7 @@ final class LeaderCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     ClusterDirectory directory = folder.open();
     PrintWriter progress = new PrintWriter(Writer.nullWriter());
-    try (GroupSession group = new GroupSession(directory, progress, timeout)) {
+    try (GroupSession group = GroupSessions.open(directory, progress, timeout)) {
       int leader = id == null ? next(group.directory(), group.manager().view()) : id;
       group.change(now -> now.withLeader(leader));
       View view = group.manager().view();
@@ -94,7 +96,7 @@ final class LeaderCommand implements Runnable {
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     for (LocalReplica replica : LocalReplicas.ifAny(directory)) {
-      LocalReplica.Answer answer = replica.ask();
+      AdminClient.Answer answer = replica.ask();
       while (answer.isHealthy() && answer.statusOrNull().path("leader").asInt() != leader) {
         if (System.nanoTime() > deadline) {
           throw new CommandFailure(
@@ -111,7 +113,7 @@ final class LeaderCommand implements Runnable {
   private static int next(ClusterDirectory directory, View view) throws IOException {
     List<Integer> order = view.leaderOrder();
     for (LocalReplica replica : LocalReplicas.of(directory)) {
-      LocalReplica.Answer answer = replica.ask();
+      AdminClient.Answer answer = replica.ask();
       if (answer.isHealthy()) {
         int now = order.indexOf(answer.statusOrNull().path("leader").asInt(-1));
         return order.get((now + 1) % order.size());

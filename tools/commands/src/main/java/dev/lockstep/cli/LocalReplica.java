@@ -1,51 +1,26 @@
 package dev.lockstep.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.LogReader;
-import dev.lockstep.storage.ReplicaLog;
 import dev.lockstep.storage.StateCopy;
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
-/** A replica as a process on this machine; a {@link PidFile} in its folder says which. */
+/** A replica whose folder is on this machine, as the commands see it. */
 public final class LocalReplica {
-  private static final String PID_FILE = "replica.pid";
-  private static final String LOG_FILE = "replica.log";
-  private static final int ANSWER_MILLIS = 2_000;
-
-  /** Tests replace it to run many groups in one JVM. */
-  static volatile Launcher launcher = new ProcessLauncher();
-
-  private final Path folder;
   private final ReplicaDirectory directory;
-  private final String cluster;
   private final ReplicaSettings settings;
-  private final PidFile pidFile;
-
-  /** Where the output of the process begins that this object started. */
-  private long logStart;
 
   LocalReplica(ReplicaDirectory directory) {
     this.directory = directory;
-    folder = directory.path();
-    cluster = directory.cluster().id();
     settings = directory.settings();
-    pidFile = new PidFile(folder.resolve(PID_FILE));
   }
 
   /** The replica in a folder. Its keys are not read. */
@@ -69,7 +44,7 @@ public final class LocalReplica {
     if (recorded.isPresent()) {
       return recorded;
     }
-    Answer answer = ask();
+    AdminClient.Answer answer = ask();
     return answer.statusOrNull() == null
         ? Optional.empty()
         : Optional.of(new ServiceRecord(answer.service(), ""));
@@ -91,113 +66,32 @@ public final class LocalReplica {
     return settings.id();
   }
 
+  /** The replica as a process that is to be found or stopped. */
+  ProcessSpec spec() {
+    return ReplicaProcesses.existing(directory);
+  }
+
   Path log() {
-    return folder.resolve(LOG_FILE);
+    return spec().logFile();
   }
 
   /** The running process that was started from here. */
   Optional<ProcessHandle> process() throws IOException {
-    return launcher.process(this);
+    return BackgroundProcesses.find(spec());
   }
 
   /** Whether some process works on its data, whoever started that. */
   boolean isInUse() throws IOException {
-    return settings.data().isPresent() && ReplicaLog.isInUse(settings.data().get());
+    return ReplicaProcesses.isInUse(directory);
   }
 
   /** Its folder. */
   public Path folder() {
-    return folder;
+    return directory.path();
   }
 
-  /**
-   * Starts it in the background.
-   *
-   * @param arguments of the {@code lockstep} command that runs it
-   */
-  ProcessHandle start(List<String> arguments) throws IOException {
-    logStart = Files.exists(log()) ? Files.size(log()) : 0;
-    return launcher.start(this, arguments);
-  }
-
-  PidFile pidFile() {
-    return pidFile;
-  }
-
-  void forget() throws IOException {
-    pidFile.forget();
-  }
-
-  /** What it said last. */
-  String lastWords() throws IOException {
-    return ProcessLog.lastWords(log(), logStart);
-  }
-
-  /**
-   * What answers at its admin endpoint.
-   *
-   * @param statusOrNull what the replica says of itself; null if it does not answer
-   * @param strangerOrNull who answers instead, in words; null if nobody does
-   */
-  record Answer(JsonNode statusOrNull, String strangerOrNull) {
-    private static final Answer NONE = new Answer(null, null);
-
-    /** Whether this process says that it takes part. */
-    boolean isHealthy() {
-      return statusOrNull != null && statusOrNull.path("healthy").asBoolean();
-    }
-
-    /** The class of the service that it runs. */
-    String service() {
-      return Text.printable(statusOrNull.path("service").asText());
-    }
-
-    /** Whether it is this process that answers. */
-    boolean isOf(ProcessHandle process) {
-      return statusOrNull != null && statusOrNull.path("process").asLong(-1) == process.pid();
-    }
-  }
-
-  /** Asks it; none if nothing answers within two seconds. */
-  Answer ask() throws IOException {
-    HttpURLConnection connection;
-    try {
-      String host = settings.adminHost();
-      connection =
-          (HttpURLConnection)
-              new URI("http", null, host, settings.adminPort(), "/status", null, null)
-                  .toURL()
-                  .openConnection();
-    } catch (URISyntaxException e) {
-      throw new IOException(
-          folder + ": admin.host is " + settings.adminHost() + ", which is no host", e);
-    }
-    connection.setConnectTimeout(ANSWER_MILLIS);
-    connection.setReadTimeout(ANSWER_MILLIS);
-    try (InputStream in = connection.getInputStream()) {
-      JsonNode status = new ObjectMapper().readTree(in);
-      boolean isIts =
-          status.path("replica").asInt(-1) == id()
-              && status.path("cluster").asText().equals(cluster);
-      return isIts ? new Answer(status, null) : new Answer(null, stranger(status));
-    } catch (JsonProcessingException | FileNotFoundException e) {
-      return new Answer(null, stranger(MissingNode.getInstance()));
-    } catch (IOException e) {
-      return Answer.NONE;
-    } finally {
-      connection.disconnect();
-    }
-  }
-
-  private String stranger(JsonNode status) {
-    return "port "
-        + settings.adminPort()
-        + " answers for "
-        + (status.path("cluster").isTextual()
-            ? "replica "
-                + status.path("replica").asText()
-                + " of cluster "
-                + Text.printable(status.path("cluster").asText())
-            : "another program");
+  /** Asks its admin endpoint. */
+  AdminClient.Answer ask() throws IOException {
+    return AdminClient.status(directory);
   }
 }

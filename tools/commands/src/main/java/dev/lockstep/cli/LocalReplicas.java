@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,16 +21,7 @@ public final class LocalReplicas {
 
   /** At least one. */
   static List<LocalReplica> of(ClusterDirectory cluster) throws IOException {
-    List<LocalReplica> replicas = new ArrayList<>();
-    for (Path folder : cluster.replicas()) {
-      replicas.add(LocalReplica.in(folder));
-    }
-    if (replicas.isEmpty()) {
-      throw new IOException(
-          cluster.path()
-              + " holds no folder of a replica; they are called replica-0, replica-1, ...");
-    }
-    return replicas;
+    return ReplicaProcesses.directories(cluster).stream().map(LocalReplica::new).toList();
   }
 
   /** The replicas of the group that are here, which may be none. */

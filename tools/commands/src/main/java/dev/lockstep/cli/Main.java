@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
+import dev.lockstep.launch.GroupException;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -187,6 +188,7 @@ public final class Main implements Runnable {
       return FAILED;
     }
     if (e instanceof CommandFailure
+        || e instanceof GroupException
         || e instanceof InvocationException
         || e instanceof ServiceException) {
       report(command, sentence(e.getMessage()));

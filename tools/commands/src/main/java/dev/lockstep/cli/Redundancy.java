@@ -2,6 +2,8 @@ package dev.lockstep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.launch.Quorum;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;

@@ -3,17 +3,19 @@ package dev.lockstep.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.LocalProcesses;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -87,14 +89,19 @@ final class RollCommand implements Callable<Integer> {
     JsonNode status = replicas.get(0).ask().statusOrNull();
     int leader = status == null ? -1 : status.path("leader").asInt();
     replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
-    Startup startup = new Startup(spec.commandLine().getOut(), timeout, chosen);
+    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
     for (LocalReplica replica : replicas) {
       Redundancy before = awaitRedundancy(replica, directory);
       if (before.isEssential()) {
         say("replica %d: every quorum needs it, so clients wait while it restarts", replica.id());
       }
-      end(replica);
-      if (!startup.start(replica, chosen.get(replica.id()).arguments(replica))
+      ProcessSpec process =
+          ReplicaProcesses.of(
+              replica.directory(), chosen.get(replica.id()).command(replica.directory()));
+      if (!processes.stop(process, Duration.ofSeconds(timeout))) {
+        throw new CommandFailure("replica " + replica.id() + " does not end");
+      }
+      if (!processes.up(List.of(process), Duration.ofSeconds(timeout))
           || !hasCaughtUp(replica, before)) {
         throw new CommandFailure(
             "replica " + replica.id() + " does not take part again; the others were left alone");
@@ -108,7 +115,7 @@ final class RollCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(timeout, SETTLE_SECONDS));
     while (true) {
-      LocalReplica.Answer answer = replica.ask();
+      AdminClient.Answer answer = replica.ask();
       Redundancy now = answer.isHealthy() ? Redundancy.of(answer.statusOrNull(), directory) : null;
       if (now != null && now.mayStop()) {
         return now;
@@ -129,21 +136,6 @@ final class RollCommand implements Callable<Integer> {
     spec.commandLine().getOut().flush();
   }
 
-  private void end(LocalReplica replica) throws IOException, InterruptedException {
-    Optional<ProcessHandle> process = replica.process();
-    if (process.isEmpty()) {
-      return; // it has just stopped by itself
-    }
-    process.get().destroy();
-    try {
-      process.get().onExit().get(timeout, TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      throw new CommandFailure("replica " + replica.id() + " does not end");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the end of a process cannot be waited for", e);
-    }
-  }
-
   /**
    * Whether it is soon so close to the others that it can vote with them, and reaches as many as
    * before: when the next one is ended, the group may need each that is left.
@@ -153,7 +145,7 @@ final class RollCommand implements Callable<Integer> {
     List<Integer> members = before.available().stream().filter(before.view()::contains).toList();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
     while (System.nanoTime() < deadline) {
-      LocalReplica.Answer answer = replica.ask();
+      AdminClient.Answer answer = replica.ask();
       if (answer.isHealthy()
           && Redundancy.ids(answer.statusOrNull().path("connected")).containsAll(members)
           && answer.statusOrNull().path("lag").asLong() == 0) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.launch.AdminClient;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -133,7 +134,7 @@ public final class StatusCommand implements Callable<Integer> {
       return row.put("state", "elsewhere");
     }
     try {
-      LocalReplica.Answer answer = replica.ask();
+      AdminClient.Answer answer = replica.ask();
       if (answer.statusOrNull() != null) {
         return row.setAll((ObjectNode) answer.statusOrNull());
       }

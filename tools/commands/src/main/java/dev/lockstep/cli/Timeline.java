@@ -7,6 +7,9 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.launch.Joiner;
+import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
 import dev.lockstep.testkit.process.FreePorts;
@@ -104,9 +107,7 @@ final class Timeline {
     try (GroupSession group = session()) {
       mark("a replica is added");
       Joiner joiner = Joiner.prepare(group, "add", null, 0);
-      joiner.follow();
-      joiner.start(SERVICE);
-      joiner.awaitReady();
+      joiner.catchUp(BackgroundProcesses.printingTo(out), SERVICE::command);
       joiner.promote();
       mark("it is a member");
     }
@@ -130,12 +131,15 @@ final class Timeline {
   }
 
   private GroupSession session() throws IOException, InterruptedException {
-    return new GroupSession(ClusterDirectory.open(folder), out, PATIENCE_SECONDS);
+    return GroupSessions.open(ClusterDirectory.open(folder), out, PATIENCE_SECONDS);
   }
 
   private void startAll() throws IOException, InterruptedException {
     boolean all =
-        new Startup(out, PATIENCE_SECONDS).start(ClusterDirectory.open(folder), SERVICE::arguments);
+        BackgroundProcesses.up(
+            ReplicaProcesses.of(ClusterDirectory.open(folder), SERVICE::command),
+            PATIENCE_SECONDS,
+            out);
     if (!all) {
       throw new CommandFailure("not all replicas take part");
     }

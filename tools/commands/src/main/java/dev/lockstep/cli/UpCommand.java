@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -55,9 +57,10 @@ final class UpCommand implements Callable<Integer> {
         }
       }
     }
-    boolean all =
-        new Startup(spec.commandLine().getOut(), timeout, chosen)
-            .start(folder.open(), replica -> chosen.get(replica.id()).arguments(replica));
+    List<ProcessSpec> processes =
+        ReplicaProcesses.of(
+            folder.open(), replica -> chosen.get(replica.settings().id()).command(replica));
+    boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
     if (all) {
       DefaultQuota.setIfNew(folder.open(), spec.commandLine().getOut());
     }

@@ -4,6 +4,8 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Units;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.Pem;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.launch.Joiner;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
@@ -65,7 +67,7 @@ final class ViewCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "--timeout is " + timeout + " but must be at least 1");
     }
-    return new GroupSession(folder.open(), out(), timeout);
+    return GroupSessions.open(folder.open(), out(), timeout);
   }
 
   private PrintWriter out() {
@@ -140,7 +142,7 @@ final class ViewCommand implements Runnable {
       if (host != null) {
         Joiner joiner = Joiner.prepare(group, command, host, port);
         if (chosen.isPresent()) {
-          joiner.record(chosen.get());
+          chosen.get().named().write(joiner.directory().settings().data().orElseThrow());
         }
         joiner.follow();
         joiner.finish();
@@ -157,7 +159,7 @@ final class ViewCommand implements Runnable {
   }
 
   /** Returns a new learner on this machine when it has the state. */
-  private static Joiner learner(
+  private Joiner learner(
       GroupSession group, String command, int basePort, Optional<ChosenService> chosen)
       throws IOException, InterruptedException {
     ChosenService service =
@@ -165,9 +167,7 @@ final class ViewCommand implements Runnable {
             () -> new IOException("no replica here knows the group's service: say --service"));
     service.requireLoadable();
     Joiner joiner = Joiner.prepare(group, command, null, basePort);
-    joiner.follow();
-    joiner.start(service);
-    joiner.awaitReady();
+    joiner.catchUp(BackgroundProcesses.printingTo(out()), service::command);
     return joiner;
   }
 

@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Units;
+import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;

@@ -2,9 +2,11 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Application;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,6 +39,11 @@ public final class FabricApplication implements Application {
           .filter(child -> child.getFileName().toString().startsWith("replica-"))
           .anyMatch(FabricFolder::isNode);
     }
+  }
+
+  @Override
+  public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
+    return FabricProcesses.of(FabricFolder.open(clusterFolder));
   }
 
   @Override

@@ -1,24 +1,22 @@
 package dev.lockstep.cli.fabric;
 
-import dev.lockstep.cli.HostConverter;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
-import dev.lockstep.config.Durability;
+import dev.lockstep.cli.PlacementOptions;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.FabricInit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code lockstep fabric init} command. */
@@ -31,14 +29,14 @@ import picocli.CommandLine.Spec;
           + " names them. Each node gets a frontend, which runs in its process unless told"
           + " otherwise."
     },
+    footer =
+        "%nThe ports of a node are, in this order, for other nodes, frontends, status, blocks, and peers and clients of Fabric.",
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class FabricInitCommand implements Callable<Integer> {
   private static final int LEAST_NODES = 4;
-
-  @Parameters(paramLabel = "DIR", description = "The folder to make.")
-  private Path directory;
+  private static final int DEFAULT_BASE_PORT = 7050;
 
   @Option(
       names = "--genesis",
@@ -66,23 +64,7 @@ final class FabricInitCommand implements Callable<Integer> {
       description = "The MSP id of the orderers' organisation (default: ${DEFAULT-VALUE}).")
   private String mspId;
 
-  @Option(
-      names = "--host-list",
-      paramLabel = "HOST",
-      converter = HostConverter.class,
-      split = ",",
-      description = "Names or addresses of the nodes' machines (default: all on this one).")
-  private List<String> hosts;
-
-  @Option(
-      names = "--base-port",
-      paramLabel = "PORT",
-      defaultValue = "7050",
-      description =
-          "First port of a machine: for other nodes, and then for frontends, status, blocks, and"
-              + " peers and clients of Fabric; ten more for each further node there (default:"
-              + " ${DEFAULT-VALUE}).")
-  private int basePort;
+  @Mixin private PlacementOptions placement = new PlacementOptions(DEFAULT_BASE_PORT);
 
   @Option(
       names = "--client-root",
@@ -94,15 +76,6 @@ final class FabricInitCommand implements Callable<Integer> {
 
   @Option(names = "--separate-frontends", description = "Frontends run in processes of their own.")
   private boolean separate;
-
-  @Option(
-      names = "--durability",
-      paramLabel = "durable|memory|async",
-      defaultValue = "durable",
-      description =
-          "durable: nothing is lost even if all machines lose power; memory: written but not"
-              + " synced; async: synced in the background (default: ${DEFAULT-VALUE}).")
-  private Durability durability;
 
   @Option(names = "--json", description = "Print one JSON object that says what was made.")
   private boolean json;
@@ -120,27 +93,26 @@ final class FabricInitCommand implements Callable<Integer> {
               + orderers.size()
               + " folders, but at least four nodes are needed so that one may be faulty");
     }
-    if (hosts != null && hosts.size() != orderers.size()) {
+    int hosts = placement.hostCount().orElse(orderers.size());
+    if (hosts != orderers.size()) {
       throw bad(
           "--host-list names "
-              + hosts.size()
+              + hosts
               + " machines, but --orderer "
               + orderers.size()
               + " folders");
     }
-    if (basePort < 1 || basePort > 65_535 - 10 * orderers.size()) {
-      throw bad("--base-port is " + basePort + " but must leave room for ten ports a node");
-    }
+    Path directory = placement.directory();
     List<String> warnings =
         new FabricInit(
                 orderers,
                 mspId,
                 genesis,
-                hosts == null ? Collections.nCopies(orderers.size(), "127.0.0.1") : hosts,
-                basePort,
+                placement.hosts(orderers.size()),
+                placement.basePort(),
                 separate,
                 clientRoots,
-                durability)
+                placement.durability())
             .write(directory);
     FabricFolder made = FabricFolder.open(directory);
     PrintWriter out = spec.commandLine().getOut();

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.fabric;
 
+import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
@@ -8,6 +9,7 @@ import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.Commands.ChannelHeight;
+import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.services.command.RefusedException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,8 +55,8 @@ final class FabricStatusCommand implements Callable<Integer> {
     FabricFolder folder = FabricFolder.open(directory);
     Map<String, Object> processes = new LinkedHashMap<>();
     boolean all = true;
-    for (LocalProcess each : LocalProcesses.of(folder)) {
-      boolean runs = each.process().isPresent();
+    for (ProcessSpec each : FabricProcesses.of(folder)) {
+      boolean runs = BackgroundProcesses.find(each).isPresent();
       processes.put(each.name(), runs ? "runs" : "down");
       all &= runs;
     }

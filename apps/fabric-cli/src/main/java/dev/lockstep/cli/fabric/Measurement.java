@@ -1,8 +1,10 @@
 package dev.lockstep.cli.fabric;
 
+import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.load.Load;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -95,9 +97,9 @@ record Measurement(
   private Duration cpuTime() {
     Duration sum = Duration.ZERO;
     try {
-      for (LocalProcess each : LocalProcesses.of(folder)) {
+      for (ProcessSpec each : FabricProcesses.of(folder)) {
         Optional<Duration> used =
-            each.process().flatMap(process -> process.info().totalCpuDuration());
+            BackgroundProcesses.find(each).flatMap(process -> process.info().totalCpuDuration());
         sum = sum.plus(used.orElse(Duration.ZERO));
       }
     } catch (IOException e) {

@@ -2,10 +2,14 @@ package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.sql.client.SqlClusterFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Registers {@code lockstep sql}. */
@@ -28,6 +32,15 @@ public final class SqlApplication implements Application {
   public boolean owns(Path folder) {
     Path parent = folder.toAbsolutePath().normalize().getParent();
     return isCluster(folder) || (parent != null && isCluster(parent));
+  }
+
+  @Override
+  public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
+    ClusterDirectory cluster = ClusterDirectory.open(clusterFolder);
+    SqlClusterFile.read(clusterFolder.resolve(SqlClusterFile.NAME), cluster.cluster());
+    return ReplicaProcesses.of(
+        cluster,
+        replica -> ReplicaProcesses.Command.of("sql", "replica", replica.path().toString()));
   }
 
   @Override

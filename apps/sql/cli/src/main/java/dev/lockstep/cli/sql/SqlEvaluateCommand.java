@@ -2,7 +2,7 @@ package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.Cleanup;
 import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.PidFile;
+import dev.lockstep.launch.PidFile;
 import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.tpcc.Charts;

@@ -1,30 +1,25 @@
 package dev.lockstep.cli.sql;
 
-import dev.lockstep.cli.HostConverter;
+import dev.lockstep.cli.InitOptions;
 import dev.lockstep.cli.Json;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ClusterKeys;
-import dev.lockstep.config.Durability;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.server.DatabaseFile;
-import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The {@code lockstep sql init} command. */
@@ -40,7 +35,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class SqlInitCommand implements Callable<Integer> {
   private static final int REPLICAS_MAX = 64;
-  private static final int PORTS_PER_REPLICA = 10;
 
   /** Behind those for peers, for clients and for the admin endpoint. */
   private static final int SESSION_PORT_OFFSET = 3;
@@ -53,9 +47,6 @@ public final class SqlInitCommand implements Callable<Integer> {
     H2,
     POSTGRES
   }
-
-  @Parameters(paramLabel = "DIR", description = "The folder to make.")
-  private Path directory;
 
   @Option(
       names = "--engine",
@@ -82,30 +73,7 @@ public final class SqlInitCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}).")
   private int faults;
 
-  @Option(
-      names = "--host-list",
-      paramLabel = "HOST",
-      converter = HostConverter.class,
-      split = ",",
-      description = "Names or addresses of the replicas' machines (default: all on this one).")
-  private List<String> hosts;
-
-  @Option(
-      names = "--base-port",
-      paramLabel = "PORT",
-      defaultValue = "7000",
-      description =
-          "First port of a machine; ten for each replica there (default: ${DEFAULT-VALUE}).")
-  private int basePort;
-
-  @Option(
-      names = "--durability",
-      paramLabel = "durable|memory|async",
-      defaultValue = "durable",
-      description =
-          "durable: nothing is lost even if all machines lose power; memory: written but not"
-              + " synced; async: synced in the background (default: ${DEFAULT-VALUE}).")
-  private Durability durability;
+  @Mixin private InitOptions options;
 
   @Option(names = "--json", description = "Print one JSON object that says what was made.")
   private boolean json;
@@ -121,15 +89,12 @@ public final class SqlInitCommand implements Callable<Integer> {
       throw bad("--faults is " + faults + " but must be 1 to " + (REPLICAS_MAX - 1) / 3);
     }
     int count = 3 * faults + 1;
-    List<String> places = hosts == null ? Collections.nCopies(count, "127.0.0.1") : hosts;
-    if (places.size() != count) {
+    options.refuseWithJoin("--database");
+    int hosts = options.hostCount().orElse(count);
+    if (hosts != count) {
       throw bad(
-          "--host-list names "
-              + places.size()
-              + " machines, but "
-              + count
-              + " replicas are needed to tolerate "
-              + faults);
+          "--host-list names %d machines, but %d replicas are needed to tolerate %d"
+              .formatted(hosts, count, faults));
     }
     if (!databases.isEmpty() && (databases.size() != count || engine != Engine.POSTGRES)) {
       throw bad(
@@ -137,11 +102,8 @@ public final class SqlInitCommand implements Callable<Integer> {
               + count
               + " replicas, with --engine postgres");
     }
-    int most = 65_536 - PORTS_PER_REPLICA * count;
-    if (basePort < 1 || basePort > most) {
-      throw bad("--base-port is " + basePort + " but must be 1 to " + most);
-    }
-    ClusterDirectory made = make(places);
+    ClusterDirectory made =
+        options.create("sql", count, (builder, keys) -> builder.faults(faults).limits(limits()));
     SqlClusterFile sql = file(made.cluster());
     for (int id = 0; id < databases.size(); id++) {
       new DatabaseFile(databases.get(id)).write(made.replica(id));
@@ -155,35 +117,21 @@ public final class SqlInitCommand implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), sentence);
   }
 
-  private ClusterDirectory make(List<String> places) throws IOException {
-    ClusterKeys keys = ClusterKeys.generate(places.size());
+  private static Limits limits() {
     Limits defaults = Limits.defaults(View.RequestAuthentication.VOUCHED);
-    Limits limits =
-        new Limits(
-            defaults.batchRequests(),
-            2 * REQUEST_BYTES,
-            REQUEST_BYTES,
-            defaults.sessionWindow(),
-            defaults.clientInFlight(),
-            defaults.sessionsPerClient(),
-            defaults.sessions(),
-            defaults.replyCacheBytes(),
-            defaults.sessionTimeoutMicros(),
-            defaults.openBoundMicros(),
-            defaults.clockBoundMicros(),
-            defaults.authentication());
-    ClusterConfig cluster;
-    try {
-      cluster =
-          ClusterConfig.builder("sql")
-              .hosts(keys, places, basePort)
-              .faults(faults)
-              .limits(limits)
-              .build();
-    } catch (IllegalArgumentException e) {
-      throw bad(e.getMessage());
-    }
-    return ClusterDirectory.create(directory, cluster, keys, durability, ReplicaLog::create);
+    return new Limits(
+        defaults.batchRequests(),
+        2 * REQUEST_BYTES,
+        REQUEST_BYTES,
+        defaults.sessionWindow(),
+        defaults.clientInFlight(),
+        defaults.sessionsPerClient(),
+        defaults.sessions(),
+        defaults.replyCacheBytes(),
+        defaults.sessionTimeoutMicros(),
+        defaults.openBoundMicros(),
+        defaults.clockBoundMicros(),
+        defaults.authentication());
   }
 
   private SqlClusterFile file(ClusterConfig cluster) {
@@ -213,8 +161,8 @@ public final class SqlInitCommand implements Callable<Integer> {
     out.printf(
         "A database on %d replicas with %s, of which %d may crash, lie or be taken over.%n",
         count, engine == Engine.H2 ? "H2" : "PostgreSQL", faults);
-    out.printf("  lockstep sql up %s       starts the replicas%n", directory);
-    out.printf("  lockstep sql shell %s    a prompt%n", directory);
+    out.printf("  lockstep sql up %s       starts the replicas%n", made.path());
+    out.printf("  lockstep sql shell %s    a prompt%n", made.path());
     out.printf(
         "  jdbc:lockstep:%s         for programs%n", made.path().toAbsolutePath().normalize());
     out.flush();

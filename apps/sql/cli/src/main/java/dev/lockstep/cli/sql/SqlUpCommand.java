@@ -1,11 +1,8 @@
 package dev.lockstep.cli.sql;
 
-import dev.lockstep.cli.Startup;
-import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.sql.client.SqlClusterFile;
+import dev.lockstep.cli.BackgroundProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,8 +21,6 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     mixinStandardHelpOptions = true)
 public final class SqlUpCommand implements Callable<Integer> {
-  private static final int NOT_ALL = 1;
-
   @Parameters(paramLabel = "DIR", description = "The folder of 'lockstep sql init'.")
   private Path directory;
 
@@ -43,11 +38,7 @@ public final class SqlUpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ClusterDirectory cluster = ClusterDirectory.open(directory);
-    SqlClusterFile.read(directory.resolve(SqlClusterFile.NAME), cluster.cluster());
-    boolean all =
-        new Startup(spec.commandLine().getOut(), timeout)
-            .start(cluster, replica -> List.of("sql", "replica", replica.folder().toString()));
-    return all ? 0 : NOT_ALL;
+    return BackgroundProcesses.up(
+        new SqlApplication(), directory, timeout, spec.commandLine().getOut());
   }
 }

@@ -1,4 +1,4 @@
-package dev.lockstep.cli;
+package dev.lockstep.launch;
 
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
@@ -16,37 +16,50 @@ import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** What the subcommands of {@link ViewCommand} do to a group, and what they say while they do. */
-final class GroupSession implements AutoCloseable {
+/** A connection to a running group through which its view is read and changed. */
+@NullMarked
+public final class GroupSession implements AutoCloseable {
   /** How long replicas that are up get to show it, once a quorum has answered. */
   private static final int ANSWER_SECONDS = 10;
 
-  private final PrintWriter out;
+  /** Follows the work of a session. */
+  @FunctionalInterface
+  public interface Listener {
+    /** A line for the user about a step that was taken or is awaited. */
+    void progress(String line);
+
+    /** The session is about to dial the replicas. */
+    default void connecting() {}
+
+    /** The session has closed its connections. */
+    default void closed() {}
+  }
+
+  private final Listener listener;
   private final int timeoutSeconds;
   private final ServiceProxy proxy;
   private final GroupManager manager;
   private final List<ManagerKey> keys;
-  private final DialWarnings dialWarnings = new DialWarnings();
   private ClusterDirectory directory;
 
   /**
    * Finds out who the group is now.
    *
-   * @param out for what there is to tell of longer work
    * @param timeoutSeconds for each step
    */
-  GroupSession(ClusterDirectory directory, PrintWriter out, int timeoutSeconds)
+  public GroupSession(ClusterDirectory directory, Listener listener, int timeoutSeconds)
       throws IOException, InterruptedException {
     this.directory = directory;
-    this.out = out;
+    this.listener = listener;
     this.timeoutSeconds = timeoutSeconds;
     if (directory.cluster().managers().needed() == 0) {
       throw new IOException(
@@ -57,7 +70,7 @@ final class GroupSession implements AutoCloseable {
     ClientDirectory client = Clients.forManagement(directory);
     Timing timing =
         client.settings().timing().withCallTimeout(TimeUnit.SECONDS.toMicros(timeoutSeconds));
-    dialWarnings.hide();
+    listener.connecting();
     proxy =
         ServiceProxy.builder(client.cluster(), client.credentials())
             .settings(new ClientSettings(timing, client.settings().queuedCalls()))
@@ -68,7 +81,7 @@ final class GroupSession implements AutoCloseable {
       manager.refresh(timeoutSeconds);
     } catch (TimeoutException e) {
       close();
-      throw new CommandFailure(
+      throw new GroupException(
           "too few replicas answer to say who the group is. See 'lockstep status'");
     }
   }
@@ -76,20 +89,21 @@ final class GroupSession implements AutoCloseable {
   @Override
   public void close() {
     proxy.close();
-    dialWarnings.show();
+    listener.closed();
   }
 
-  GroupManager manager() {
+  /** Reads views and submits changes without the checks of this class. */
+  public GroupManager manager() {
     return manager;
   }
 
   /** Where the replica is, as far as anybody said. */
-  ClusterConfig.Member contact(View.Member member) {
+  public ClusterConfig.Member contact(View.Member member) {
     return Contact.of(member, directory.cluster());
   }
 
   /** The cluster's folder, with the views that the group has shown by now. */
-  ClusterDirectory directory() {
+  public ClusterDirectory directory() {
     return new ClusterDirectory(
         directory.path(), directory.cluster(), KnownViews.of(manager.chain()));
   }
@@ -104,17 +118,17 @@ final class GroupSession implements AutoCloseable {
   }
 
   /** Whether the replica was in an earlier view and is not in the current one. */
-  boolean wasRemoved(int id) {
+  public boolean wasRemoved(int id) {
     return manager.view().anyOrNull(id) == null
         && (directory.cluster().view().contains(id)
             || manager.chain().stream().anyMatch(each -> each.view().anyOrNull(id) != null));
   }
 
   /** Refuses a change before anything is prepared for it that the group would not accept. */
-  void requireManagerKey() {
+  public void requireManagerKey() {
     List<Bytes> managers = manager.view().managers().keys();
     if (keys.stream().map(ManagerKey::publicKey).noneMatch(managers::contains)) {
-      throw new CommandFailure(
+      throw new GroupException(
           "changing the group needs a manager's key in "
               + directory.path().resolve("manager").resolve("key.pem"));
     }
@@ -137,18 +151,18 @@ final class GroupSession implements AutoCloseable {
             canLead.and(replicas -> Quorum.isFormed(next, replicas)),
             Math.min(timeoutSeconds, ANSWER_SECONDS));
     if (!Quorum.isFormed(next, up)) {
-      throw new CommandFailure(
+      throw new GroupException(
           "nothing was changed: replicas "
               + Quorum.membersWithout(next, up)
               + " do not answer, and without them the new view would have no quorum");
     }
     if (!canLead.test(up)) {
-      throw new CommandFailure("nothing was changed: replica " + leader + " does not answer");
+      throw new GroupException("nothing was changed: replica " + leader + " does not answer");
     }
   }
 
   /** Has the group changed, and says what it is then. */
-  void change(UnaryOperator<ViewChange> change) throws InterruptedException {
+  public void change(UnaryOperator<ViewChange> change) throws InterruptedException {
     requireManagerKey();
     requireOperable(change);
     try {
@@ -158,8 +172,8 @@ final class GroupSession implements AutoCloseable {
     }
   }
 
-  private static CommandFailure refusal(RuntimeException reason) {
-    return new CommandFailure("the group refuses: " + reason.getMessage());
+  private static GroupException refusal(RuntimeException reason) {
+    return new GroupException("the group refuses: " + reason.getMessage());
   }
 
   /** Throws {@link IllegalStateException} if it is certain that nothing has changed. */
@@ -168,7 +182,7 @@ final class GroupSession implements AutoCloseable {
     try {
       now = manager.change(change, timeoutSeconds);
     } catch (TimeoutException e) {
-      throw new CommandFailure(e.getMessage() + "; see 'lockstep view DIR show' later");
+      throw new GroupException(e.getMessage() + "; see 'lockstep view DIR show' later");
     }
     say(
         "View %d from instance %d on: replicas %s%s, %d may be faulty.",
@@ -179,7 +193,8 @@ final class GroupSession implements AutoCloseable {
         now.faults());
   }
 
-  static List<Integer> ids(List<View.Member> replicas) {
+  /** The numbers of the replicas. */
+  public static List<Integer> ids(List<View.Member> replicas) {
     return replicas.stream().map(View.Member::replica).toList();
   }
 
@@ -190,14 +205,15 @@ final class GroupSession implements AutoCloseable {
    * @param hostOrNull null for where it is
    * @param basePort the port for peers; the next one is for clients
    */
-  void move(int id, String hostOrNull, int basePort) throws IOException, InterruptedException {
+  public void move(int id, @Nullable String hostOrNull, int basePort)
+      throws IOException, InterruptedException {
     ClusterConfig changed;
     try {
       changed = withAddressesOfView();
       String host = hostOrNull == null ? changed.member(id).host() : hostOrNull;
       changed = changed.withAddress(id, host, basePort, basePort + 1);
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(e.getMessage());
+      throw new GroupException(String.valueOf(e.getMessage()));
     }
     Bytes address = Contact.address(changed.member(id));
     UnaryOperator<ViewChange> change = now -> now.withAddress(id, address);
@@ -221,7 +237,7 @@ final class GroupSession implements AutoCloseable {
   }
 
   /** The configuration, with the replicas and addresses that it has missed. */
-  ClusterConfig withAddressesOfView() {
+  public ClusterConfig withAddressesOfView() {
     ClusterConfig cluster = directory.cluster();
     for (View.Member member : manager.view().everybody().toList()) {
       ClusterConfig.Member now = contact(member);
@@ -234,15 +250,15 @@ final class GroupSession implements AutoCloseable {
   }
 
   /** Says what becomes of the signing key of a replica that was removed. */
-  void sayRemoved(int id) {
+  public void sayRemoved(int id) {
     say(
         "Replica %d erases its signing-key.pem when it learns that it was removed. If it is down,"
             + " destroy that file yourself. Destroy all copies too.",
         id);
   }
 
-  void say(String format, Object... values) {
-    out.println(String.format(format, values));
-    out.flush();
+  /** Formats a line and passes it to the listener. */
+  public void say(String format, Object... values) {
+    listener.progress(String.format(format, values));
   }
 }

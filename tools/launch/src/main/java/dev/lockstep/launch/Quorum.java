@@ -1,4 +1,4 @@
-package dev.lockstep.cli;
+package dev.lockstep.launch;
 
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
@@ -10,18 +10,18 @@ import org.jspecify.annotations.NullMarked;
 
 /** Tells by weight whether some replicas can order requests without the others. */
 @NullMarked
-final class Quorum {
+public final class Quorum {
   private Quorum() {}
 
   /** Whether the replicas hold a vote quorum. Learners and strangers count for nothing. */
-  static boolean isFormed(View view, Collection<Integer> replicas) {
+  public static boolean isFormed(View view, Collection<Integer> replicas) {
     VoteSet votes = new QuorumSystem(view, QuorumRule.STANDARD).none();
     replicas.forEach(votes::add);
     return votes.isVoteQuorum();
   }
 
   /** The members that are not among the replicas. */
-  static List<Integer> membersWithout(View view, Collection<Integer> replicas) {
+  public static List<Integer> membersWithout(View view, Collection<Integer> replicas) {
     return GroupSession.ids(view.members()).stream().filter(id -> !replicas.contains(id)).toList();
   }
 }

@@ -1,10 +1,11 @@
-package dev.lockstep.cli;
+package dev.lockstep.launch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * same command finds the replica again after an interruption.
  */
 @NullMarked
-final class Joiner {
+public final class Joiner {
   private static final String UNFINISHED = "joining";
   private static final int FIRST_PORT = 7000;
   private static final int PORTS_PER_REPLICA = 10;
@@ -34,7 +36,8 @@ final class Joiner {
   private final int id;
   private final Path folder;
 
-  Joiner(GroupSession group, int id) {
+  /** A replica that {@code cluster.yaml} names already. */
+  public Joiner(GroupSession group, int id) {
     this.group = group;
     this.id = id;
     folder = group.directory().replica(id);
@@ -47,8 +50,8 @@ final class Joiner {
    * @param host where it will run; null for where the replicas on this machine do
    * @param basePort of its ports; 0 for the next free ones
    */
-  static Joiner prepare(GroupSession group, String command, @Nullable String host, int basePort)
-      throws IOException {
+  public static Joiner prepare(
+      GroupSession group, String command, @Nullable String host, int basePort) throws IOException {
     group.requireManagerKey();
     for (ClusterConfig.Member joined : group.directory().cluster().joined()) {
       Joiner found = new Joiner(group, joined.id());
@@ -79,7 +82,8 @@ final class Joiner {
     while (Files.exists(directory.replica(id))) {
       id++; // left by a command that was interrupted before it wrote cluster.yaml
     }
-    List<LocalReplica> here = LocalReplicas.ifAny(directory);
+    List<ReplicaDirectory> here =
+        directory.replicas().isEmpty() ? List.of() : ReplicaProcesses.directories(directory);
     String host = hostOrNull == null ? localHost(directory, here) : hostOrNull;
     int highest =
         all.stream()
@@ -89,52 +93,68 @@ final class Joiner {
             .orElse(FIRST_PORT - PORTS_PER_REPLICA);
     int port = basePort > 0 ? basePort : highest + PORTS_PER_REPLICA;
     Durability durability =
-        here.isEmpty() ? Durability.DURABLE : here.get(0).directory().settings().durability();
+        here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability();
     try {
       ClusterDirectory current =
           new ClusterDirectory(directory.path(), group.withAddressesOfView(), directory.views());
       group.changed(current.addReplica(id, host, port, durability, ReplicaLog::create));
     } catch (IllegalArgumentException e) {
-      throw new CommandFailure(String.valueOf(e.getMessage()));
+      throw new GroupException(String.valueOf(e.getMessage()));
     }
     return id;
   }
 
   /** The host of a replica that runs here, else of one whose folder is here, else of any. */
-  private static String localHost(ClusterDirectory directory, List<LocalReplica> here)
+  private static String localHost(ClusterDirectory directory, List<ReplicaDirectory> here)
       throws IOException {
-    int like = here.isEmpty() ? directory.group().get(0).id() : here.get(0).id();
-    for (LocalReplica replica : here) {
-      if (replica.ask().statusOrNull() != null) {
-        like = replica.id();
+    int like = here.isEmpty() ? directory.group().get(0).id() : here.get(0).settings().id();
+    for (ReplicaDirectory replica : here) {
+      if (AdminClient.status(replica).statusOrNull() != null) {
+        like = replica.settings().id();
         break;
       }
     }
     return Contact.of(directory.view().anyOrNull(like), directory.cluster()).host();
   }
 
-  /** Records the service in a folder that will be started on another machine. */
-  void record(ChosenService service) throws IOException {
-    service.named().write(LocalReplica.in(folder).directory().settings().data().orElseThrow());
+  /** Its folder, opened without its keys. */
+  public ReplicaDirectory directory() throws IOException {
+    return ReplicaDirectory.openWithoutKeys(folder);
   }
 
   /** Starts it here, and waits until it listens. */
-  void start(ChosenService service) throws IOException, InterruptedException {
-    LocalReplica replica = LocalReplica.in(folder);
-    if (replica.process().isPresent() || replica.isInUse()) {
+  private void start(LocalProcesses processes, ReplicaProcesses.Command command)
+      throws IOException, InterruptedException {
+    ReplicaDirectory replica = directory();
+    ProcessSpec spec = ReplicaProcesses.of(replica, command);
+    if (processes.find(spec).isPresent() || ReplicaProcesses.isInUse(replica)) {
       return;
     }
-    ProcessHandle process = replica.start(service.arguments(replica));
-    group.say("Replica %d: started as process %d", id, process.pid());
+    RunningProcess process = processes.start(spec);
+    group.say("Replica %d: started as process %d", id, process.handle().pid());
     long deadline = deadline();
-    while (!replica.ask().isOf(process)) {
-      if (!process.isAlive() || System.nanoTime() > deadline) {
-        throw new CommandFailure(
+    while (!AdminClient.status(replica).isOf(process.handle())) {
+      if (!process.handle().isAlive() || System.nanoTime() > deadline) {
+        throw new GroupException(
             "replica %d does not start; fix the cause and run this command again. The last line in %s: %s"
-                .formatted(id, replica.log(), replica.lastWords()));
+                .formatted(id, spec.logFile(), process.lastLine()));
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  /**
+   * Makes it a learner, starts it here, and waits until it has the state. {@link #promote}, {@link
+   * #takePlaceOf} or {@link #finish} follows.
+   *
+   * @param commands gives the command that runs the replica in a folder
+   */
+  public void catchUp(
+      LocalProcesses processes, Function<ReplicaDirectory, ReplicaProcesses.Command> commands)
+      throws IOException, InterruptedException {
+    follow();
+    start(processes, commands.apply(directory()));
+    awaitReady();
   }
 
   private long deadline() {
@@ -142,7 +162,7 @@ final class Joiner {
   }
 
   /** Makes it a learner. */
-  void follow() throws InterruptedException {
+  public void follow() throws InterruptedException {
     if (group.manager().view().anyOrNull(id) == null) {
       ClusterConfig.Member joiner = group.directory().cluster().member(id);
       group.change(now -> now.withLearner(Contact.toView(joiner)));
@@ -150,7 +170,7 @@ final class Joiner {
   }
 
   /** Waits until it has the state of the group. */
-  void awaitReady() throws IOException, InterruptedException {
+  public void awaitReady() throws IOException, InterruptedException {
     long deadline = deadline();
     while (!group.manager().view().contains(id)) {
       try {
@@ -159,7 +179,7 @@ final class Joiner {
         return;
       } catch (TimeoutException e) {
         if (System.nanoTime() > deadline) {
-          throw new CommandFailure(
+          throw new GroupException(
               "replica %d has not caught up after %d s and stays a learner; run this command again to continue"
                   .formatted(id, group.timeoutSeconds()));
         }
@@ -172,17 +192,17 @@ final class Joiner {
     if (!Files.isDirectory(folder)) {
       return "catches up";
     }
-    LocalReplica replica = LocalReplica.in(folder);
-    JsonNode status = replica.ask().statusOrNull();
+    ReplicaDirectory replica = directory();
+    JsonNode status = AdminClient.status(replica).statusOrNull();
     if (status == null) {
-      return "does not answer yet; its log is " + replica.log();
+      return "does not answer yet; its log is " + ReplicaProcesses.existing(replica).logFile();
     }
     return "at instance %d, behind by %s"
         .formatted(status.path("lastDelivered").asLong(), status.path("lag").asText("?"));
   }
 
   /** Gives it a vote. */
-  void promote() throws IOException, InterruptedException {
+  public void promote() throws IOException, InterruptedException {
     View view = group.manager().view();
     if (view.contains(id)) {
       group.say("Replica %d is a member already.", id);
@@ -195,7 +215,7 @@ final class Joiner {
   }
 
   /** Gives it the role and the weight of another replica, which is removed. */
-  void takePlaceOf(int old) throws IOException, InterruptedException {
+  public void takePlaceOf(int old) throws IOException, InterruptedException {
     View view = group.manager().view();
     View.Member joiner = view.anyOrNull(id).withWeight(view.anyOrNull(old).weight());
     group.change(now -> (view.contains(old) ? now.withMember(joiner) : now).without(old));
@@ -203,7 +223,7 @@ final class Joiner {
   }
 
   /** The next command of the same kind makes another replica. */
-  void finish() throws IOException {
+  public void finish() throws IOException {
     Files.deleteIfExists(folder.resolve(UNFINISHED));
   }
 }

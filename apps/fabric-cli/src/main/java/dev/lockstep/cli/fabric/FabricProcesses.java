@@ -1,0 +1,72 @@
+package dev.lockstep.cli.fabric;
+
+import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.launch.Probe;
+import dev.lockstep.launch.ProcessLog;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.Readiness;
+import dev.lockstep.launch.RunningProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** The processes of an ordering service that are on this machine. */
+@NullMarked
+final class FabricProcesses {
+  private static final String NODE = "node";
+
+  private FabricProcesses() {}
+
+  /** At least one: the nodes, then the frontends with processes of their own. */
+  static List<ProcessSpec> of(FabricFolder folder) throws IOException {
+    List<Path> frontends = folder.frontends();
+    boolean nodesHaveFrontends = frontends.size() < folder.listeners().size();
+    List<ProcessSpec> processes = new ArrayList<>();
+    for (Path node : folder.nodes()) {
+      processes.add(spec(NODE, node, nodesHaveFrontends ? 2 : 1));
+    }
+    for (Path frontend : frontends) {
+      processes.add(spec("frontend", frontend, 1));
+    }
+    if (processes.isEmpty()) {
+      throw new IOException(
+          folder.path() + " holds no folder of a node or frontend; they are called replica-0, ...");
+    }
+    return processes;
+  }
+
+  private static ProcessSpec spec(String command, Path folder, int parts) {
+    return new ProcessSpec(
+        folder.getFileName().toString(),
+        folder,
+        List.of("fabric", command, folder.toString()),
+        folder.resolve("process.pid"),
+        folder.resolve("process.log"),
+        new ReadyLines(folder, command.equals(NODE), parts));
+  }
+
+  /** A frontend has no admin endpoint. Each part of a process prints a line when it is ready. */
+  private record ReadyLines(Path folder, boolean isNode, int parts) implements Probe {
+    @Override
+    public Readiness check(RunningProcess process) throws IOException {
+      if (!process.isNew()) {
+        return new Readiness(Readiness.State.READY, "runs");
+      }
+      long ready =
+          ProcessLog.countLines(
+              process.spec().logFile(), process.logOffset(), line -> line.startsWith("ready"));
+      return ready >= parts
+          ? new Readiness(Readiness.State.READY, "ready")
+          : new Readiness(Readiness.State.WAITING, "is not ready");
+    }
+
+    @Override
+    public Optional<String> unmanagedProcess() throws IOException {
+      return isNode && LocalReplicas.isInUse(folder) ? Optional.of("") : Optional.empty();
+    }
+  }
+}

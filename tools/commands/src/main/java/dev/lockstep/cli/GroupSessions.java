@@ -1,0 +1,38 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.launch.GroupSession;
+import java.io.IOException;
+import java.io.PrintWriter;
+import org.jspecify.annotations.NullMarked;
+
+/** Opens a {@link GroupSession} for a command. */
+@NullMarked
+public final class GroupSessions {
+  private GroupSessions() {}
+
+  /** Prints the session's progress, and hides failed dials until it is closed. */
+  public static GroupSession open(ClusterDirectory directory, PrintWriter out, int timeoutSeconds)
+      throws IOException, InterruptedException {
+    DialWarnings dialWarnings = new DialWarnings();
+    GroupSession.Listener listener =
+        new GroupSession.Listener() {
+          @Override
+          public void connecting() {
+            dialWarnings.hide();
+          }
+
+          @Override
+          public void progress(String line) {
+            out.println(line);
+            out.flush();
+          }
+
+          @Override
+          public void closed() {
+            dialWarnings.show();
+          }
+        };
+    return new GroupSession(directory, listener, timeoutSeconds);
+  }
+}

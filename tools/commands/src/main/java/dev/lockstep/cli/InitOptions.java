@@ -1,0 +1,99 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.Hosts;
+import dev.lockstep.storage.ReplicaLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The picocli mixin of {@code init} commands. It writes a cluster with new replicas, or with {@code
+ * --join} a cluster of replicas whose owners made their own keys.
+ */
+@NullMarked
+public final class InitOptions extends PlacementOptions {
+  private static final int DEFAULT_BASE_PORT = 7000;
+
+  @Option(
+      names = "--join",
+      paramLabel = "FILE",
+      split = ",",
+      description =
+          "Make the cluster of replicas that 'lockstep replica-keygen' made, perhaps on other"
+              + " machines: their files public.yaml.")
+  private @Nullable List<Path> join;
+
+  /** Called by picocli. */
+  public InitOptions() {
+    super(DEFAULT_BASE_PORT);
+  }
+
+  /** Whether the replicas exist already, so that their folders are not written. */
+  public boolean joins() {
+    return join != null;
+  }
+
+  /** Refuses options of the command that only apply to new replicas, if {@code --join} is given. */
+  public void refuseWithJoin(String... options) {
+    for (String option : options) {
+      if (joins() && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw bad(option + " does not go with --join: the replicas are made already");
+      }
+    }
+  }
+
+  /**
+   * Writes the cluster's folder.
+   *
+   * @param replicas how many to make; ignored with {@code --join}
+   * @param settings sets everything but the members; an {@link IllegalArgumentException} is
+   *     reported as bad input
+   */
+  public ClusterDirectory create(
+      String name, int replicas, BiConsumer<ClusterConfig.Builder, ClusterKeys> settings)
+      throws IOException {
+    if (join == null) {
+      List<String> hosts = hosts(replicas);
+      ClusterKeys keys = ClusterKeys.generate(replicas);
+      ClusterConfig cluster =
+          build(name, builder -> settings.accept(builder.hosts(keys, hosts, basePort()), keys));
+      return ClusterDirectory.create(directory(), cluster, keys, durability(), ReplicaLog::create);
+    }
+    refuseWithJoin("--host-list", "--base-port", "--durability");
+    List<ClusterConfig.Member> members = ClusterDirectory.members(join);
+    for (ClusterConfig.Member member : members) {
+      try {
+        Hosts.parse(member.host());
+      } catch (IllegalArgumentException e) {
+        throw bad("replica " + member.id() + ": " + e.getMessage());
+      }
+    }
+    ClusterKeys keys = ClusterKeys.generate(0);
+    ClusterConfig cluster =
+        build(
+            name,
+            builder ->
+                settings.accept(
+                    builder.members(members).clientAuthority(keys.authority().certificate()),
+                    keys));
+    return ClusterDirectory.join(directory(), cluster, keys);
+  }
+
+  private ClusterConfig build(String name, Consumer<ClusterConfig.Builder> settings) {
+    try {
+      ClusterConfig.Builder builder = ClusterConfig.builder(name);
+      settings.accept(builder);
+      return builder.build();
+    } catch (IllegalArgumentException e) {
+      throw bad(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package dev.lockstep.launch;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ReplicaSettings;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code /status} from the admin endpoint of a replica. */
+@NullMarked
+public final class AdminClient {
+  private static final int TIMEOUT_MILLIS = 2_000;
+
+  private AdminClient() {}
+
+  /**
+   * What answered at the admin port.
+   *
+   * @param statusOrNull the replica's status; null if it does not answer
+   * @param strangerOrNull describes what answers in its place; null if nothing does
+   */
+  public record Answer(@Nullable JsonNode statusOrNull, @Nullable String strangerOrNull) {
+    /** Whether the replica reports that it is ready. */
+    public boolean isHealthy() {
+      return statusOrNull != null && statusOrNull.path("healthy").asBoolean();
+    }
+
+    /** The class of the service that it runs; empty if it does not answer. */
+    public String service() {
+      return statusOrNull == null ? "" : printable(statusOrNull.path("service"));
+    }
+
+    /** Whether this process answered. */
+    public boolean isOf(ProcessHandle process) {
+      return statusOrNull != null && statusOrNull.path("process").asLong(-1) == process.pid();
+    }
+  }
+
+  /** Asks a replica. Connecting and reading each time out after 2 s. */
+  public static Answer status(ReplicaDirectory replica) throws IOException {
+    ReplicaSettings settings = replica.settings();
+    HttpURLConnection connection;
+    try {
+      URI uri =
+          new URI("http", null, settings.adminHost(), settings.adminPort(), "/status", null, null);
+      connection = (HttpURLConnection) uri.toURL().openConnection();
+    } catch (URISyntaxException e) {
+      throw new IOException(
+          replica.path() + ": admin.host is " + settings.adminHost() + ", which is no host", e);
+    }
+    connection.setConnectTimeout(TIMEOUT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
+    try (InputStream in = connection.getInputStream()) {
+      JsonNode status = new ObjectMapper().readTree(in);
+      boolean isExpected =
+          status.path("replica").asInt(-1) == settings.id()
+              && status.path("cluster").asText().equals(replica.cluster().id());
+      return isExpected ? new Answer(status, null) : stranger(settings, status);
+    } catch (JsonProcessingException | FileNotFoundException e) {
+      return stranger(settings, MissingNode.getInstance());
+    } catch (IOException e) {
+      return new Answer(null, null);
+    } finally {
+      connection.disconnect();
+    }
+  }
+
+  private static Answer stranger(ReplicaSettings settings, JsonNode status) {
+    String who =
+        status.path("cluster").isTextual()
+            ? "replica %s of cluster %s"
+                .formatted(printable(status.path("replica")), printable(status.path("cluster")))
+            : "another program";
+    return new Answer(null, "port " + settings.adminPort() + " answers for " + who);
+  }
+
+  private static String printable(JsonNode value) {
+    return ProcessLog.printable(value.asText());
+  }
+}

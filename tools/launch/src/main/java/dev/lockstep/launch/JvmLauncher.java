@@ -1,0 +1,64 @@
+package dev.lockstep.launch;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs each process in its own JVM, with the Java, the JVM options and the class path of this
+ * process. It outlives this process and its terminal.
+ */
+@NullMarked
+public final class JvmLauncher implements Launcher {
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+  private final Class<?> main;
+
+  /**
+   * A launcher.
+   *
+   * @param main gets the arguments; if the class path is a single jar, its main class is used
+   */
+  public JvmLauncher(Class<?> main) {
+    this.main = main;
+  }
+
+  @Override
+  public Optional<ProcessHandle> find(ProcessSpec process) throws IOException {
+    return new PidFile(process.pidFile()).process();
+  }
+
+  @Override
+  public ProcessHandle start(ProcessSpec process) throws IOException {
+    List<String> command = new ArrayList<>();
+    if (Files.isExecutable(SETSID)) {
+      command.add(SETSID.toString());
+    }
+    List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    String classPath = System.getProperty("java.class.path");
+    command.addAll(
+        classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator)
+            ? JavaCommand.ofJar(options, Path.of(classPath))
+            : JavaCommand.of(options, classPath, main));
+    command.addAll(process.arguments());
+    ProcessHandle handle =
+        new ProcessBuilder(command)
+            .redirectInput(ProcessBuilder.Redirect.from(nothing()))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(process.logFile().toFile()))
+            .start()
+            .toHandle();
+    new PidFile(process.pidFile()).write(handle);
+    return handle;
+  }
+
+  private static File nothing() {
+    return new File(System.getProperty("os.name").startsWith("Windows") ? "NUL" : "/dev/null");
+  }
+}

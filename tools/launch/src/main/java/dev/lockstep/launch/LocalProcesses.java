@@ -1,0 +1,193 @@
+package dev.lockstep.launch;
+
+import dev.lockstep.launch.ProcessEvent.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/** Starts, awaits and stops background processes. They need not belong to one group. */
+@NullMarked
+public final class LocalProcesses {
+  private static final int POLL_MILLIS = 100;
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final Launcher launcher;
+  private final Consumer<ProcessEvent> listener;
+
+  /** The listener is called on the caller's thread. */
+  public LocalProcesses(Launcher launcher, Consumer<ProcessEvent> listener) {
+    this.launcher = launcher;
+    this.listener = listener;
+  }
+
+  /** The process, if it was started through the launcher and still runs. */
+  public Optional<ProcessHandle> find(ProcessSpec process) throws IOException {
+    return launcher.find(process);
+  }
+
+  /**
+   * Starts the processes that do not run, and waits for all. A process that is not ready in time
+   * keeps running.
+   *
+   * @return whether all are ready or retired
+   */
+  public boolean up(List<ProcessSpec> processes, Duration timeout)
+      throws IOException, InterruptedException {
+    List<RunningProcess> waiting = new ArrayList<>();
+    for (ProcessSpec process : processes) {
+      if (process.probe().isRetired()) {
+        report(process, Kind.RETIRED, "");
+      } else {
+        RunningProcess running = start(process);
+        Kind kind = running.isNew() ? Kind.STARTED : Kind.ALREADY_RUNNING;
+        report(process, kind, Long.toString(running.handle().pid()));
+        waiting.add(running);
+      }
+    }
+    return await(waiting, timeout);
+  }
+
+  /** Starts a process unless it runs. Neither waits nor reports. */
+  public RunningProcess start(ProcessSpec process) throws IOException {
+    Optional<ProcessHandle> running = launcher.find(process);
+    if (running.isPresent()) {
+      return new RunningProcess(process, running.get(), false, 0);
+    }
+    long offset = Files.exists(process.logFile()) ? Files.size(process.logFile()) : 0;
+    return new RunningProcess(process, launcher.start(process), true, offset);
+  }
+
+  private boolean await(List<RunningProcess> waiting, Duration timeout)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    long reported = began;
+    boolean all = true;
+    while (!waiting.isEmpty()) {
+      long now = System.nanoTime();
+      boolean isLast = now - began >= timeout.toNanos();
+      boolean reports = now - reported > PROGRESS_NANOS;
+      reported = reports ? now : reported;
+      for (RunningProcess process : List.copyOf(waiting)) {
+        Optional<ProcessEvent> outcome = outcome(process, isLast, timeout);
+        if (outcome.isPresent()) {
+          waiting.remove(process);
+          listener.accept(outcome.get());
+          all &= outcome.get().kind() == Kind.READY || outcome.get().kind() == Kind.RETIRED;
+        } else if (reports) {
+          report(process.spec(), Kind.WAITING, process.lastLine());
+        }
+      }
+      if (!waiting.isEmpty()) {
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+    return all;
+  }
+
+  /** Empty while the process is worth waiting for. */
+  private static Optional<ProcessEvent> outcome(
+      RunningProcess process, boolean isLast, Duration timeout) throws IOException {
+    ProcessSpec spec = process.spec();
+    Readiness readiness = spec.probe().check(process);
+    // Read before isRetired: a replica that retires writes its notice, and then exits.
+    boolean alive = process.handle().isAlive();
+    if (spec.probe().isRetired()) {
+      return Optional.of(new ProcessEvent(spec, Kind.RETIRED, ""));
+    }
+    if (!alive) {
+      new PidFile(spec.pidFile()).forget();
+      return Optional.of(new ProcessEvent(spec, Kind.EXITED, process.lastLine()));
+    }
+    if (readiness.state() != Readiness.State.WAITING) {
+      Kind kind = readiness.state() == Readiness.State.READY ? Kind.READY : Kind.WRONG;
+      return Optional.of(new ProcessEvent(spec, kind, readiness.description()));
+    }
+    if (!isLast) {
+      return Optional.empty();
+    }
+    String cause = readiness.cause().isEmpty() ? "" : " (" + readiness.cause() + ")";
+    String detail = readiness.description() + " after " + timeout.toSeconds() + " s" + cause;
+    return Optional.of(new ProcessEvent(spec, Kind.TIMED_OUT, detail));
+  }
+
+  /**
+   * Asks the processes to stop, and kills those that still run after the timeout. A process that
+   * something else started is left alone.
+   *
+   * @return whether none runs any more
+   * @throws IOException if a process survives being killed for another timeout
+   */
+  public boolean down(List<ProcessSpec> processes, Duration timeout)
+      throws IOException, InterruptedException {
+    Map<ProcessSpec, ProcessHandle> stopping = new LinkedHashMap<>();
+    boolean all = true;
+    for (ProcessSpec process : processes) {
+      Optional<ProcessHandle> running = launcher.find(process);
+      if (running.isPresent()) {
+        running.get().destroy();
+        stopping.put(process, running.get());
+        continue;
+      }
+      Optional<String> unmanaged = process.probe().unmanagedProcess();
+      if (unmanaged.isPresent()) {
+        all = false;
+        report(process, Kind.UNMANAGED, unmanaged.get());
+      } else {
+        new PidFile(process.pidFile()).forget();
+        report(process, Kind.NOT_RUNNING, "");
+      }
+    }
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (Map.Entry<ProcessSpec, ProcessHandle> each : stopping.entrySet()) {
+      ProcessSpec process = each.getKey();
+      boolean stopped = exits(each.getValue(), deadline - System.nanoTime());
+      if (!stopped) {
+        // Looked up again: it may have exited meanwhile, and its id may have been reused.
+        launcher.find(process).ifPresent(ProcessHandle::destroyForcibly);
+        if (!exits(each.getValue(), timeout.toNanos())) {
+          throw new IOException(process.name() + " cannot be ended");
+        }
+      }
+      new PidFile(process.pidFile()).forget();
+      report(process, stopped ? Kind.STOPPED : Kind.KILLED, "");
+    }
+    return all;
+  }
+
+  /**
+   * Asks one process to stop, and never kills it.
+   *
+   * @return false if it still runs after the timeout
+   */
+  public boolean stop(ProcessSpec process, Duration timeout)
+      throws IOException, InterruptedException {
+    Optional<ProcessHandle> running = launcher.find(process);
+    running.ifPresent(ProcessHandle::destroy);
+    return running.isEmpty() || exits(running.get(), timeout.toNanos());
+  }
+
+  private static boolean exits(ProcessHandle process, long nanos) throws InterruptedException {
+    try {
+      process.onExit().get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return !process.isAlive();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("cannot wait for a process to exit", e);
+    }
+  }
+
+  private void report(ProcessSpec process, Kind kind, String detail) {
+    listener.accept(new ProcessEvent(process, kind, detail));
+  }
+}
