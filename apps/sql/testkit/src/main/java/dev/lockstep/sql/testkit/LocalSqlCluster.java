@@ -3,12 +3,16 @@ package dev.lockstep.sql.testkit;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.network.Endpoint;
+import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.DiskVoteFiles;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlClientSettings;
+import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.client.SqlVerification;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlParameter;
@@ -20,23 +24,31 @@ import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.H2Engine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A replicated database in this JVM: real replicas on free ports of the loopback interface, each
  * with a database of its own, H2 in memory unless told otherwise. Nothing of the group is written
- * to disk. A replica whose database breaks, or is proved to be another one than that of the others,
- * is started again with an empty one and learns its content from them.
+ * to disk, unless it is given a {@linkplain Builder#folder folder}. A replica whose database
+ * breaks, or is proved to be another one than that of the others, is started again with an empty
+ * one and learns its content from them.
  *
  * <pre>{@code
  * try (LocalSqlCluster cluster = LocalSqlCluster.start();
@@ -50,6 +62,9 @@ import java.util.function.UnaryOperator;
 public final class LocalSqlCluster implements AutoCloseable {
   /** How long a replica may take to do what others have done. */
   private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /** The advisory lock that {@link #checkpoint} takes and releases to have commands ordered. */
+  private static final long FILLER_LOCK = Long.MAX_VALUE;
 
   private final Builder settings;
   private final ClusterKeys keys;
@@ -105,9 +120,11 @@ public final class LocalSqlCluster implements AutoCloseable {
   private void start(int id, boolean again) {
     engines[id] = settings.engine.apply(id);
     try {
+      if (!again && settings.folderOrNull != null) {
+        new DiskVoteFiles().create(folderOf(id), config.configurationDigest(), id);
+      }
       SqlReplica.Builder builder =
-          SqlReplica.builder(
-                  config, ReplicaSettings.embedded(id), keys.replicas().get(id), engines[id])
+          SqlReplica.builder(config, replicaSettings(id), keys.replicas().get(id), engines[id])
               .sql(settings.sql)
               .sessionPort(sessionPorts[id])
               .answersPass(answer -> lies.get(id).apply(answer));
@@ -119,7 +136,7 @@ public final class LocalSqlCluster implements AutoCloseable {
           .thenAccept(
               ending -> {
                 if (ending.kind() != SqlReplica.Ending.Kind.CLOSED) {
-                  new Thread(() -> replace(id, started, ending.reason())).start();
+                  new Thread(() -> replace(id, started, ending)).start();
                 }
               });
     } catch (IOException e) {
@@ -127,13 +144,49 @@ public final class LocalSqlCluster implements AutoCloseable {
     }
   }
 
+  private ReplicaSettings replicaSettings(int id) {
+    ReplicaSettings embedded = ReplicaSettings.embedded(id);
+    if (settings.folderOrNull == null) {
+      return embedded;
+    }
+    return new ReplicaSettings(
+        id,
+        Optional.of(folderOf(id)),
+        embedded.bind(),
+        embedded.adminHost(),
+        embedded.adminPort(),
+        Durability.MEMORY,
+        embedded.timing(),
+        ReplicaConfig.Budgets.defaults());
+  }
+
+  private Path folderOf(int id) {
+    return settings.folderOrNull.resolve("replica-" + id);
+  }
+
+  private void deleteFiles(int id) {
+    if (settings.folderOrNull == null || !Files.exists(folderOf(id))) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(folderOf(id))) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** What whoever runs replicas does with one that cannot go on. */
-  private synchronized void replace(int id, SqlReplica ended, String reason) {
+  private synchronized void replace(int id, SqlReplica ended, SqlReplica.Ending ending) {
     if (closed || replicas[id] != ended) {
       return;
     }
-    endings.add(reason);
+    endings.add(ending.reason());
     ended.close();
+    if (ending.kind() == SqlReplica.Ending.Kind.DIVERGED) {
+      deleteFiles(id);
+    }
     start(id, true);
   }
 
@@ -156,6 +209,7 @@ public final class LocalSqlCluster implements AutoCloseable {
     private SqlSettings sql = SqlSettings.defaults();
     private Limits limits = limits();
     private long checkpointPeriod = 1_000;
+    private Path folderOrNull;
 
     private Builder() {}
 
@@ -198,6 +252,16 @@ public final class LocalSqlCluster implements AutoCloseable {
     /** Instances between two checkpoints of one replica. */
     public Builder checkpointPeriod(long instances) {
       checkpointPeriod = instances;
+      return this;
+    }
+
+    /**
+     * Keeps logs and checkpoints in an empty folder, so that replicas can be {@linkplain
+     * LocalSqlCluster#stop stopped} and recover from their own files. Logs are not fsynced. The
+     * caller removes the folder.
+     */
+    public Builder folder(Path empty) {
+      folderOrNull = empty;
       return this;
     }
 
@@ -297,6 +361,12 @@ public final class LocalSqlCluster implements AutoCloseable {
 
   /** Stops a replica. It forgets everything, as if its machine had been lost. */
   public synchronized void kill(int replica) {
+    stop(replica);
+    deleteFiles(replica);
+  }
+
+  /** Stops a replica. It keeps its log and checkpoints if the cluster has a folder. */
+  public synchronized void stop(int replica) {
     SqlReplica victim = replicas[replica];
     replicas[replica] = null;
     if (victim != null) {
@@ -304,12 +374,51 @@ public final class LocalSqlCluster implements AutoCloseable {
     }
   }
 
-  /** Starts a killed replica again, with an empty database. */
+  /**
+   * Orders commands that change no table until every running replica has stored a checkpoint that
+   * it began after this call. This takes up to two checkpoint periods.
+   *
+   * @throws IllegalStateException if a replica stores none within a minute
+   */
+  public void checkpoint() throws SQLException {
+    long since = System.nanoTime();
+    try (SqlSession session = client().openSession()) {
+      for (Map.Entry<SqlReplica, Double> before : checkpointCounts().entrySet()) {
+        // The next one to be stored may have begun before this call.
+        while (checkpointsOf(before.getKey()) < before.getValue() + 2) {
+          if (System.nanoTime() - since > CATCH_UP_NANOS) {
+            throw new IllegalStateException(
+                "replica " + before.getKey().replica().id() + " has stored no checkpoint");
+          }
+          session.execute(SqlStatement.of("SELECT pg_try_advisory_lock(" + FILLER_LOCK + ")"));
+          session.execute(SqlStatement.of("SELECT pg_advisory_unlock(" + FILLER_LOCK + ")"));
+        }
+      }
+    }
+  }
+
+  private synchronized Map<SqlReplica, Double> checkpointCounts() {
+    return Arrays.stream(replicas)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toMap(replica -> replica, LocalSqlCluster::checkpointsOf));
+  }
+
+  private static double checkpointsOf(SqlReplica replica) {
+    return replica
+        .replica()
+        .metrics()
+        .get("lockstep.protocol.events")
+        .tags("event", "checkpointed", "peer", "none")
+        .functionCounter()
+        .count();
+  }
+
+  /** Starts a killed or stopped replica again, with an empty database that it fills itself. */
   public synchronized void restart(int replica) {
     start(replica, true);
   }
 
-  /** A replica; null while it is killed. */
+  /** A replica; null while it is killed or stopped. */
   public synchronized SqlReplica replica(int replica) {
     return replicas[replica];
   }
