@@ -6,6 +6,7 @@ import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
+import dev.lockstep.api.ServiceException;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientResult;
 import dev.lockstep.protocol.client.Invocation;
@@ -24,7 +25,11 @@ final class Call extends Invocation {
   final Caller session;
   final ReplyListener listener;
   final CompletableFuture<byte[]> future = new CompletableFuture<>();
+  final boolean read;
   private final int operationBytes;
+
+  /** What enough replicas say that its command threw; null if they do not. */
+  String thrownClass;
 
   /** What became of it, from its end in the core until its caller is told. */
   private ClientResult.Status status;
@@ -48,6 +53,7 @@ final class Call extends Invocation {
         System.nanoTime() / 1000 + Math.min(session.timeoutMicros(), Long.MAX_VALUE / 2));
     this.session = session;
     this.listener = listener;
+    read = kind == Request.Kind.UNORDERED;
     operationBytes = operation.length;
   }
 
@@ -97,7 +103,11 @@ final class Call extends Invocation {
 
   /** Tells the caller, with application code on this thread. */
   void complete() {
-    if (status == ClientResult.Status.EXECUTED) {
+    boolean executed = status == ClientResult.Status.EXECUTED;
+    // A replier may have made a reply of the failure.
+    if (executed && thrownClass != null && result.length == 0 && session.reportsExceptions()) {
+      fail(new ServiceException(thrownClass));
+    } else if (executed) {
       future.complete(result);
       if (listener != null) {
         listener.onCompleted(result);

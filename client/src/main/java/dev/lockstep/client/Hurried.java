@@ -2,12 +2,14 @@ package dev.lockstep.client;
 
 import dev.lockstep.protocol.client.Lane;
 
-/** A session whose calls have another timeout. */
+/** A session whose calls have another timeout, or report exceptions. */
 final class Hurried extends Caller {
   private final Caller session;
   private final long timeoutMicros;
+  private final boolean reportsExceptions;
 
-  Hurried(Caller session, long timeoutMicros) {
+  Hurried(Caller session, long timeoutMicros, boolean reportsExceptions) {
+    this.reportsExceptions = reportsExceptions;
     this.session = session;
     this.timeoutMicros = timeoutMicros;
   }
@@ -25,6 +27,11 @@ final class Hurried extends Caller {
   @Override
   boolean isOver() {
     return session.isOver();
+  }
+
+  @Override
+  boolean reportsExceptions() {
+    return reportsExceptions;
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.PushListener;
 import dev.lockstep.network.LinkHandler;
 import dev.lockstep.network.ReplicaLinks;
+import dev.lockstep.network.wire.ExceptionNotice;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -11,16 +12,20 @@ import dev.lockstep.protocol.client.Bundler;
 import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientActions;
 import dev.lockstep.protocol.client.ClientResult;
+import dev.lockstep.protocol.client.Invocation;
 import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Outcome;
+import dev.lockstep.protocol.rules.Rules;
+import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.View;
 import io.netty.channel.EventLoop;
-import java.util.ArrayList;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,12 +49,14 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   /** A timer fires no sooner than this after it is set, in microseconds. */
   private static final long TIMER_GRAIN = 1_000;
 
+  private static final QuorumRule QUORUMS = Rules.standard().quorum();
   private static final String CLOSED = "the proxy is closed";
 
   /** Of the session with the group that the proxy's sessions share. */
   static final long SHARED_HANDLE = 0;
 
   private final EventLoop loop;
+  private final InstantSource wallClock;
   private final CodecLimits limits;
   private final IntConsumer onDone;
   private final LongAdder badMessages = new LongAdder();
@@ -68,12 +75,8 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private final Set<Long> refused = new HashSet<>();
   private boolean inBundle;
 
-  /**
-   * For the application, at the end of the turn: replies and pushes, then calls that have ended.
-   */
-  private final List<Runnable> told = new ArrayList<>();
-
-  private final List<Call> ended = new ArrayList<>();
+  private final Callbacks callbacks;
+  private final ExceptionVotes exceptions = new ExceptionVotes();
 
   /** Why the calls end that end now, if their callers cannot know. */
   private String causeOrNull;
@@ -95,11 +98,13 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   /**
    * @param onDone told how many calls have ended, before their callers are
    */
-  ProxyLoop(EventLoop loop, KnownGroup group, IntConsumer onDone) {
+  ProxyLoop(EventLoop loop, KnownGroup group, InstantSource wallClock, IntConsumer onDone) {
+    this.wallClock = wallClock;
     this.loop = loop;
     this.group = group;
     limits = group.view().codecLimits();
     this.onDone = onDone;
+    callbacks = new Callbacks(onDone);
   }
 
   void start(Function<ClientActions, Client> core, ReplicaLinks replicaLinks) {
@@ -138,6 +143,11 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     executes(() -> guarded(() -> listen(listener)));
   }
 
+  /** Whether it is open and has a push listener. On the loop. */
+  boolean isListening() {
+    return pushListener != null && !closed;
+  }
+
   private void listen(PushListener listener) {
     pushListener = listener;
     enter();
@@ -172,7 +182,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     if (!inBundle) {
       inBundle = true;
       executes(() -> guarded(this::endOfBundle));
-      client.onTime(System.nanoTime() / 1000, System.currentTimeMillis() * 1000);
+      client.onTime(System.nanoTime() / 1000, wallClock.millis() * 1000);
     }
   }
 
@@ -221,35 +231,9 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     client.endTurn();
     inBundle = false;
     links.flush();
-    tell();
+    callbacks.runAll();
     arm();
     maybeEnd();
-  }
-
-  /** Application code runs here: it may throw, and it may submit calls. */
-  private void tell() {
-    if (!told.isEmpty()) {
-      List<Runnable> now = List.copyOf(told);
-      told.clear();
-      now.forEach(ProxyLoop::callBack);
-    }
-    if (!ended.isEmpty()) {
-      Call[] now = ended.toArray(new Call[0]);
-      ended.clear();
-      onDone.accept(now.length);
-      for (Call call : now) {
-        callBack(call::complete);
-      }
-    }
-  }
-
-  private static void callBack(Runnable application) {
-    try {
-      application.run();
-    } catch (Throwable e) {
-      // An Error of one callback must not cost the others their results.
-      LOG.warn("a callback of the application threw", e);
-    }
   }
 
   private void arm() {
@@ -294,6 +278,9 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   @Override
   public void onMessage(int replica, byte[] bytes) {
+    if (ExceptionNotice.isNotice(bytes) && exceptions.onNotice(replica, bytes)) {
+      return;
+    }
     Message message;
     try {
       message = Codec.decode(bytes, limits);
@@ -305,9 +292,10 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       guarded(
           () -> {
             enter();
+            exceptions.onMessage(replica, toClient);
             client.onReply(replica, toClient);
             if (toClient instanceof Message.Views) {
-              told.add(() -> group.answered(replica));
+              callbacks.add(() -> group.answered(replica));
             }
           });
     } else {
@@ -365,12 +353,19 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   @Override
   public void completed(long id, ClientResult result) {
+    Map<Integer, String> thrown = exceptions.finish(id, QUORUMS.oneCorrect(client.view()));
+    if (!thrown.isEmpty() && result.status() == ClientResult.Status.EXECUTED) {
+      List<Invocation> calls = bundler.callsOf(id);
+      for (int i = 0; i < calls.size(); i++) {
+        ((Call) calls.get(i)).thrownClass = thrown.get(i);
+      }
+    }
     bundler.onCompleted(id, result);
   }
 
   /** The caller is to be told; returns why the call has ended, or null. */
   String onEnded(Call call) {
-    ended.add(call);
+    callbacks.addEnded(call);
     return causeOrNull;
   }
 
@@ -404,12 +399,13 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   @Override
   public void replied(long id, int replica, Outcome outcome, Bytes result) {
+    exceptions.onReplied(id, replica);
     Call call = (Call) bundler.firstOf(id);
     if (call.listener != null
         && !call.future.isDone()
         && outcome == Outcome.EXECUTED
         && result != null) {
-      told.add(() -> call.listener.onReply(replica, result.array()));
+      callbacks.add(() -> call.listener.onReply(replica, result.array()));
     }
   }
 
@@ -417,7 +413,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   public void pushed(Message.Push push) {
     if (pushListener != null) {
       PushListener listener = pushListener;
-      told.add(
+      callbacks.add(
           () ->
               listener.onPush(
                   push.instance(), push.position(), push.index(), push.payload().array()));
@@ -468,7 +464,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     closed = true;
     links.close();
     because(CLOSED, bundler::close);
-    tell();
+    callbacks.runAll();
     failSubmitted();
     over.complete(null);
   }
@@ -477,7 +473,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     for (Call call = submitted.poll(); call != null; call = submitted.poll()) {
       Call failed = call;
       onDone.accept(1);
-      callBack(
+      Callbacks.run(
           () ->
               failed.fail(
                   new InvocationException(

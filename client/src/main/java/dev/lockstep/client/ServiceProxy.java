@@ -4,6 +4,7 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.api.PushListener;
+import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
@@ -27,10 +28,12 @@ import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.rules.Rules;
 import dev.lockstep.protocol.view.View;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -48,8 +51,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The proxy is a {@link Caller} itself, with a session that is opened by its first call. Whoever
  * needs orders that do not wait for one another opens more of them with {@link #openSession}.
  *
+ * <p>A proxy keeps the JVM alive only while it has calls in flight or a push listener.
+ *
  * <pre>{@code
- * try (ServiceProxy proxy = ServiceProxy.builder(cluster, credentials).build()) {
+ * ClientDirectory directory = ClientDirectory.open(Path.of("cluster/client"));
+ * try (ServiceProxy proxy = ServiceProxy.builder(directory).build()) {
  *   byte[] reply = proxy.invokeOrdered(command);
  * }
  * }</pre>
@@ -61,6 +67,13 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   private final ProxyLoop proxyLoop;
   private final EventLoopGroup ownGroup;
   private final Semaphore inFlight;
+
+  /** Null if the loops are the application's. */
+  private final KeepAlive keepAlive;
+
+  /** Null unless the application gave a registry. */
+  private final ProxyMetrics metrics;
+
   private final long callTimeoutMicros;
   private final UUID id;
   private final NetworkCounters networkCounters;
@@ -74,14 +87,30 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     callTimeoutMicros = builder.settings.timing().callTimeoutMicros();
     inFlight = new Semaphore(builder.maxInFlight);
     id = new UUID(credentials.id().high(), credentials.id().low());
-    ownGroup = builder.group == null ? Transports.loops(1, "lockstep-client") : null;
+    ownGroup = builder.group == null ? Transports.daemonLoops(1, "lockstep-client") : null;
     EventLoop loop = (ownGroup == null ? builder.group : ownGroup).next();
     networkCounters = new NetworkCounters();
     ClusterTrust known = cluster.trust();
     ClusterVerifier verifier = cluster.verifier();
     Contacts contacts = new Contacts(cluster, known, verifier);
     proxyLoop =
-        new ProxyLoop(loop, new KnownGroup(view, contacts, builder.views), inFlight::release);
+        new ProxyLoop(
+            loop, new KnownGroup(view, contacts, builder.views), builder.clock, inFlight::release);
+    int room = builder.maxInFlight;
+    keepAlive =
+        ownGroup == null
+            ? null
+            : new KeepAlive(
+                loop, () -> inFlight.availablePermits() < room || proxyLoop.isListening());
+    metrics =
+        builder.meters == null
+            ? null
+            : new ProxyMetrics(
+                builder.meters,
+                cluster.name(),
+                id,
+                () -> room - inFlight.availablePermits(),
+                networkCounters);
     ReplicaLinks links =
         new ReplicaLinks(
             loop,
@@ -136,6 +165,16 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     return new Builder(cluster, credentials);
   }
 
+  /**
+   * Begins the proxy of a folder that {@code lockstep init} or {@code lockstep client-cert} made,
+   * with the folder's settings. It follows changes of the group and notes them for the next start.
+   */
+  public static Builder builder(ClientDirectory directory) {
+    return builder(directory.cluster(), directory.credentials())
+        .settings(directory.settings())
+        .views(directory.views());
+  }
+
   /** Settings of a proxy. Not thread-safe. */
   public static final class Builder {
     private final ClusterConfig cluster;
@@ -144,6 +183,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     private int maxInFlight = 4096;
     private KnownViews views = KnownViews.of(List.of());
     private EventLoopGroup group;
+    private InstantSource clock = InstantSource.system();
+    private MeterRegistry meters;
 
     private Builder(ClusterConfig cluster, ClientCredentials credentials) {
       this.cluster = Objects.requireNonNull(cluster, "cluster");
@@ -183,6 +224,21 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Registers the {@code lockstep.proxy} meters there. The application brings Micrometer, and
+     * closes the registry.
+     */
+    public Builder meterRegistry(MeterRegistry registry) {
+      meters = Objects.requireNonNull(registry, "registry");
+      return this;
+    }
+
+    /** The wall clock, for tests that move the replicas' clocks. Timeouts do not follow it. */
+    public Builder clock(InstantSource source) {
+      clock = Objects.requireNonNull(source, "source");
+      return this;
+    }
+
     /** Makes the proxy, which begins to connect. */
     public ServiceProxy build() {
       return new ServiceProxy(this);
@@ -212,6 +268,19 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** Takes what repliers push to this client from now on; replaces an earlier listener. */
   public void onPush(PushListener listener) {
     proxyLoop.onPush(listener);
+    holdJvm();
+  }
+
+  private void holdJvm() {
+    if (keepAlive != null) {
+      keepAlive.hold();
+    }
+  }
+
+  private void observe(Call call) {
+    if (metrics != null) {
+      metrics.observe(call);
+    }
   }
 
   @Override
@@ -247,9 +316,11 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   /** Takes a call; one for which there is no room fails at once. */
   CompletableFuture<byte[]> submit(Call call) {
+    observe(call);
     if (call.session.isOver()) {
       call.fail(sessionIsOver());
     } else if (inFlight.tryAcquire()) {
+      holdJvm();
       proxyLoop.submit(call);
     } else {
       call.fail(
@@ -271,10 +342,16 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
           "a call that waits would block the thread that has to answer it; use the Async form in"
               + " callbacks");
     }
-    if (call.session.isOver()) {
-      throw sessionIsOver();
+    observe(call);
+    try {
+      if (call.session.isOver()) {
+        throw sessionIsOver();
+      }
+      awaitRoom(call.session.timeoutMicros());
+    } catch (InvocationException e) {
+      call.fail(e);
+      throw e;
     }
-    awaitRoom(call.session.timeoutMicros());
     proxyLoop.submit(call);
     try {
       return call.future.get();
@@ -311,6 +388,9 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   @Override
   public void close() {
     CompletableFuture<Void> over = proxyLoop.close(CLOSE_MILLIS);
+    if (metrics != null) {
+      metrics.close();
+    }
     if (ownGroup != null) {
       over.thenRun(() -> ownGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS));
     }

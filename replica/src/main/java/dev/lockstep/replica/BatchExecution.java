@@ -35,6 +35,13 @@ final class BatchExecution {
   private final int resultBytes;
   private final BiConsumer<MessageContext, Throwable> onException;
   private final Outbox outbox;
+  private final ThrownCommands thrown;
+
+  /** Class names of what the commands of the current request threw, by their index in it. */
+  private final Map<Integer, String> threw = new HashMap<>();
+
+  /** The same of a service that takes all commands together; null if it returned. */
+  private String allThrew;
 
   /** One for each request that is done. */
   private final List<ServiceResult> results;
@@ -64,7 +71,9 @@ final class BatchExecution {
       Executable service,
       Replier replier,
       int resultBytes,
-      BiConsumer<MessageContext, Throwable> onException) {
+      BiConsumer<MessageContext, Throwable> onException,
+      ThrownCommands thrown) {
+    this.thrown = thrown;
     this.requests = requests;
     this.batch = batch;
     this.service = service;
@@ -102,6 +111,8 @@ final class BatchExecution {
         }
       }
       results.add(ServiceExecutor.hashed(Bundle.result(request, replies, first, resultBytes)));
+      thrown.record(requests.get(results.size() - 1).client(), request, threw);
+      threw.clear();
       Arrays.fill(replies, first, next, null); // long results are not to be held twice
       first = next;
     }
@@ -136,18 +147,19 @@ final class BatchExecution {
   }
 
   private byte[] reply(int i) {
-    byte[] result =
-        service instanceof SingleExecutable single
-            ? execute(single, commands[i], contexts[i])
-            : replies[i];
+    if (allThrew != null) {
+      threw.put(i - first, allThrew);
+    }
+    byte[] result = service instanceof SingleExecutable single ? execute(single, i) : replies[i];
     return replied(commands[i], contexts[i], result);
   }
 
-  private byte[] execute(SingleExecutable single, byte[] command, MessageContext context) {
+  private byte[] execute(SingleExecutable single, int i) {
     try {
-      return single.executeOrdered(command, context);
+      return single.executeOrdered(commands[i], contexts[i]);
     } catch (Throwable e) {
-      onException.accept(context, e);
+      onException.accept(contexts[i], e);
+      threw.put(i - first, e.getClass().getName());
       return null;
     }
   }
@@ -159,6 +171,7 @@ final class BatchExecution {
       results = all.executeOrdered(commands.clone(), List.of(contexts));
     } catch (Throwable e) {
       onException.accept(contexts[0], e);
+      allThrew = e.getClass().getName();
     }
     return results == null ? new byte[commands.length][] : Arrays.copyOf(results, commands.length);
   }

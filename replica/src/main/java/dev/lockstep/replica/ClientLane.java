@@ -20,8 +20,12 @@ import java.util.function.LongSupplier;
  * requests wait, none that is over its budget, none that does not read its replies. On its loop.
  */
 final class ClientLane {
-  /** Something to send. */
-  record Outgoing(ClientConnection connection, Message.ToClient message) {}
+  /** Something to send, and the frame that says which of its commands threw. */
+  record Outgoing(ClientConnection connection, Message.ToClient message, byte[] noticeOrNull) {
+    Outgoing(ClientConnection connection, Message.ToClient message) {
+      this(connection, message, null);
+    }
+  }
 
   private static final long RESUME_MILLIS = 1;
 
@@ -161,6 +165,9 @@ final class ClientLane {
         }
         touched.add(connection);
         last = connection;
+      }
+      if (outgoing.noticeOrNull != null) {
+        connection.send(outgoing.noticeOrNull);
       }
       connection.send(Codec.encode(outgoing.message));
       if (outgoing.message instanceof Message.Reply reply && isForWantOfRoom(reply.outcome())) {

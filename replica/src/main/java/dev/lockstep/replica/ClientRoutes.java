@@ -77,13 +77,13 @@ final class ClientRoutes {
   }
 
   /** To every connection of the client: which of its processes asked is for them to know. */
-  void reply(ClientId client, Message.ToClient message) {
+  void reply(ClientId client, Message.ToClient message, byte[] noticeOrNull) {
     for (Route route : routes.getOrDefault(client, List.of())) {
       List<Outgoing> waiting =
           route.lane == null
               ? route.held
               : replies.computeIfAbsent(route.lane, any -> new ArrayList<>(32));
-      waiting.add(new Outgoing(route.connection, message));
+      waiting.add(new Outgoing(route.connection, message, noticeOrNull));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.Checkpoint;
@@ -130,7 +131,11 @@ final class LoopPorts implements Actions {
 
   @Override
   public void reply(ClientId client, Message.ToClient message) {
-    clients.reply(client, message);
+    byte[] notice =
+        message instanceof Message.Reply reply && reply.outcome() == Outcome.EXECUTED
+            ? executor.thrown().noticeOf(client, reply.requestDigest())
+            : null;
+    clients.reply(client, message, notice);
   }
 
   @Override

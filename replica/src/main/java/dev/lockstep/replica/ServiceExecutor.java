@@ -17,7 +17,9 @@ import dev.lockstep.storage.CheckpointReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +103,8 @@ final class ServiceExecutor {
   private final Replier replier;
   private final boolean quick;
   private final int resultBytes;
-  private final ReplicaCounters counters;
+  private final ServiceFailures failures;
+  private final ThrownCommands thrown = new ThrownCommands();
   private final Consumer<List<Result>> done;
   private final Consumer<String> onFatal;
   private final LongSupplier clock;
@@ -129,7 +132,6 @@ final class ServiceExecutor {
 
   private final Thread thread;
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
-  private long exceptions;
 
   /**
    * @param state of the service
@@ -180,7 +182,7 @@ final class ServiceExecutor {
     this.replier = replier;
     quick = replier == null && service instanceof SingleExecutable single && single.isQuick();
     this.resultBytes = resultBytes;
-    this.counters = counters;
+    failures = new ServiceFailures(self, counters, clock);
     this.done = done;
     this.onFatal = onFatal;
     this.clock = clock;
@@ -335,6 +337,7 @@ final class ServiceExecutor {
         } else if (work instanceof Fix fix) {
           fix(fix.taking());
         } else if (work instanceof Verified) {
+          thrown.setVerified(true);
           state.onVerified();
         } else if (work instanceof Query query) {
           reads.add(query, clock.getAsLong());
@@ -409,6 +412,7 @@ final class ServiceExecutor {
       return begun.execution().finish();
     } else if (work instanceof Install install) {
       reads.dropAll(); // they were admitted for the state that is being replaced
+      thrown.setVerified(false);
       state.onUnverified();
       boolean installed = install.from().restore(state::restore);
       startAfter(install.instance(), install.timeMicros());
@@ -421,17 +425,24 @@ final class ServiceExecutor {
     MessageContext context =
         new MessageContext(
             last, uuid(query.client()), query.request().session(), query.request().sequence(), -1);
-    Bytes result = Bundle.execute(query.request(), command -> read(command, context), resultBytes);
+    Map<Integer, String> threw = new HashMap<>();
+    int[] next = {0};
+    Bytes result =
+        Bundle.execute(
+            query.request(), command -> read(command, context, next[0]++, threw), resultBytes);
+    thrown.record(query.client(), query.request(), threw);
     return new Read(query.client(), query.request(), query.replier(), hashed(result));
   }
 
-  private byte[] read(byte[] command, MessageContext context) {
+  private byte[] read(
+      byte[] command, MessageContext context, int index, Map<Integer, String> threw) {
     try {
       return service instanceof SingleExecutable single
           ? single.executeUnordered(command, context)
           : ((BatchExecutable) service).executeUnordered(command, context);
     } catch (Throwable e) {
-      onException(context, e);
+      failures.onException(context, e);
+      threw.put(index, e.getClass().getName());
       return null;
     }
   }
@@ -452,25 +463,12 @@ final class ServiceExecutor {
             delivery.timestampMicros(),
             delivery.nonceSeed().a());
     return new BatchExecution(
-        delivery.commands(), last, service, replier, resultBytes, this::onException);
+        delivery.commands(), last, service, replier, resultBytes, failures::onException, thrown);
   }
 
-  /**
-   * The same on all replicas if the service is deterministic, be it an exception, an assertion or
-   * what is declared nowhere; the caller gets an empty reply. So is a stack that overflows: a
-   * recursion without a bound does it everywhere, and would do it again at every start. Out of
-   * memory is not.
-   */
-  private void onException(MessageContext context, Throwable e) {
-    boolean ownDoing = e instanceof StackOverflowError;
-    if (!ownDoing && (e instanceof VirtualMachineError || e instanceof LinkageError)) {
-      throw (Error) e;
-    }
-    counters.serviceException();
-    // The first ones with their stacks; a client that provokes them must not fill the disk.
-    if (exceptions++ < 10) {
-      LOG.warn("replica {}: the service threw at {}", self, context, e);
-    }
+  /** Which commands of recent requests threw. */
+  ThrownCommands thrown() {
+    return thrown;
   }
 
   /** Hashed here, so that a large result costs the service's thread and not the protocol. */

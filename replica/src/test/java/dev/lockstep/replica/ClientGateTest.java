@@ -110,7 +110,8 @@ class ClientGateTest {
             Outcome.EXECUTED,
             ResultDigest.of(Outcome.EXECUTED, Bytes.EMPTY),
             Bytes.EMPTY,
-            1));
+            1),
+        null);
     routes.flush();
     one.run();
     two.run();
@@ -139,7 +140,7 @@ class ClientGateTest {
   }
 
   private void push(int number) {
-    routes.reply(ALICE, new Message.Push(1, 1, number, Bytes.EMPTY));
+    routes.reply(ALICE, new Message.Push(1, 1, number, Bytes.EMPTY), null);
   }
 
   @Test

@@ -259,6 +259,11 @@ public final class Bundler {
     return sent.get(request).calls.get(0);
   }
 
+  /** The calls of a request that is under way, in the order of their commands. */
+  public List<Invocation> callsOf(long request) {
+    return List.copyOf(sent.get(request).calls);
+  }
+
   /** See {@link ClientActions#completed}. */
   public void onCompleted(long request, ClientResult result) {
     Sent done = sent.get(request);

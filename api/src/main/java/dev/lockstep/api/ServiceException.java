@@ -1,0 +1,29 @@
+package dev.lockstep.api;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The service threw while it executed the command. The outcome is {@link Outcome#EXECUTED}: what
+ * the command changed before it threw stays changed. Only callers that ask for it get this
+ * exception; others get an empty reply.
+ */
+@NullMarked
+public class ServiceException extends InvocationException {
+  private static final long serialVersionUID = 1L;
+
+  private final String thrownClass;
+
+  public ServiceException(String thrownClass) {
+    super(
+        Outcome.EXECUTED,
+        "the service threw " + thrownClass + "; the replicas' logs have the stack trace");
+    this.thrownClass = thrownClass;
+  }
+
+  /**
+   * The class name of what was thrown. Its message stays with the replicas: it may hold secrets.
+   */
+  public String thrownClass() {
+    return thrownClass;
+  }
+}

@@ -1,0 +1,53 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.MessageContext;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts and logs what the service throws in a command. One thread at a time. */
+@NullMarked
+final class ServiceFailures {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceExecutor.class);
+
+  /** A client that provokes exceptions must not fill the disk. */
+  private static final int MAX_LOGGED_PER_MINUTE = 10;
+
+  private final int self;
+  private final ReplicaCounters counters;
+  private final LongSupplier nanoTime;
+  private long minuteStart;
+  private int logged;
+
+  ServiceFailures(int self, ReplicaCounters counters, LongSupplier nanoTime) {
+    this.self = self;
+    this.counters = counters;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * A deterministic service throws the same on all replicas, so the command gets an empty reply. A
+   * stack overflow counts as such: an unbounded recursion overflows everywhere, and would again at
+   * every start. Running out of memory does not.
+   *
+   * @throws Error if the failure may be this replica's alone, which then must stop
+   */
+  void onException(MessageContext context, Throwable e) {
+    boolean ownDoing = e instanceof StackOverflowError;
+    if (!ownDoing && (e instanceof VirtualMachineError || e instanceof LinkageError)) {
+      throw (Error) e;
+    }
+    counters.serviceException();
+    long now = nanoTime.getAsLong();
+    if (logged == 0 || now - minuteStart >= TimeUnit.MINUTES.toNanos(1)) {
+      minuteStart = now;
+      logged = 0;
+    }
+    if (logged < MAX_LOGGED_PER_MINUTE) {
+      logged++;
+      LOG.warn("replica {}: the service threw at {}", self, context, e);
+    }
+  }
+}
