@@ -4,12 +4,15 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.api.ServiceHost;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Contact;
+import dev.lockstep.config.Durability;
+import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ManagerKey;
@@ -18,21 +21,29 @@ import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.DiskVoteFiles;
 import dev.lockstep.replica.ServiceReplica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
  * A cluster of real replicas in this JVM, on free ports of the loopback interface, with keys that
- * exist in memory only. Nothing is written to disk, so a replica that is killed forgets everything
- * and, when it is restarted, learns it again from the others. Each replica holds its last two
- * checkpoints in memory: twice what the service writes to a snapshot.
+ * exist in memory only. Unless it is {@linkplain Builder#onDisk on disk}, a replica that is killed
+ * forgets everything and, when it is restarted, learns it again from the others; and each replica
+ * holds its last two checkpoints in memory: twice what the service writes to a snapshot.
  *
  * <pre>{@code
  * try (LocalCluster<Counter> cluster = LocalCluster.of(4, 1, Counter::new)) {
@@ -48,6 +59,8 @@ import java.util.function.UnaryOperator;
  */
 public final class LocalCluster<S extends Executable & Recoverable> implements AutoCloseable {
   private final Builder<S> settings;
+  private final Findings findings;
+  private final InstantSource clock;
   private final ClusterKeys keys;
   private final List<ManagerKey> managers;
   private final List<ReplicaCredentials> credentials = new ArrayList<>();
@@ -62,7 +75,8 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     this.settings = settings;
     keys = ClusterKeys.generate(settings.replicas);
     managers = settings.managed ? List.of(keys.manager()) : List.of();
-    config =
+    findings = new Findings(settings.checks);
+    ClusterConfig.Builder cluster =
         ClusterConfig.builder("local")
             .local(keys)
             .managers(managers, managers.size())
@@ -70,8 +84,10 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
             .faults(settings.faults)
             .limits(settings.limits)
             .checkpointPeriod(settings.checkpointPeriod)
-            .tls(settings.tls)
-            .build();
+            .tls(settings.tls);
+    settings.parameters.forEach(cluster::parameter);
+    config = cluster.build();
+    clock = settings.clock == null ? InstantSource.system() : settings.clock;
     try {
       for (int id = 0; id < settings.replicas; id++) {
         credentials.add(keys.replicas().get(id));
@@ -89,22 +105,20 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
   }
 
   private ServiceReplica start(int id, UnaryOperator<Actions> interceptor, boolean again) {
-    S service = settings.service.get();
-    services.put(id, service);
-    ReplicaSettings embedded = ReplicaSettings.embedded(id);
-    ReplicaSettings own =
-        new ReplicaSettings(
-            id,
-            embedded.data(),
-            embedded.bind(),
-            embedded.adminHost(),
-            embedded.adminPort(),
-            embedded.durability(),
-            settings.timing,
-            settings.budgets);
     try {
+      List<ServiceHost> hosts = new ArrayList<>();
       ServiceReplica.Builder builder =
-          ServiceReplica.builder(config, own, credentials.get(id), service)
+          ServiceReplica.hosting(
+                  config,
+                  replicaSettings(id, again),
+                  credentials.get(id),
+                  host -> {
+                    hosts.add(host);
+                    services.put(id, settings.service.apply(host));
+                    return services.get(id);
+                  })
+              .another(null)
+              .clock(clock)
               .interceptor(interceptor)
               .views(manager == null ? List.of() : manager.chain());
       if (settings.replier != null) {
@@ -113,9 +127,49 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
       if (settings.requestVerifier != null) {
         builder.requestVerifier(settings.requestVerifier);
       }
+      if (!settings.checks.isEmpty()) {
+        check(builder, services.get(id), hosts.get(0));
+      }
       return again ? builder.start() : builder.firstStart().start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private ReplicaSettings replicaSettings(int id, boolean again) throws IOException {
+    ReplicaSettings embedded = ReplicaSettings.embedded(id);
+    Optional<Path> data = dataOf(id);
+    if (data.isPresent() && !again) {
+      Files.createDirectories(settings.disk);
+      Files.createDirectory(data.get()); // refuses the files of another cluster
+      new DiskVoteFiles().create(data.get(), config.configurationDigest(), id);
+    }
+    ReplicaConfig.Budgets usual =
+        data.isPresent() ? ReplicaConfig.Budgets.defaults() : embedded.budgets();
+    return new ReplicaSettings(
+        id,
+        data,
+        embedded.bind(),
+        embedded.adminHost(),
+        embedded.adminPort(),
+        data.isPresent() ? Durability.DURABLE : embedded.durability(),
+        settings.timing,
+        settings.budgets == null ? usual : settings.budgets);
+  }
+
+  private Optional<Path> dataOf(int replica) {
+    return Optional.ofNullable(settings.disk).map(disk -> disk.resolve("replica-" + replica));
+  }
+
+  private void check(ServiceReplica.Builder builder, S service, ServiceHost host) {
+    CheckedService<S> checked =
+        new CheckedService<>(
+            service, host, settings.service, new ManagerApprovals(config)::isApproved, findings);
+    builder.decorator(plain -> checked.executable());
+    if (settings.replier != null) {
+      builder.replier(checked.replier(settings.replier));
+    } else if (service instanceof Replier own) {
+      builder.replier(checked.replier(own));
     }
   }
 
@@ -128,6 +182,12 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
   /** Begins a cluster with other settings. */
   public static <S extends Executable & Recoverable> Builder<S> builder(
       int replicas, int faults, Supplier<S> service) {
+    return new Builder<>(replicas, faults, host -> service.get());
+  }
+
+  /** Begins a cluster of a service that needs its {@link ServiceHost}. */
+  public static <S extends Executable & Recoverable> Builder<S> hosting(
+      int replicas, int faults, Function<ServiceHost, S> service) {
     return new Builder<>(replicas, faults, service);
   }
 
@@ -142,18 +202,22 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
 
     private final int replicas;
     private final int faults;
-    private final Supplier<S> service;
+    private final Function<ServiceHost, S> service;
+    private final Map<String, String> parameters = new HashMap<>();
+    private final Set<ServiceCheck> checks = EnumSet.noneOf(ServiceCheck.class);
+    private TestClock clock;
+    private Path disk;
     private View.Mode mode = View.Mode.BYZANTINE;
     private Limits limits = Limits.defaults(View.RequestAuthentication.VOUCHED);
     private ReplicaConfig.Timing timing = ReplicaConfig.Timing.defaults();
     private long checkpointPeriod = DEFAULT_CHECKPOINT_PERIOD;
-    private ReplicaConfig.Budgets budgets = ReplicaConfig.Budgets.withoutStorage();
+    private ReplicaConfig.Budgets budgets;
     private boolean tls = true;
     private boolean managed;
     private Replier replier;
     private RequestVerifier requestVerifier;
 
-    private Builder(int replicas, int faults, Supplier<S> service) {
+    private Builder(int replicas, int faults, Function<ServiceHost, S> service) {
       this.replicas = replicas;
       this.faults = faults;
       this.service = service;
@@ -223,6 +287,44 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
       return this;
     }
 
+    /** Gives the service a parameter; see {@link ServiceHost#parameters}. */
+    public Builder<S> parameter(String key, String value) {
+      parameters.put(key, value);
+      return this;
+    }
+
+    /** Replicas and clients take the time from this clock. Timeouts still run in real time. */
+    public Builder<S> clock(TestClock testClock) {
+      clock = testClock;
+      return this;
+    }
+
+    /**
+     * Replicas keep durable logs and checkpoints in new subfolders of this folder, so that even all
+     * of them can be killed and restarted. The folder is the caller's to delete.
+     */
+    public Builder<S> onDisk(Path folder) {
+      disk = folder;
+      return this;
+    }
+
+    /**
+     * Runs all {@link ServiceCheck}s around each command. {@link LocalCluster#verify} and {@link
+     * LocalCluster#close} then throw an {@link AssertionError} for the first command that failed
+     * one. The checks take snapshots and make more service objects: keep the state small.
+     */
+    public Builder<S> checked() {
+      checks.addAll(EnumSet.allOf(ServiceCheck.class));
+      return this;
+    }
+
+    /** As {@link #checked}, without some checks. */
+    public Builder<S> checkedExcept(ServiceCheck... omitted) {
+      checked();
+      List.of(omitted).forEach(checks::remove);
+      return this;
+    }
+
     /** Starts all replicas. */
     public LocalCluster<S> start() {
       return new LocalCluster<>(this);
@@ -284,7 +386,10 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
   /** Another proxy with other settings. */
   public ServiceProxy newClient(ClientSettings clientSettings) {
     ServiceProxy proxy =
-        ServiceProxy.builder(config, newCredentials()).settings(clientSettings).build();
+        ServiceProxy.builder(config, newCredentials())
+            .settings(clientSettings)
+            .clock(clock)
+            .build();
     proxies.add(proxy);
     return proxy;
   }
@@ -304,12 +409,18 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     return replicas.get(replica);
   }
 
-  /** Stops a replica. It forgets everything, as if its machine had been lost. */
+  /** Stops a replica. Without a disk it forgets everything, as if its machine had been lost. */
   public void kill(int replica) {
     ServiceReplica victim = replicas.set(replica, null);
     if (victim != null) {
       victim.close();
     }
+  }
+
+  /** Stops a replica and deletes its files, as if its disk had been lost. */
+  public void wipe(int replica) {
+    kill(replica);
+    dataOf(replica).filter(Files::exists).ifPresent(FileTrees::delete);
   }
 
   /** Starts a killed replica again, with a new service. */
@@ -325,6 +436,19 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     replicas.set(replica, start(replica, interceptor, true));
   }
 
+  /**
+   * Throws an {@link AssertionError} if a command has failed a check so far.
+   *
+   * @throws IllegalStateException if the cluster is not {@linkplain Builder#checked checked}
+   */
+  public void verify() {
+    if (settings.checks.isEmpty()) {
+      throw new IllegalStateException("nothing is checked; call checked() on the builder");
+    }
+    findings.verify();
+  }
+
+  /** Stops everything. Then throws as {@link #verify} does, unless that has thrown before. */
   @Override
   public void close() {
     proxies.forEach(ServiceProxy::close);
@@ -333,5 +457,6 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
         replica.close();
       }
     }
+    findings.verifyUnlessReported();
   }
 }

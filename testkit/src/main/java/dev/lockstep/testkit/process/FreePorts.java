@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * Ports that a cluster may keep for its whole life. They are taken from below the range from which
@@ -35,6 +36,17 @@ public final class FreePorts {
           "no " + count + " free ports were found between " + FIRST + " and " + LAST);
     }
     return free;
+  }
+
+  /** Finds so many in a row, as a replica's base port needs, and returns the first. */
+  public static int findConsecutive(int count) throws IOException {
+    for (int i = 0; i < ATTEMPTS; i++) {
+      int first = find(1).get(0);
+      if (IntStream.range(first, first + count).allMatch(FreePorts::isFree)) {
+        return first;
+      }
+    }
+    throw new IOException("no " + count + " consecutive free ports were found");
   }
 
   private static boolean isFree(int port) {

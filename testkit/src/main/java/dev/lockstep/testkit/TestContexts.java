@@ -1,0 +1,73 @@
+package dev.lockstep.testkit;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.MessageContext.BatchContext;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Makes the contexts with which a test calls a service directly. They follow one another as in a
+ * group: instances count up, time increases, and each command has random numbers of its own, the
+ * same in every run. Not thread-safe.
+ */
+@NullMarked
+public final class TestContexts {
+  /** The caller where none is named. */
+  public static final UUID CLIENT = new UUID(0, 1);
+
+  private static final long SESSION = 1;
+
+  private final InstantSource clock;
+  private final SplittableRandom seeds = new SplittableRandom(0);
+  private BatchContext last = new BatchContext(0, 0, 0, 0, 0);
+  private long sequence;
+
+  /** With a {@link TestClock} that nobody advances. */
+  public TestContexts() {
+    this(new TestClock());
+  }
+
+  /** Takes the group's time from this clock. */
+  public TestContexts(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /** The next ordered command of {@link #CLIENT}. */
+  public MessageContext ordered() {
+    return ordered(CLIENT);
+  }
+
+  /** The next ordered command, in a batch of its own. */
+  public MessageContext ordered(UUID client) {
+    return batch(List.of(client)).get(0);
+  }
+
+  /** The next batch, with one command of each of these clients. */
+  public List<MessageContext> batch(List<UUID> clients) {
+    long now = ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
+    last =
+        new BatchContext(
+            last.instance() + 1, 0, 0, Math.max(now, last.timestampMicros() + 1), seeds.nextLong());
+    List<MessageContext> contexts = new ArrayList<>();
+    for (UUID client : clients) {
+      contexts.add(new MessageContext(last, client, SESSION, ++sequence, contexts.size()));
+    }
+    return contexts;
+  }
+
+  /** A read of {@link #CLIENT}. */
+  public MessageContext unordered() {
+    return unordered(CLIENT);
+  }
+
+  /** A read. As in a group, it has the time of the last batch, and not that of the clock. */
+  public MessageContext unordered(UUID client) {
+    return new MessageContext(last, client, 0, 0, -1);
+  }
+}

@@ -1,0 +1,73 @@
+package dev.lockstep.testkit;
+
+import dev.lockstep.api.ServiceHost;
+import dev.lockstep.protocol.bytes.Digest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A host for a service that a test calls directly. Its folder is a temporary one, created when the
+ * service asks for it and deleted by {@link #close}.
+ */
+@NullMarked
+public final class TestHost implements ServiceHost, AutoCloseable {
+  private final byte[] cluster;
+  private final int replica;
+  private final SortedMap<String, String> parameters = new TreeMap<>();
+  private @Nullable Path directory;
+
+  /** Replica 0 of a cluster whose digest is all zeros. */
+  public TestHost(Map<String, String> parameters) {
+    this(new byte[Digest.BYTES], 0, parameters);
+  }
+
+  /** A replica of the cluster with this digest. */
+  public TestHost(byte[] cluster, int replica, Map<String, String> parameters) {
+    this.cluster = cluster.clone();
+    this.replica = replica;
+    this.parameters.putAll(parameters);
+  }
+
+  @Override
+  public byte[] cluster() {
+    return cluster.clone();
+  }
+
+  @Override
+  public SortedMap<String, String> parameters() {
+    return Collections.unmodifiableSortedMap(parameters);
+  }
+
+  @Override
+  public synchronized Path directory() {
+    if (directory == null) {
+      try {
+        directory = Files.createTempDirectory("lockstep-test-host-");
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return directory;
+  }
+
+  @Override
+  public int replica() {
+    return replica;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (directory != null) {
+      FileTrees.delete(directory);
+      directory = null;
+    }
+  }
+}
