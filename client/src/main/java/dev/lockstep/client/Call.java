@@ -1,12 +1,12 @@
 package dev.lockstep.client;
 
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
-import dev.lockstep.api.ServiceException;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientResult;
 import dev.lockstep.protocol.client.Invocation;
@@ -106,7 +106,7 @@ final class Call extends Invocation {
     boolean executed = status == ClientResult.Status.EXECUTED;
     // A replier may have made a reply of the failure.
     if (executed && thrownClass != null && result.length == 0 && session.reportsExceptions()) {
-      fail(new ServiceException(thrownClass));
+      fail(new CommandThrewException(thrownClass));
     } else if (executed) {
       future.complete(result);
       if (listener != null) {

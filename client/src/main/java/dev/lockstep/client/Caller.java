@@ -46,7 +46,7 @@ public abstract sealed class Caller implements Invoker
 
   /**
    * The same session, where a call whose command threw fails with a {@link
-   * dev.lockstep.api.ServiceException} instead of returning an empty reply.
+   * dev.lockstep.api.CommandThrewException} instead of returning an empty reply.
    *
    * <p>It takes f+1 replicas to report an exception, so faulty ones can neither invent nor hide
    * one. A replica of release 1e4b0723 reports none, nor does one that got the reply from a

@@ -1,7 +1,7 @@
 package dev.lockstep.client;
 
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
-import dev.lockstep.api.ServiceException;
 import dev.lockstep.network.NetworkCounters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -74,7 +74,7 @@ final class ProxyMetrics {
   private static String outcome(@Nullable Throwable failure) {
     if (failure == null) {
       return "success";
-    } else if (failure instanceof ServiceException) {
+    } else if (failure instanceof CommandThrewException) {
       return "threw";
     }
     return failure instanceof InvocationException known ? lower(known.outcome()) : "cancelled";

@@ -4,9 +4,9 @@ import static dev.lockstep.testkit.Scripted.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.MessageContext;
-import dev.lockstep.api.ServiceException;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.client.Caller;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class ReportedExceptionsTest {
     assertThatThrownBy(() -> caller.invokeOrdered(bytes("throw")))
         .hasMessageNotContaining("secret")
         .isInstanceOfSatisfying(
-            ServiceException.class,
+            CommandThrewException.class,
             e -> {
               assertThat(e.outcome()).isEqualTo(InvocationException.Outcome.EXECUTED);
               assertThat(e.thrownClass()).isEqualTo("java.lang.IllegalStateException");
@@ -80,7 +80,7 @@ class ReportedExceptionsTest {
     }
     for (int i = 0; i < calls.size(); i++) {
       byte[] outcome =
-          calls.get(i).exceptionally(e -> bytes(((ServiceException) e).thrownClass())).join();
+          calls.get(i).exceptionally(e -> bytes(((CommandThrewException) e).thrownClass())).join();
       assertThat(outcome).asString().as("call " + i).isEqualTo(expected.get(i % 4));
     }
   }
@@ -95,7 +95,7 @@ class ReportedExceptionsTest {
             .start()) {
       Caller caller = batched.client().reportingExceptions();
       assertThatThrownBy(() -> caller.invokeOrdered(bytes("throw")))
-          .isInstanceOf(ServiceException.class);
+          .isInstanceOf(CommandThrewException.class);
       assertThat(caller.invokeOrdered(bytes("nothing"))).isEmpty();
       assertThat(caller.invokeOrdered(bytes("divide"))).asString().isEqualTo("sorry");
     }

@@ -8,12 +8,12 @@ import org.jspecify.annotations.NullMarked;
  * exception; others get an empty reply.
  */
 @NullMarked
-public class ServiceException extends InvocationException {
+public class CommandThrewException extends InvocationException {
   private static final long serialVersionUID = 1L;
 
   private final String thrownClass;
 
-  public ServiceException(String thrownClass) {
+  public CommandThrewException(String thrownClass) {
     super(
         Outcome.EXECUTED,
         "the service threw " + thrownClass + "; the replicas' logs have the stack trace");
