@@ -31,6 +31,7 @@
     <module>histories</module>
     <module>simulator</module>
     <module>tools/launch</module>
+    <module>tools/report</module>
     <module>testkit</module>
     <module>benchmarks</module>
     <module>tools/commands</module>
@@ -189,6 +190,11 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-launch</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-report</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -28,6 +28,11 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-sql-cli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-report</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -3,6 +3,7 @@ package dev.lockstep.benchmarks;
 import dev.lockstep.config.Durability;
 import dev.lockstep.network.Transports;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.report.ProcessUsage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -108,7 +109,7 @@ public record BenchResult(
   public Map<String, Long> residentMegabytes() {
     Map<String, Long> resident = new TreeMap<>();
     if (options.group().oneProcess()) {
-      resident.put("all", Usage.residentBytes(ProcessHandle.current()) / MEGABYTE);
+      resident.put("all", ProcessUsage.residentBytes(ProcessHandle.current()) / MEGABYTE);
     } else {
       end.forEach(
           each -> resident.put("replica-" + each.replica(), each.residentBytes() / MEGABYTE));

@@ -1,6 +1,7 @@
 package dev.lockstep.benchmarks;
 
 import dev.lockstep.api.Service;
+import dev.lockstep.report.ProcessUsage;
 import dev.lockstep.services.echo.EchoService;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ public final class Benchmark {
 
   private static Moment moment(BenchCluster cluster) throws IOException {
     List<BenchCluster.Sample> replicas = cluster.sample();
-    return new Moment(System.nanoTime(), Usage.cpuNanos(ProcessHandle.current()), replicas);
+    return new Moment(System.nanoTime(), ProcessUsage.cpuNanos(ProcessHandle.current()), replicas);
   }
 
   /** Lets time pass until all processes are warm, and returns how many seconds it took. */

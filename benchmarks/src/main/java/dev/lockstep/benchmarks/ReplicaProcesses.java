@@ -5,6 +5,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.report.ProcessUsage;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.process.ReplicaHandle;
 import java.io.IOException;
@@ -88,7 +89,7 @@ public final class ReplicaProcesses implements BenchCluster {
         samples.add(
             new Sample(
                 id,
-                ProcessHandle.of(replica.pid()).map(Usage::cpuNanos).orElse(0L),
+                ProcessHandle.of(replica.pid()).map(ProcessUsage::cpuNanos).orElse(0L),
                 replica.residentBytes().orElse(0L),
                 (long) replica.metric("lockstep_delivered_instances_total", ""),
                 (long) replica.metric("lockstep_delivered_requests_total", ""),

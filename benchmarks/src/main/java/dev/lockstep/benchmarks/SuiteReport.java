@@ -4,6 +4,7 @@ import dev.lockstep.benchmarks.BenchOptions.Connections;
 import dev.lockstep.benchmarks.BenchOptions.Group;
 import dev.lockstep.benchmarks.BenchOptions.Load;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.report.LinePlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,71 +1,28 @@
 package dev.lockstep.benchmarks;
 
-import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
+import dev.lockstep.report.ProcessUsage;
 
-/** What processes use. */
+/**
+ * What processes use.
+ *
+ * @deprecated use {@link ProcessUsage}
+ */
+@Deprecated
 public final class Usage {
-  /** The unit of times in /proc, on all machines in use. */
-  private static final long TICK_NANOS = 10_000_000;
-
-  /** Where a thread's stat has its time, counted after its name; the system's time is next. */
-  private static final int USER_TICKS = 11;
-
   private Usage() {}
 
-  /** CPU time of all threads of a process since its start, the system's time for it included. */
+  /** See {@link ProcessUsage#cpuNanos}. */
   public static long cpuNanos(ProcessHandle process) {
-    return process.info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+    return ProcessUsage.cpuNanos(process);
   }
 
-  /**
-   * CPU time that the compilers of a Java virtual machine have taken; 0 where the system does not
-   * say.
-   */
+  /** See {@link ProcessUsage#compilerNanos}. */
   public static long compilerNanos(ProcessHandle process) {
-    Path threads = Path.of("/proc", Long.toString(process.pid()), "task");
-    long ticks = 0;
-    try (DirectoryStream<Path> each = Files.newDirectoryStream(threads)) {
-      for (Path thread : each) {
-        ticks += compilerTicks(thread);
-      }
-    } catch (IOException | DirectoryIteratorException e) {
-      // No /proc here, or the process is gone.
-      return 0;
-    }
-    return ticks * TICK_NANOS;
+    return ProcessUsage.compilerNanos(process);
   }
 
-  private static long compilerTicks(Path thread) {
-    String stat;
-    try {
-      stat = Files.readString(thread.resolve("stat"));
-    } catch (IOException e) {
-      return 0; // it has just ended
-    }
-    int name = stat.indexOf('(') + 1;
-    if (!stat.startsWith("C1 Comp", name) && !stat.startsWith("C2 Comp", name)) {
-      return 0;
-    }
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[USER_TICKS + 1]);
-  }
-
-  /** Memory of a process that is really there; 0 where the system does not say. */
+  /** See {@link ProcessUsage#residentBytes}. */
   public static long residentBytes(ProcessHandle process) {
-    try (var lines = Files.lines(Path.of("/proc", Long.toString(process.pid()), "status"))) {
-      return lines
-          .filter(line -> line.startsWith("VmRSS:"))
-          .map(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-          .findFirst()
-          .orElse(0L);
-    } catch (IOException e) {
-      // No /proc here.
-      return 0;
-    }
+    return ProcessUsage.residentBytes(process);
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.benchmarks;
 
+import dev.lockstep.report.ProcessUsage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -34,8 +35,8 @@ public final class Warmth {
   /** Looks at them again, once a second; returns whether they are warm. */
   public boolean look(List<ProcessHandle> processes) {
     return look(
-        processes.stream().mapToLong(Usage::compilerNanos).sum(),
-        processes.stream().mapToLong(Usage::cpuNanos).sum());
+        processes.stream().mapToLong(ProcessUsage::compilerNanos).sum(),
+        processes.stream().mapToLong(ProcessUsage::cpuNanos).sum());
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.lockstep.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.report.ProcessUsage;
 import org.junit.jupiter.api.Test;
 
 class WarmthTest {
@@ -22,8 +23,8 @@ class WarmthTest {
   @Test
   void compilersAreSeenInTheirProcess() {
     ProcessHandle self = ProcessHandle.current();
-    long compilers = Usage.compilerNanos(self);
-    assertThat(compilers).isBetween(0L, Usage.cpuNanos(self));
+    long compilers = ProcessUsage.compilerNanos(self);
+    assertThat(compilers).isBetween(0L, ProcessUsage.cpuNanos(self));
     if (System.getProperty("os.name").equals("Linux")) {
       assertThat(compilers).isPositive();
     }

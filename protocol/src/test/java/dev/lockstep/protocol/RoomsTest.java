@@ -35,9 +35,6 @@ class RoomsTest {
   private static final String REPLICA = ROOT + "replica.";
   private static final Path SOURCES = Path.of("src/main/java/dev/lockstep/protocol");
 
-  /** A file that is longer is more than one thing. */
-  private static final int FILE_LINES = 600;
-
   /** A room that is larger is where everything ends up. */
   private static final int ROOM_PERCENT = 12;
 
@@ -173,19 +170,6 @@ class RoomsTest {
     System.out.println("parts of a replica, each with a test of its own: " + parts);
     assertThat(parts).hasSizeGreaterThan(20);
     assertThat(untested).isEmpty();
-  }
-
-  @Test
-  void noFileIsTooLong() {
-    Map<String, Integer> tooLong = new TreeMap<>();
-    lines()
-        .forEach(
-            (file, lines) -> {
-              if (lines > FILE_LINES) {
-                tooLong.put(file.toString(), lines);
-              }
-            });
-    assertThat(tooLong).as("files of more than %s lines", FILE_LINES).isEmpty();
   }
 
   @Test

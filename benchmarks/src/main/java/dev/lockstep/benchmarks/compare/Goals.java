@@ -1,5 +1,6 @@
 package dev.lockstep.benchmarks.compare;
 
+import dev.lockstep.report.Spread;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

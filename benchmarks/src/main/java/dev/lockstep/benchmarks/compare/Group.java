@@ -1,7 +1,7 @@
 package dev.lockstep.benchmarks.compare;
 
 import dev.lockstep.benchmarks.Caller;
-import dev.lockstep.benchmarks.Usage;
+import dev.lockstep.report.ProcessUsage;
 import java.io.IOException;
 import java.util.List;
 
@@ -16,8 +16,8 @@ interface Group extends AutoCloseable {
   record Use(long cpuNanos, long residentBytes) {
     static Use of(List<ProcessHandle> replicas) {
       return new Use(
-          replicas.stream().mapToLong(Usage::cpuNanos).sum(),
-          replicas.stream().mapToLong(Usage::residentBytes).max().orElse(0));
+          replicas.stream().mapToLong(ProcessUsage::cpuNanos).sum(),
+          replicas.stream().mapToLong(ProcessUsage::residentBytes).max().orElse(0));
     }
   }
 

@@ -3,8 +3,8 @@ package dev.lockstep.benchmarks.compare;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.benchmarks.ClosedLoop;
 import dev.lockstep.benchmarks.Meter;
-import dev.lockstep.benchmarks.Usage;
 import dev.lockstep.benchmarks.Warmth;
+import dev.lockstep.report.ProcessUsage;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
@@ -251,7 +251,7 @@ final class LoadMain {
     settle(warmth, settlingSeconds);
     long failedBefore = failures(meter);
     Group.Use before = group.use();
-    long ownBefore = Usage.cpuNanos(ProcessHandle.current());
+    long ownBefore = ProcessUsage.cpuNanos(ProcessHandle.current());
     meter.take();
     long begin = System.nanoTime();
     TimeUnit.SECONDS.sleep(seconds);
@@ -261,7 +261,7 @@ final class LoadMain {
       latencies.add(meter.take());
     }
     double passed = (System.nanoTime() - begin) / 1e9;
-    long own = Usage.cpuNanos(ProcessHandle.current()) - ownBefore;
+    long own = ProcessUsage.cpuNanos(ProcessHandle.current()) - ownBefore;
     Group.Use after = group.use();
     long failed = failures(meter) - failedBefore;
     long operations = latencies.getTotalCount();

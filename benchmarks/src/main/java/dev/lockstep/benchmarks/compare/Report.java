@@ -2,8 +2,9 @@ package dev.lockstep.benchmarks.compare;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import dev.lockstep.benchmarks.Axis;
-import dev.lockstep.benchmarks.LinePlot;
+import dev.lockstep.report.Axis;
+import dev.lockstep.report.LinePlot;
+import dev.lockstep.report.Spread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

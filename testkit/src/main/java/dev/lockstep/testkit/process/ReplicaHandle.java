@@ -2,6 +2,7 @@ package dev.lockstep.testkit.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.lockstep.report.ProcessUsage;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -221,7 +222,7 @@ public final class ReplicaHandle {
 
   /** What its process has had of the processors so far; nothing if the system does not say. */
   public synchronized Duration processorTime() {
-    return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO);
+    return Duration.ofNanos(ProcessUsage.cpuNanos(process.toHandle()));
   }
 
   /** The last lines of its log. */

@@ -1,5 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.benchmarks.scenario.Demo;
+import dev.lockstep.benchmarks.scenario.ScenarioException;
+import dev.lockstep.report.ThroughputChart;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,7 +64,7 @@ final class DemoCommand implements Callable<Integer> {
     Demo.Result result;
     try {
       result = demo.run();
-    } catch (IOException | CommandFailure e) {
+    } catch (IOException | ScenarioException e) {
       throw new CommandFailure(e.getMessage() + " (the cluster's files are in " + folder + ")");
     }
     boolean well = result.problem().isEmpty();
@@ -95,7 +98,7 @@ final class DemoCommand implements Callable<Integer> {
     summary.put("seconds", Math.round(seconds * 10) / 10.0);
     summary.putAll(result.figures());
     List<Map<String, Object>> events = new ArrayList<>();
-    for (Chart.Event event : result.chart().events()) {
+    for (ThroughputChart.Event event : result.chart().events()) {
       Map<String, Object> one = new LinkedHashMap<>();
       one.put("seconds", Math.round(event.seconds() * 10) / 10.0);
       one.put("event", event.what());

@@ -14,25 +14,27 @@ public final class GroupSessions {
   /** Prints the session's progress, and hides failed dials until it is closed. */
   public static GroupSession open(ClusterDirectory directory, PrintWriter out, int timeoutSeconds)
       throws IOException, InterruptedException {
+    return new GroupSession(directory, listener(out), timeoutSeconds);
+  }
+
+  static GroupSession.Listener listener(PrintWriter out) {
     DialWarnings dialWarnings = new DialWarnings();
-    GroupSession.Listener listener =
-        new GroupSession.Listener() {
-          @Override
-          public void connecting() {
-            dialWarnings.hide();
-          }
+    return new GroupSession.Listener() {
+      @Override
+      public void connecting() {
+        dialWarnings.hide();
+      }
 
-          @Override
-          public void progress(String line) {
-            out.println(line);
-            out.flush();
-          }
+      @Override
+      public void progress(String line) {
+        out.println(line);
+        out.flush();
+      }
 
-          @Override
-          public void closed() {
-            dialWarnings.show();
-          }
-        };
-    return new GroupSession(directory, listener, timeoutSeconds);
+      @Override
+      public void closed() {
+        dialWarnings.show();
+      }
+    };
   }
 }

@@ -1,5 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.benchmarks.scenario.ScenarioException;
+import dev.lockstep.benchmarks.scenario.Timeline;
+import dev.lockstep.launch.GroupException;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -66,8 +69,14 @@ final class TimelineCommand implements Callable<Integer> {
     PrintWriter told = json ? new PrintWriter(PrintWriter.nullWriter()) : out;
     Timeline.Result result;
     try {
-      result = new Timeline(folder.resolve("cluster"), speed, told).run();
-    } catch (IOException | CommandFailure e) {
+      result =
+          new Timeline(
+                  folder.resolve("cluster"),
+                  speed,
+                  BackgroundProcesses.printingTo(told),
+                  GroupSessions.listener(told))
+              .run();
+    } catch (IOException | ScenarioException | GroupException e) {
       throw new CommandFailure(e.getMessage() + " (the cluster's files are in " + folder + ")");
     }
     Files.writeString(svg, result.chart().svg("lockstep timeline: operations per second"));

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.benchmarks.scenario.Torture;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -5,6 +5,7 @@ import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.load.Load;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.report.ProcessUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -14,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Puts an ordering service that runs under load, and says what came of it.
@@ -98,9 +98,7 @@ record Measurement(
     Duration sum = Duration.ZERO;
     try {
       for (ProcessSpec each : FabricProcesses.of(folder)) {
-        Optional<Duration> used =
-            BackgroundProcesses.find(each).flatMap(process -> process.info().totalCpuDuration());
-        sum = sum.plus(used.orElse(Duration.ZERO));
+        sum = sum.plusNanos(BackgroundProcesses.find(each).map(ProcessUsage::cpuNanos).orElse(0L));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

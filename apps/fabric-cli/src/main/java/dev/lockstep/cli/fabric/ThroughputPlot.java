@@ -1,7 +1,7 @@
 package dev.lockstep.cli.fabric;
 
-import dev.lockstep.benchmarks.Axis;
-import dev.lockstep.benchmarks.LinePlot;
+import dev.lockstep.report.Axis;
+import dev.lockstep.report.LinePlot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

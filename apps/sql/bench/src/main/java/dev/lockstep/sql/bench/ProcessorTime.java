@@ -1,8 +1,6 @@
 package dev.lockstep.sql.bench;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.lockstep.report.ProcessUsage;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -12,9 +10,6 @@ import java.util.stream.Stream;
  * system's. From {@code /proc}, where children that have ended are counted with their parents.
  */
 public final class ProcessorTime {
-  /** Linux counts in hundredths of a second, whatever the clock of its scheduler is. */
-  private static final double TICKS_PER_SECOND = 100;
-
   private final List<Long> processes;
   private double seconds;
 
@@ -49,27 +44,6 @@ public final class ProcessorTime {
         Stream.concat(
             Stream.of(ProcessHandle.current()),
             processes.stream().flatMap(number -> ProcessHandle.of(number).stream()));
-    return roots
-        .flatMap(root -> Stream.concat(Stream.of(root), root.descendants()))
-        .distinct()
-        .mapToDouble(ProcessorTime::seconds)
-        .sum();
-  }
-
-  private static double seconds(ProcessHandle process) {
-    try {
-      String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
-      // Behind the name, which may hold anything: state, and utime, stime, cutime, cstime as the
-      // 12th to 15th.
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-      long ticks = 0;
-      for (int i = 11; i <= 14; i++) {
-        ticks += Long.parseLong(fields[i]);
-      }
-      return ticks / TICKS_PER_SECOND;
-    } catch (IOException e) {
-      // It has ended; its parent has its time now.
-      return 0;
-    }
+    return ProcessUsage.treeCpuNanos(roots.toList()) / 1e9;
   }
 }

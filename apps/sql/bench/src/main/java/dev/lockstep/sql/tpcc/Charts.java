@@ -1,6 +1,6 @@
 package dev.lockstep.sql.tpcc;
 
-import dev.lockstep.sql.bench.BarChart;
+import dev.lockstep.report.BarChart;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 

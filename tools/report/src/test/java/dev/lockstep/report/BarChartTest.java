@@ -1,4 +1,4 @@
-package dev.lockstep.sql.bench;
+package dev.lockstep.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,8 +1,9 @@
-package dev.lockstep.cli;
+package dev.lockstep.report;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Throughput over time with marked events, for the terminal and as an SVG.
@@ -11,7 +12,8 @@ import java.util.Locale;
  * @param pieceSeconds how long a piece is
  * @param events ascending by time
  */
-record Chart(double[] rates, double pieceSeconds, List<Event> events) {
+@NullMarked
+public record ThroughputChart(double[] rates, double pieceSeconds, List<Event> events) {
   private static final int ROWS = 8;
   private static final String BLOCKS = " ▁▂▃▄▅▆▇█";
   private static final int LABEL = 8;
@@ -28,7 +30,7 @@ record Chart(double[] rates, double pieceSeconds, List<Event> events) {
    *
    * @param seconds since the first piece began
    */
-  record Event(double seconds, String what) {
+  public record Event(double seconds, String what) {
     String mark(int index) {
       return String.valueOf((char) ('A' + index));
     }
@@ -44,7 +46,7 @@ record Chart(double[] rates, double pieceSeconds, List<Event> events) {
    * @param columns at most; as many pieces as needed are shown as one
    * @param unicode false if the terminal knows nothing but ASCII
    */
-  String text(int columns, boolean unicode) {
+  public String text(int columns, boolean unicode) {
     int room = Math.max(10, columns - LABEL - 1);
     int merged = Math.max(1, (rates.length + room - 1) / room);
     double[] shown = new double[(rates.length + merged - 1) / merged];
@@ -89,83 +91,38 @@ record Chart(double[] rates, double pieceSeconds, List<Event> events) {
   }
 
   /** The same as an SVG document. */
-  String svg(String title) {
+  public String svg(String title) {
     double top = highest();
     double total = rates.length * pieceSeconds;
-    StringBuilder svg = new StringBuilder();
-    svg.append(
-        String.format(
-            Locale.ROOT,
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\""
-                + " font-family=\"sans-serif\" font-size=\"12\">%n"
-                + "<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>%n"
-                + "<text x=\"%d\" y=\"18\" font-size=\"14\">%s</text>%n",
-            WIDTH,
-            HEIGHT + 18 * events.size(),
-            LEFT,
-            escape(title)));
+    Svg svg = new Svg(WIDTH, HEIGHT + 18 * events.size());
+    svg.text(LEFT, 18, "start", Svg.BLACK, 14, title);
     for (int i = 0; i <= 4; i++) {
       double rate = top * i / 4;
       double y = y(rate, top);
-      svg.append(
-          String.format(
-              Locale.ROOT,
-              "<line x1=\"%d\" y1=\"%.1f\" x2=\"%d\" y2=\"%.1f\" stroke=\"#ddd\"/>%n"
-                  + "<text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>%n",
-              LEFT,
-              y,
-              WIDTH - RIGHT,
-              y,
-              LEFT - 6,
-              y + 4,
-              number(rate)));
+      svg.line(LEFT, y, WIDTH - RIGHT, y, "#dddddd", false);
+      svg.text(LEFT - 6, y + 4, "end", Svg.BLACK, 12, number(rate));
     }
-    for (int second = 0; second <= total; second += 5) {
-      svg.append(
-          String.format(
-              Locale.ROOT,
-              "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%d s</text>%n",
-              x(second, total),
-              HEIGHT - BOTTOM + 18,
-              second));
+    // At most 20 labels, so that they do not overlap in a long run.
+    int step = 5 * Math.max(1, (int) Math.ceil(total / 100));
+    for (int second = 0; second <= total; second += step) {
+      svg.text(x(second, total), HEIGHT - BOTTOM + 18, "middle", Svg.BLACK, 12, second + " s");
     }
-    svg.append("<path fill=\"#4a7ebb\" fill-opacity=\"0.35\" stroke=\"#2b5797\" d=\"");
-    svg.append(String.format(Locale.ROOT, "M%.1f,%.1f", x(0, total), y(0, top)));
+    StringBuilder steps = new StringBuilder(Svg.format("M%.1f,%.1f", x(0, total), y(0, top)));
     for (int i = 0; i < rates.length; i++) {
-      svg.append(
-          String.format(
-              Locale.ROOT,
-              " L%.1f,%.1f L%.1f,%.1f",
-              x(i * pieceSeconds, total),
-              y(rates[i], top),
-              x((i + 1) * pieceSeconds, total),
-              y(rates[i], top)));
+      double y = y(rates[i], top);
+      steps.append(Svg.format(" L%.1f,%.1f", x(i * pieceSeconds, total), y));
+      steps.append(Svg.format(" L%.1f,%.1f", x((i + 1) * pieceSeconds, total), y));
     }
-    svg.append(String.format(Locale.ROOT, " L%.1f,%.1f Z\"/>%n", x(total, total), y(0, top)));
+    svg.area(steps + Svg.format(" L%.1f,%.1f", x(total, total), y(0, top)), Svg.color(0));
     for (int i = 0; i < events.size(); i++) {
       Event event = events.get(i);
       double x = x(event.seconds, total);
-      svg.append(
-          String.format(
-              Locale.ROOT,
-              "<line x1=\"%.1f\" y1=\"%d\" x2=\"%.1f\" y2=\"%d\" stroke=\"#c0392b\""
-                  + " stroke-dasharray=\"4 3\"/>%n"
-                  + "<text x=\"%.1f\" y=\"%d\" fill=\"#c0392b\" text-anchor=\"middle\">%s</text>%n"
-                  + "<text x=\"%d\" y=\"%d\">%s   %.1f s   %s</text>%n",
-              x,
-              TOP,
-              x,
-              HEIGHT - BOTTOM,
-              x,
-              HEIGHT - BOTTOM + 36,
-              event.mark(i),
-              LEFT,
-              HEIGHT - BOTTOM + 66 + 18 * i,
-              event.mark(i),
-              event.seconds,
-              escape(event.what)));
+      svg.line(x, TOP, x, HEIGHT - BOTTOM, Svg.color(1), true);
+      svg.text(x, HEIGHT - BOTTOM + 36, "middle", Svg.color(1), 12, event.mark(i));
+      String caption = Svg.format("%s   %.1f s   %s", event.mark(i), event.seconds, event.what);
+      svg.text(LEFT, HEIGHT - BOTTOM + 66 + 18 * i, "start", Svg.BLACK, 12, caption);
     }
-    return svg.append("</svg>\n").toString();
+    return svg.toString();
   }
 
   private static double x(double seconds, double total) {
@@ -174,9 +131,5 @@ record Chart(double[] rates, double pieceSeconds, List<Event> events) {
 
   private static double y(double rate, double top) {
     return HEIGHT - BOTTOM - (HEIGHT - BOTTOM - TOP) * rate / top;
-  }
-
-  private static String escape(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 }

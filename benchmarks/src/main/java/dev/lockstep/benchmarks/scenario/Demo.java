@@ -1,7 +1,8 @@
-package dev.lockstep.cli;
+package dev.lockstep.benchmarks.scenario;
 
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Durability;
+import dev.lockstep.report.ThroughputChart;
 import dev.lockstep.services.map.MapListService;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.process.ReplicaHandle;
@@ -18,12 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The demonstration: four replica processes and thirty clients on this machine, and one misfortune
  * after the other.
  */
-final class Demo {
+@NullMarked
+public final class Demo {
   private static final int REPLICAS = 4;
   private static final int CLIENTS = 30;
   private static final double PIECE_SECONDS = 0.5;
@@ -34,7 +37,7 @@ final class Demo {
   private static final long GAP_MILLIS_MAX = 5_000;
 
   /** Where the story is told. */
-  interface Narrator {
+  public interface Narrator {
     void say(String text);
 
     /** Now and then while the load runs. */
@@ -46,25 +49,31 @@ final class Demo {
    *
    * @param problem what a check found; empty if all is well
    */
-  record Result(Optional<String> problem, Chart chart, Map<String, Object> figures) {}
+  public record Result(
+      Optional<String> problem, ThroughputChart chart, Map<String, Object> figures) {}
 
   private final Path folder;
   private final Narrator narrator;
-  private final List<Chart.Event> events = new ArrayList<>();
+  private final List<ThroughputChart.Event> events = new ArrayList<>();
   private final Map<String, Object> figures = new LinkedHashMap<>();
-  private MapWorkload load;
-  private Completions completions;
+  private Completions completions = new Completions();
   private long began;
 
+  /** The longest time without a reply after the leader was killed, in milliseconds. */
+  private long gap;
+
   /**
+   * A demonstration that has not started.
+   *
    * @param folder for the cluster's files; empty or not there yet
    */
-  Demo(Path folder, Narrator narrator) {
+  public Demo(Path folder, Narrator narrator) {
     this.folder = folder;
     this.narrator = narrator;
   }
 
-  Result run() throws IOException, InterruptedException {
+  /** Plays it, and stops all processes afterwards. */
+  public Result run() throws IOException, InterruptedException {
     narrator.say(
         "Starting four replicas as processes of their own, linked by TLS. Together they are one map"
             + " of lists, and stay correct while any one of them fails in any way.");
@@ -76,20 +85,22 @@ final class Demo {
                 "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-DLOCKSTEP_LOG=INFO")
             .start()) {
       List<ServiceProxy> proxies = Stream.generate(cluster::newClient).limit(CLIENTS).toList();
-      load = new MapWorkload("demo", proxies);
+      MapWorkload load = new MapWorkload("demo", proxies);
       completions = load.completions();
       try (MapWorkload running = load) {
-        play(cluster);
+        play(cluster, load);
         running.stop();
         long ended = System.nanoTime();
-        Optional<String> problem = judge(cluster);
+        Optional<String> problem = judge(cluster, load);
         double[] rates = completions.rates(began, ended, PIECE_NANOS);
-        return new Result(problem, new Chart(rates, PIECE_SECONDS, List.copyOf(events)), figures);
+        return new Result(
+            problem, new ThroughputChart(rates, PIECE_SECONDS, List.copyOf(events)), figures);
       }
     }
   }
 
-  private void play(ProcessCluster cluster) throws IOException, InterruptedException {
+  private void play(ProcessCluster cluster, MapWorkload load)
+      throws IOException, InterruptedException {
     began = System.nanoTime();
     load.start();
     narrator.say(
@@ -107,7 +118,7 @@ final class Demo {
             + " led the others and was killed with SIGKILL. They wait for 0.4 s, pass on what it did"
             + " not propose, wait as long again, and elect the next leader.");
     watch(6);
-    long gap = completions.longestGapMillis(killed, System.nanoTime());
+    gap = completions.longestGapMillis(killed, System.nanoTime());
     figures.put("killed_leader", leader);
     figures.put("gap_ms", gap);
     narrator.say(
@@ -170,7 +181,7 @@ final class Demo {
     figures.put("ops_per_second_at_the_end", Math.round(rate(2)));
   }
 
-  private Optional<String> judge(ProcessCluster cluster) {
+  private Optional<String> judge(ProcessCluster cluster, MapWorkload load) {
     narrator.say(
         "The load ends. Checking what every client saw, and that nothing acknowledged is lost.");
     Optional<String> problem = load.verdict(cluster.newClient());
@@ -178,7 +189,6 @@ final class Demo {
     figures.put("operations_without_result", load.withoutResult());
     figures.put("acknowledged_appends", load.acknowledged());
     figures.put("linearizable_and_nothing_lost", problem.isEmpty());
-    long gap = (long) figures.get("gap_ms");
     if (problem.isEmpty() && gap > GAP_MILLIS_MAX) {
       problem = Optional.of("after the leader was killed, nobody was answered for " + gap + " ms");
     }
@@ -212,7 +222,7 @@ final class Demo {
     ReplicaHandle replica = cluster.replica(id);
     while (!replica.isHealthy()) {
       if (!replica.isRunning() || System.nanoTime() > deadline) {
-        throw new CommandFailure(
+        throw new ScenarioException(
             "replica " + id + " did not come back; its log:\n" + replica.logTail());
       }
       watch(PIECE_SECONDS);
@@ -233,7 +243,7 @@ final class Demo {
   }
 
   private void mark(String what) {
-    events.add(new Chart.Event(sinceBegin(), what));
+    events.add(new ThroughputChart.Event(sinceBegin(), what));
   }
 
   private double sinceBegin() {

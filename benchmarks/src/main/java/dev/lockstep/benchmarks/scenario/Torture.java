@@ -1,4 +1,4 @@
-package dev.lockstep.cli;
+package dev.lockstep.benchmarks.scenario;
 
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Durability;
@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * All replicas of a durable cluster killed at a random moment under load, again and again; after
@@ -29,9 +30,10 @@ import java.util.stream.Stream;
  * @param forms what else is done to them
  * @param seed of what is chosen at random
  */
-record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
+@NullMarked
+public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
   /** What else may happen in a round. */
-  enum Form {
+  public enum Form {
     /** One replica's disk is emptied. */
     WIPE_ONE,
     /** Some bytes are changed in the files of one replica. */
@@ -57,7 +59,7 @@ record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
    * @param acknowledged appends of the round
    * @param backMillis from the start of the processes until all replicas took part again
    */
-  record Round(
+  public record Round(
       int round,
       int operations,
       long acknowledged,
@@ -66,7 +68,7 @@ record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
       Optional<String> problem) {}
 
   /** Plays all rounds, or until one goes wrong. */
-  List<Round> run(Consumer<Round> each) throws IOException, InterruptedException {
+  public List<Round> run(Consumer<Round> each) throws IOException, InterruptedException {
     SplittableRandom random = new SplittableRandom(seed);
     List<Round> played = new ArrayList<>();
     try (ProcessCluster cluster =
@@ -134,7 +136,7 @@ record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
           cluster.awaitCaughtUp(id, PATIENCE);
         }
       } catch (IOException e) {
-        problem = Optional.of(e.getMessage());
+        problem = Optional.of(String.valueOf(e.getMessage()));
       }
       running.stop();
       if (problem.isEmpty()) {

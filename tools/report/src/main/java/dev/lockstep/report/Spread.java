@@ -1,17 +1,19 @@
-package dev.lockstep.benchmarks.compare;
+package dev.lockstep.report;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /** The median of several measurements of the same, and the ends between which they are. */
-record Spread(double median, double least, double most) {
+@NullMarked
+public record Spread(double median, double least, double most) {
 
-  /**
-   * @param values at least one
-   */
-  static Spread of(Collection<Double> values) {
+  /** Summarizes at least one value. */
+  public static Spread of(Collection<Double> values) {
     List<Double> sorted = values.stream().sorted().toList();
     int count = sorted.size();
     return new Spread(
@@ -21,7 +23,7 @@ record Spread(double median, double least, double most) {
   }
 
   /** For scripts, with four digits. */
-  Map<String, Object> toMap() {
+  public Map<String, Object> toMap() {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("median", rounded(median));
     map.put("least", rounded(least));
@@ -29,9 +31,8 @@ record Spread(double median, double least, double most) {
     return map;
   }
 
-  static double rounded(double value) {
-    return value == 0
-        ? 0
-        : new java.math.BigDecimal(value).round(new java.math.MathContext(4)).doubleValue();
+  /** Rounds to four significant digits. */
+  public static double rounded(double value) {
+    return value == 0 ? 0 : new BigDecimal(value).round(new MathContext(4)).doubleValue();
   }
 }

@@ -1,4 +1,4 @@
-package dev.lockstep.cli;
+package dev.lockstep.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,12 +8,14 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
-class ChartTest {
-  private static final Chart CHART =
-      new Chart(
+class ThroughputChartTest {
+  private static final ThroughputChart CHART =
+      new ThroughputChart(
           new double[] {800, 400, 0, 100},
           0.5,
-          List.of(new Chart.Event(0.6, "a fall"), new Chart.Event(1.6, "a <rise>")));
+          List.of(
+              new ThroughputChart.Event(0.6, "a fall"),
+              new ThroughputChart.Event(1.6, "a <rise>")));
 
   @Test
   void drawsBlocksAndMarksEvents() {
@@ -29,7 +31,7 @@ class ChartTest {
   void fitsNarrowTerminalsWithoutUnicode() {
     double[] many = new double[400];
     java.util.Arrays.fill(many, 5);
-    String text = new Chart(many, 0.5, List.of()).text(60, false);
+    String text = new ThroughputChart(many, 0.5, List.of()).text(60, false);
     assertThat(text.lines()).allMatch(line -> line.length() <= 60);
     assertThat(text).matches("\\p{ASCII}*").contains("#");
   }
