@@ -15,6 +15,8 @@
   <description>Real processes, sockets and faults</description>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The second compiler would take a quarter of a processor from the groups that are tested. -->
     <lockstep.testCompilers>-XX:TieredStopAtLevel=1</lockstep.testCompilers>
   </properties>

@@ -16,6 +16,8 @@
   <description>Programs that use JDBC, unmodified, on replicated databases</description>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <flyway.version>11.20.0</flyway.version>
     <hibernate.version>6.6.5.Final</hibernate.version>
     <hikaricp.version>7.0.2</hikaricp.version>

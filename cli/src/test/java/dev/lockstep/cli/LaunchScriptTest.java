@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,8 +38,13 @@ class LaunchScriptTest {
   }
 
   private List<String> started(String command, Map<String, String> environment) throws Exception {
+    return started(folder.resolve("lockstep"), command, environment);
+  }
+
+  private List<String> started(Path file, String command, Map<String, String> environment)
+      throws Exception {
     ProcessBuilder script =
-        new ProcessBuilder("bash", folder.resolve("lockstep").toString(), command, "two words")
+        new ProcessBuilder("bash", file.toString(), command, "two words")
             .redirectErrorStream(true);
     script.environment().put("JAVA_HOME", folder.resolve("java").toString());
     script.environment().putAll(environment);
@@ -46,6 +52,24 @@ class LaunchScriptTest {
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(said).isZero();
     return said.lines().toList();
+  }
+
+  @Test
+  void inTheArchiveItRunsTheJarBesideItAndWritesNothingThere() throws Exception {
+    Path home = folder.toRealPath().resolve("an archive");
+    Path script = Files.createDirectories(home.resolve("bin")).resolve("lockstep");
+    Files.copy(folder.resolve("lockstep"), script);
+    Path jar = Files.createFile(Files.createDirectory(home.resolve("lib")).resolve("lockstep.jar"));
+    Path link = Files.createSymbolicLink(folder.resolve("link"), script);
+    Path cache = folder.resolve("cache");
+
+    assertThat(started(link, "up", Map.of("XDG_CACHE_HOME", cache.toString())))
+        .containsAll(ProcessCluster.COMPILERS)
+        .endsWith("-jar", jar.toString(), "up", "two words");
+    assertThat(cache.resolve("lockstep")).isNotEmptyDirectory();
+    try (Stream<Path> files = Files.walk(home)) {
+      assertThat(files.filter(Files::isRegularFile)).containsExactlyInAnyOrder(script, jar);
+    }
   }
 
   @Test
