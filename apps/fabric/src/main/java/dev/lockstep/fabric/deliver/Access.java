@@ -32,5 +32,10 @@ public interface Access {
   @FunctionalInterface
   interface Permission {
     boolean isGranted();
+
+    /** Whether the chain here follows the group's. If not, the reader should go elsewhere. */
+    default boolean isCurrent() {
+      return true;
+    }
   }
 }

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Status;
+import org.hyperledger.fabric.protos.orderer.SeekInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,7 @@ final class DeliverStream implements Budget.Holder {
   // Guarded by this.
   private Ledger watched;
   private Seek seek;
+  private boolean bestEffort;
   private boolean clientDone;
   private boolean over;
 
@@ -134,6 +136,10 @@ final class DeliverStream implements Budget.Holder {
     if (!opened.permission().isGranted()) {
       return Status.FORBIDDEN;
     }
+    bestEffort = opened.seek().getErrorResponse() == SeekInfo.SeekErrorResponse.BEST_EFFORT;
+    if (!bestEffort && !opened.permission().isCurrent()) {
+      return Status.SERVICE_UNAVAILABLE;
+    }
     SeekPlan plan = SeekPlan.of(opened.seek(), ledger.height());
     if (plan.status() == Status.SUCCESS) {
       seek = new Seek(ledger, opened.permission(), plan, plan.start());
@@ -204,13 +210,17 @@ final class DeliverStream implements Budget.Holder {
       end(Status.FORBIDDEN);
       return false;
     }
+    if (!bestEffort && !seek.permission.isCurrent()) {
+      end(Status.SERVICE_UNAVAILABLE);
+      return false;
+    }
     if (seek.next >= ledger.height()) {
       if (!seek.plan.isWaiting()) {
         end(Status.NOT_FOUND);
       }
       return false;
     }
-    StoredBlock block = ledger.block(seek.next);
+    StoredBlock block = ledger.served(seek.next);
     byte[] bytes =
         seek.plan.isHeadersOnly() && !block.config() ? block.withoutData() : block.bytes();
     if (!budget.take(this, bytes.length, this::wake)) {

@@ -4,27 +4,27 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.block.BlockHeaders;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
+import org.hyperledger.fabric.protos.common.MetadataSignature;
 import org.hyperledger.fabric.protos.orderer.DeliverResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Follows the chain of one channel. One node, the source, sends whole blocks; all others send
  * headers with their signatures. A block is handed on when enough nodes have signed the same header
- * and the same metadata, and its data has the hash in the header. A source that does not send what
- * others have signed is replaced.
+ * and the same metadata, their signatures suffice for the target, and its data has the hash in the
+ * header. A source that does not send what others have signed is replaced.
  *
  * <p>What a node can make it hold is bounded: one header for each of the next {@value #WINDOW}
  * numbers, and data only for as many bytes as {@link #DATA_BYTES}, since messages are asked for one
@@ -38,9 +38,6 @@ public final class ChainFollower implements AutoCloseable {
   private static final long TICK_MILLIS = 100;
   private static final long DISAGREEMENTS_SAID = 1_000;
 
-  /** Events after which others that wait for the executor have their turn. */
-  private static final int TURN = 512;
-
   /** Before a stream is opened again, in ticks; twice as many each time. */
   private static final int RETRY_MOST_TICKS = 10;
 
@@ -52,13 +49,9 @@ public final class ChainFollower implements AutoCloseable {
   private final int quorum;
   private final Target target;
   private final Consumer<String> onFatal;
-  private final ScheduledExecutorService executor;
   private final ScheduledFuture<?> ticks;
 
-  /** What is to be done, in order, by one thread at a time. Guarded by itself. */
-  private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
-
-  private boolean running;
+  private final Mailbox mailbox;
 
   // Below: by the thread that empties the mailbox.
   private final TreeMap<Long, Slot> slots = new TreeMap<>();
@@ -70,6 +63,12 @@ public final class ChainFollower implements AutoCloseable {
   /** Since when a quorum has signed the next block and the source has not sent it; -1: not so. */
   private long certifiedSince = -1;
 
+  /** The tick at which the target is told that it still refuses the next block; -1: none. */
+  private long blockedAt = -1;
+
+  /** The block for which a change of the source was last logged. */
+  private long loggedSourceAt = -1;
+
   private long disagreements;
   private boolean over;
 
@@ -80,6 +79,14 @@ public final class ChainFollower implements AutoCloseable {
 
     /** Whether anything is wanted at all. While not, no stream is opened. */
     boolean isWanted();
+
+    /** Why the signatures of a quorum are not yet enough for the next block; null if they are. */
+    default String refusalOrNull(CertifiedBlock block) {
+      return null;
+    }
+
+    /** The next block has been refused for some time. Called once for it; following goes on. */
+    default void onBlocked(String reason) {}
 
     /**
      * The next block.
@@ -133,7 +140,7 @@ public final class ChainFollower implements AutoCloseable {
     this.channel = channel;
     this.quorum = quorum;
     this.target = target;
-    this.executor = executor;
+    mailbox = new Mailbox(executor, this::onFailure);
     this.onFatal = onFatal;
     Map<Integer, NodeIdentity> byNode = new HashMap<>();
     identities.forEach(identity -> byNode.put(identity.node(), identity));
@@ -145,42 +152,12 @@ public final class ChainFollower implements AutoCloseable {
   }
 
   private void post(Runnable event) {
-    synchronized (mailbox) {
-      mailbox.add(event);
-      if (running) {
-        return;
-      }
-      running = true;
-    }
-    workSoon();
+    mailbox.post(event);
   }
 
-  private void workSoon() {
-    try {
-      executor.execute(this::work);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("channel {}: followed no more", channel);
-    }
-  }
-
-  private void work() {
-    for (int i = 0; i < TURN; i++) {
-      Runnable event;
-      synchronized (mailbox) {
-        event = mailbox.poll();
-        if (event == null) {
-          running = false;
-          return;
-        }
-      }
-      try {
-        event.run();
-      } catch (RuntimeException e) {
-        LOG.error("channel {}: cannot go on following", channel, e);
-        end("channel " + channel + " cannot be followed: " + e);
-      }
-    }
-    workSoon();
+  private void onFailure(RuntimeException e) {
+    LOG.error("channel {}: cannot go on following", channel, e);
+    end("channel " + channel + " cannot be followed: " + e);
   }
 
   // ---- streams ------------------------------------------------------------------------------
@@ -218,6 +195,7 @@ public final class ChainFollower implements AutoCloseable {
     slots.headMap(wanted).values().forEach(slot -> heldBytes -= slot.dataBytes);
     slots.headMap(wanted).clear();
     next = wanted;
+    blockedAt = -1;
     certifiedSince = -1;
   }
 
@@ -285,12 +263,15 @@ public final class ChainFollower implements AutoCloseable {
       int candidate = (source + i) % nodes.size();
       Node node = nodes.get(candidate);
       if (node.stream != null) {
-        LOG.info(
-            "channel {}: node {} is the source instead of node {}: {}",
-            channel,
-            node.source.node(),
-            nodes.get(source).source.node(),
-            reason);
+        Level level = loggedSourceAt == next ? Level.DEBUG : Level.INFO;
+        loggedSourceAt = next;
+        LOG.atLevel(level)
+            .log(
+                "channel {}: node {} is the source instead of node {}: {}",
+                channel,
+                node.source.node(),
+                nodes.get(source).source.node(),
+                reason);
         cancel(nodes.get(source));
         pause(nodes.get(source));
         source = candidate;
@@ -374,17 +355,29 @@ public final class ChainFollower implements AutoCloseable {
         break;
       }
       certifiedSince = -1;
+      List<MetadataSignature> signatures = agreed.stream().map(SignedHeader::signature).toList();
+      CertifiedBlock block =
+          new CertifiedBlock(header, data, agreed.get(0).lastConfig(), signatures);
+      if (isRefused(block)) {
+        break;
+      }
       noteDisagreement(slot, agreed);
       heldBytes -= slot.dataBytes;
       slots.remove(next);
-      hand(
-          new CertifiedBlock(
-              header,
-              data,
-              agreed.get(0).lastConfig(),
-              agreed.stream().map(SignedHeader::signature).toList()));
+      hand(block);
     }
     nodes.forEach(this::ask);
+  }
+
+  private boolean isRefused(CertifiedBlock block) {
+    String refusal = target.refusalOrNull(block);
+    if (refusal != null && blockedAt < 0) {
+      blockedAt = tick + STALL_TICKS;
+    } else if (refusal != null && tick >= blockedAt) {
+      blockedAt = Long.MAX_VALUE;
+      target.onBlocked(refusal);
+    }
+    return refusal != null;
   }
 
   /** A node that signs another block than the group ordered is faulty; said now and then. */

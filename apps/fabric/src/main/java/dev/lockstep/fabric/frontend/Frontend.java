@@ -1,13 +1,10 @@
 package dev.lockstep.fabric.frontend;
 
-import com.google.protobuf.ByteString;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.fabric.RulesVersion;
-import dev.lockstep.fabric.broadcast.DeliverRequest;
 import dev.lockstep.fabric.config.ChannelConfig;
-import dev.lockstep.fabric.deliver.Access;
 import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.follow.ChainFollower;
@@ -20,7 +17,6 @@ import dev.lockstep.fabric.rpc.GrpcNodeSource;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +26,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.hyperledger.fabric.protos.common.Envelope;
-import org.hyperledger.fabric.protos.common.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +104,11 @@ public final class Frontend implements AutoCloseable {
       proxy = ServiceProxy.builder(cluster, settings.client).build();
       deliver =
           new DeliverService(
-              this::ledgerOrNull, new Readers(), executor, new Budget(SENDING_BYTES), MOST_STREAMS);
+              this::ledgerOrNull,
+              new ChannelReaders(channels::get),
+              executor,
+              new Budget(SENDING_BYTES),
+              MOST_STREAMS);
       settings.nodes.forEach(
           (node, address) ->
               sources.add(
@@ -128,6 +126,9 @@ public final class Frontend implements AutoCloseable {
               () -> settings.signers);
       executor.scheduleWithFixedDelay(
           this::lookForChannels, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+      // Ends the streams of channels that are no longer current.
+      executor.scheduleWithFixedDelay(
+          deliver::review, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     } catch (IOException | RuntimeException e) {
       release();
       throw e;
@@ -165,6 +166,9 @@ public final class Frontend implements AutoCloseable {
             reply -> {
               try {
                 List<Commands.ChannelHeight> heights = Commands.readHeights(reply);
+                heights.stream()
+                    .filter(each -> channels.containsKey(each.channel()))
+                    .forEach(each -> channels.get(each.channel()).onGroupHeight(each.height()));
                 CompletableFuture<?>[] added =
                     heights.stream()
                         .map(Commands.ChannelHeight::channel)
@@ -219,21 +223,8 @@ public final class Frontend implements AutoCloseable {
                 CompletableFuture.allOf(
                     heights.stream()
                         .filter(each -> channels.containsKey(each.channel()))
-                        .map(each -> whenAt(ledgerOrNull(each.channel()), each.height()))
+                        .map(each -> channels.get(each.channel()).whenCaughtUp(each.height()))
                         .toArray(CompletableFuture<?>[]::new)));
-  }
-
-  private static CompletableFuture<Void> whenAt(Ledger ledger, long height) {
-    CompletableFuture<Void> reached = new CompletableFuture<>();
-    Runnable watcher =
-        () -> {
-          if (ledger.height() >= height) {
-            reached.complete(null);
-          }
-        };
-    ledger.watch(watcher);
-    watcher.run();
-    return reached.whenComplete((done, failure) -> ledger.unwatch(watcher));
   }
 
   private void onConfig() {
@@ -246,9 +237,8 @@ public final class Frontend implements AutoCloseable {
     return known == null ? null : known.ledger();
   }
 
-  private ChannelConfig configOrNull(String channel) {
-    FrontendChannel known = channels.get(channel);
-    return known == null ? null : known.config();
+  private List<ChannelConfig> configs() {
+    return channels.values().stream().map(FrontendChannel::config).toList();
   }
 
   /**
@@ -266,7 +256,7 @@ public final class Frontend implements AutoCloseable {
                     settings.tlsCertificate,
                     settings.tlsKey,
                     Optional.ofNullable(settings.tlsClientRoots)));
-    server = new FrontendServer(settings.listen, tls, orders, deliver, executor);
+    server = new FrontendServer(settings.listen, tls, this::configs, orders, deliver, executor);
   }
 
   /** Where it listens, when it serves. */
@@ -277,25 +267,6 @@ public final class Frontend implements AutoCloseable {
   /** Completes with a sentence when this frontend must not go on. */
   public CompletableFuture<String> whenFailed() {
     return failed.copy();
-  }
-
-  /** Who may read is what the channel's configuration says now. */
-  private final class Readers implements Access {
-    @Override
-    public Opened open(Envelope envelope, ByteString tlsCertificateHashOrNull) {
-      DeliverRequest.Parsed parsed =
-          DeliverRequest.parse(
-              envelope, Frontend.this::configOrNull, Instant.now(), tlsCertificateHashOrNull);
-      DeliverRequest request = parsed.requestOrNull();
-      if (request == null) {
-        return Opened.refused(parsed.status());
-      }
-      return new Opened(
-          Status.SUCCESS,
-          request.channelId(),
-          request.seek(),
-          () -> request.refusalOrNull(configOrNull(request.channelId()), Instant.now()) == null);
-    }
   }
 
   @Override

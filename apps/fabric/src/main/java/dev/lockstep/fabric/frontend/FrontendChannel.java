@@ -2,22 +2,19 @@ package dev.lockstep.fabric.frontend;
 
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.block.BlockHeaders;
+import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.follow.BlockPolicy;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredConfigs;
-import dev.lockstep.fabric.msp.Identity;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
-import org.hyperledger.fabric.protos.common.MetadataSignature;
-import org.hyperledger.fabric.protos.common.SignatureHeader;
+import org.hyperledger.fabric.protos.common.Metadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +26,11 @@ import org.slf4j.LoggerFactory;
 final class FrontendChannel implements ChainFollower.Target {
   private static final Logger LOG = LoggerFactory.getLogger(FrontendChannel.class);
 
+  /** Three of the frontend's queries for the group's heights. */
+  private static final long CURRENT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private static final int MARK_BLOCKS = 1024;
+
   private final Ledger ledger;
   private final Runnable onConfig;
 
@@ -37,7 +39,12 @@ final class FrontendChannel implements ChainFollower.Target {
 
   private volatile ChannelConfig config;
   private BlockHeader newest;
-  private long warnedAtSequence = -1;
+  private volatile long currentAtNanos;
+
+  /** Completed while the nodes' signatures do not suffice for the next block. */
+  private volatile CompletableFuture<Void> blocked = new CompletableFuture<>();
+
+  private final AppliedUpdates updates = new AppliedUpdates();
 
   /**
    * With the configuration at the end of the chain.
@@ -48,8 +55,11 @@ final class FrontendChannel implements ChainFollower.Target {
   FrontendChannel(Ledger ledger, Runnable onConfig) throws IOException {
     this.ledger = ledger;
     this.onConfig = onConfig;
+    StoredSignatures.setAsideIncomplete(ledger);
     newest = Block.parseFrom(ledger.block(ledger.height() - 1).bytes()).getHeader();
     config = StoredConfigs.after(ledger, newest.getNumber());
+    updates.onConfig(StoredConfigs.blockAfter(ledger, newest.getNumber()));
+    currentAtNanos = System.nanoTime();
   }
 
   Ledger ledger() {
@@ -66,6 +76,62 @@ final class FrontendChannel implements ChainFollower.Target {
       return CompletableFuture.completedFuture(null);
     }
     return nextConfig.thenCompose(any -> whenAt(sequence));
+  }
+
+  AppliedUpdates updates() {
+    return updates;
+  }
+
+  /** A quorum of the nodes has just reported this height. */
+  void onGroupHeight(long height) {
+    if (ledger.height() >= height) {
+      currentAtNanos = System.nanoTime();
+    }
+  }
+
+  /** Whether the chain has lately grown or been as long as the group's. */
+  boolean isCurrent() {
+    return System.nanoTime() - currentAtNanos < CURRENT_NANOS;
+  }
+
+  /**
+   * Completes when the chain has this height, or cannot grow because of its BlockValidation policy.
+   * One such channel must not keep the frontend from serving the others.
+   */
+  CompletableFuture<Void> whenCaughtUp(long height) {
+    CompletableFuture<Void> reached = new CompletableFuture<>();
+    Runnable watcher =
+        () -> {
+          if (ledger.height() >= height) {
+            reached.complete(null);
+          } else {
+            blocked.thenRun(() -> reached.complete(null));
+          }
+        };
+    ledger.watch(watcher);
+    watcher.run();
+    return reached.whenComplete((done, failure) -> ledger.unwatch(watcher));
+  }
+
+  @Override
+  public String refusalOrNull(CertifiedBlock block) {
+    Metadata signed =
+        Metadata.newBuilder()
+            .setValue(Blocks.signedValue(block.lastConfig()))
+            .addAllSignatures(block.signatures())
+            .build();
+    return BlockPolicy.refusalOrNull(block.header(), signed, config);
+  }
+
+  @Override
+  public void onBlocked(String reason) {
+    LOG.error(
+        "channel {}: block {} is not delivered, because the signatures of the nodes that are up do"
+            + " not satisfy the BlockValidation policy: {}",
+        ledger.channel(),
+        ledger.height(),
+        reason);
+    blocked.complete(null);
   }
 
   @Override
@@ -86,18 +152,24 @@ final class FrontendChannel implements ChainFollower.Target {
           "the nodes have signed a block that does not follow the newest one here; more of them"
               + " are faulty than the group tolerates, or this folder is of another chain");
     }
-    warnIfPeersRefuse(certified);
     Block block = certified.block();
     boolean isConfig = certified.lastConfig() == header.getNumber();
     if (isConfig) {
       try {
-        config = ChannelConfig.ofBlock(block);
+        ChannelConfig next = ChannelConfig.ofBlock(block);
+        updates.onConfig(block);
+        config = next;
       } catch (RefusedException e) {
         throw new IOException("its configuration cannot be used: " + e.getMessage(), e);
       }
     }
     newest = header;
+    currentAtNanos = System.nanoTime();
+    blocked = new CompletableFuture<>();
     ledger.append(certified.stored());
+    if (header.getNumber() % MARK_BLOCKS == 0) {
+      StoredSignatures.markChecked(ledger);
+    }
     if (isConfig) {
       onConfig.run();
       CompletableFuture<Void> reached;
@@ -106,48 +178,6 @@ final class FrontendChannel implements ChainFollower.Target {
         nextConfig = new CompletableFuture<>();
       }
       reached.complete(null);
-    }
-  }
-
-  /** The channel's own policy may ask for more than a quorum, or for other signers. */
-  private void warnIfPeersRefuse(CertifiedBlock block) {
-    ChannelConfig now = config;
-    if (warnedAtSequence == now.sequence()) {
-      return;
-    }
-    String refusal =
-        now.policies().refusalOrNull(ChannelConfig.BLOCK_VALIDATION, signers(block, now));
-    if (refusal != null) {
-      warnedAtSequence = now.sequence();
-      LOG.error(
-          "channel {}: peers will refuse block {}, because its signatures do not satisfy the"
-              + " policy BlockValidation: {}; the policy must be satisfied by a quorum of the"
-              + " ordering nodes",
-          ledger.channel(),
-          block.header().getNumber(),
-          refusal);
-    }
-  }
-
-  private static List<Identity> signers(CertifiedBlock block, ChannelConfig config) {
-    List<Identity> signers = new ArrayList<>();
-    Set<Identity.Key> seen = new HashSet<>();
-    for (MetadataSignature signature : block.signatures()) {
-      Identity signer = signerOrNull(signature, config);
-      if (signer != null && seen.add(signer.key())) {
-        signers.add(signer);
-      }
-    }
-    return signers;
-  }
-
-  private static Identity signerOrNull(MetadataSignature signature, ChannelConfig config) {
-    try {
-      return config
-          .msps()
-          .memberOrNull(SignatureHeader.parseFrom(signature.getSignatureHeader()).getCreator());
-    } catch (com.google.protobuf.InvalidProtocolBufferException e) {
-      return null;
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import io.grpc.Context;
@@ -26,10 +27,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -48,8 +52,8 @@ final class FrontendServer implements AutoCloseable {
   /**
    * TLS of the server, as PEM.
    *
-   * @param clientRoots the authorities whose clients are let in; if there are none, clients need no
-   *     certificate
+   * @param clientRoots the authorities whose clients are let in beside those of the channels; if
+   *     there are none, clients need no certificate
    */
   record Tls(byte[] certificate, byte[] key, Optional<byte[]> clientRoots) {}
 
@@ -58,11 +62,13 @@ final class FrontendServer implements AutoCloseable {
    *
    * @param address port 0 for any free one
    * @param tls without, nothing is protected
+   * @param channels the current configuration of each channel
    * @throws IOException if the port cannot be bound, or the certificates are of no use
    */
   FrontendServer(
       InetSocketAddress address,
       Optional<Tls> tls,
+      Supplier<List<ChannelConfig>> channels,
       Orders orders,
       DeliverService deliver,
       Executor executor)
@@ -98,12 +104,13 @@ final class FrontendServer implements AutoCloseable {
             .permitKeepAliveWithoutCalls(true)
             .addService(ServerInterceptors.intercept(service, new CertificateHashes()));
     if (tls.isPresent()) {
-      builder.sslContext(context(tls.get()).build());
+      builder.sslContext(context(tls.get(), channels).build());
     }
     server = builder.build().start();
   }
 
-  private static SslContextBuilder context(Tls tls) throws IOException {
+  private static SslContextBuilder context(Tls tls, Supplier<List<ChannelConfig>> channels)
+      throws IOException {
     try {
       SslContextBuilder builder =
           SslContextBuilder.forServer(
@@ -111,10 +118,10 @@ final class FrontendServer implements AutoCloseable {
       if (tls.clientRoots.isPresent()) {
         builder
             .clientAuth(ClientAuth.REQUIRE)
-            .trustManager(new ByteArrayInputStream(tls.clientRoots.get()));
+            .trustManager(new ClientTrust(tls.clientRoots.get(), channels));
       }
       return GrpcSslContexts.configure(builder);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | CertificateException e) {
       throw new IOException("the TLS key and certificates are of no use: " + e.getMessage(), e);
     }
   }

@@ -81,12 +81,28 @@ final class Orders {
         BroadcastRules.judge(
             envelope, id -> seen.computeIfAbsent(id, this::configOrNull), Instant.now(), signed);
     if (!verdict.isAccepted()) {
-      return refused(verdict.status(), verdict.info());
+      FrontendChannel channel = channels.apply(verdict.channelId());
+      return channel != null && channel.updates().claim(envelope)
+          ? CompletableFuture.completedFuture(new Verdict(Status.SUCCESS, "", -1))
+          : refused(verdict.status(), verdict.info());
     }
     ChannelConfig config = seen.get(verdict.channelId());
     RulesVersion rules = BroadcastRules.rulesNeeded(envelope, config);
     if (verdict.proposalOrNull() == null) {
-      return submitter.submit(bytes, rules, false);
+      // If the nodes forbid it, they have a newer configuration, which may be one of maintenance.
+      return submitter
+          .submit(bytes, rules, false)
+          .thenCompose(
+              ordered ->
+                  ordered.status() == Status.FORBIDDEN && !ordered.equals(Submitter.NOT_UPGRADED)
+                      ? again(
+                          bytes,
+                          envelope,
+                          signed,
+                          attempts - 1,
+                          verdict.channelId(),
+                          new Verdict(ordered.status(), ordered.info(), config.sequence() + 1))
+                      : CompletableFuture.completedFuture(ordered));
     }
     try {
       NodeRules.check(config, verdict.proposalOrNull().next(), nodes.get());
@@ -97,10 +113,15 @@ final class Orders {
     return submitter
         .submit(wrapped.toByteString(), rules, true)
         .thenCompose(
-            ordered ->
-                ordered.isStale()
-                    ? again(bytes, envelope, signed, attempts - 1, verdict.channelId(), ordered)
-                    : CompletableFuture.completedFuture(ordered));
+            ordered -> {
+              FrontendChannel channel = channels.apply(verdict.channelId());
+              if (channel != null && ordered.status() == Status.SUCCESS) {
+                channel.updates().onAnswered(envelope);
+              }
+              return ordered.isStale()
+                  ? again(bytes, envelope, signed, attempts - 1, verdict.channelId(), ordered)
+                  : CompletableFuture.completedFuture(ordered);
+            });
   }
 
   private ChannelConfig configOrNull(String channel) {

@@ -36,7 +36,7 @@ final class Submitter {
   private static final int COMMAND_BYTES = 512 << 10;
   private static final int REQUEST_OVERHEAD_BYTES = 1024;
 
-  private static final Verdict NOT_UPGRADED =
+  static final Verdict NOT_UPGRADED =
       new Verdict(
           Status.FORBIDDEN,
           "the ordering nodes refused the message, which needs 'rules: 2' in their fabric.yaml",

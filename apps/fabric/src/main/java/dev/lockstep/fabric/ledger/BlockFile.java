@@ -253,6 +253,22 @@ final class BlockFile implements Closeable {
     return new StoredBlock(number, record.bytes, record.config);
   }
 
+  /** Copies the records from this number on into a new file of the folder, and syncs it. */
+  Path copyFrom(long number) throws IOException {
+    Path copy = Files.createTempFile(folder, "blocks-from-" + number + "-", ".old");
+    try (FileChannel to = channel(copy)) {
+      for (long at = offset(number); at < end; ) {
+        at += blocks.transferTo(at, end - at, to);
+      }
+      to.force(true);
+    }
+    return copy;
+  }
+
+  Path folder() {
+    return folder;
+  }
+
   /** Removes the blocks from this number on. Nobody may be reading. */
   void truncate(long number) throws IOException {
     end = offset(number);

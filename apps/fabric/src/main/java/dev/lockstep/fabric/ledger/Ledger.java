@@ -29,7 +29,14 @@ public final class Ledger implements Closeable {
   private long unsyncedBytes;
   private long syncedNanos = System.nanoTime();
   private volatile long height;
+  private volatile Amendment amendment = block -> block;
   private boolean closed;
+
+  /** Changes a block on its way to a reader, and not on the disk. */
+  @FunctionalInterface
+  public interface Amendment {
+    StoredBlock apply(StoredBlock block) throws IOException;
+  }
 
   private Ledger(String channel, BlockFile file) {
     this.channel = channel;
@@ -137,6 +144,37 @@ public final class Ledger implements Closeable {
     }
     StoredBlock inMemory = recent.get(number);
     return inMemory != null ? inMemory : file.read(number);
+  }
+
+  /** The same block as it is sent to others. */
+  public StoredBlock served(long number) throws IOException {
+    return amendment.apply(block(number));
+  }
+
+  /** Sets what {@link #served} does to blocks. */
+  public void amendWith(Amendment amendment) {
+    this.amendment = amendment;
+  }
+
+  /** The folder that holds the chain. */
+  public Path folder() {
+    return file.folder();
+  }
+
+  /**
+   * Moves the blocks from this number on into a file of their own, so that they can be appended
+   * again. Only before anybody reads.
+   *
+   * @return that file
+   */
+  public synchronized Path setAsideFrom(long number) throws IOException {
+    Path copy = file.copyFrom(number);
+    file.truncate(number);
+    recent.clear();
+    recentBytes = 0;
+    oldestRecent = number;
+    height = number;
+    return copy;
   }
 
   /** Calls this after each append, on the appending thread; it must not block. */

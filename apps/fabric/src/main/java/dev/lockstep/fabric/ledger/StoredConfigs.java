@@ -18,16 +18,26 @@ public final class StoredConfigs {
    * @throws IOException if it cannot be read or loaded
    */
   public static ChannelConfig after(Ledger ledger, long number) throws IOException {
-    long lastConfig =
-        number == 0 ? 0 : Blocks.lastConfigNumber(Block.parseFrom(ledger.block(number).bytes()));
+    Block block = blockAfter(ledger, number);
     try {
-      return ChannelConfig.ofBlock(Block.parseFrom(ledger.block(lastConfig).bytes()));
+      return ChannelConfig.ofBlock(block);
     } catch (RefusedException e) {
       throw new IOException(
           String.format(
               "the configuration in block %d of channel %s cannot be used: %s",
-              lastConfig, ledger.channel(), e.getMessage()),
+              block.getHeader().getNumber(), ledger.channel(), e.getMessage()),
           e);
     }
+  }
+
+  /**
+   * The block with that configuration.
+   *
+   * @throws IOException if it cannot be read
+   */
+  public static Block blockAfter(Ledger ledger, long number) throws IOException {
+    long lastConfig =
+        number == 0 ? 0 : Blocks.lastConfigNumber(Block.parseFrom(ledger.block(number).bytes()));
+    return Block.parseFrom(ledger.block(lastConfig).bytes());
   }
 }

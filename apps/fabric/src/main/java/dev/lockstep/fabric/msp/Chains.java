@@ -47,9 +47,7 @@ final class Chains {
    * @throws RefusedException with what is wrong
    */
   void requireSound() throws RefusedException {
-    List<X509Certificate> all = new ArrayList<>(roots);
-    all.addAll(intermediates);
-    for (X509Certificate authority : all) {
+    for (X509Certificate authority : authorities()) {
       if (!CertificateParts.isAuthority(authority)) {
         throw new RefusedException("a certificate of an authority is not one of an authority");
       }
@@ -63,6 +61,12 @@ final class Chains {
         throw new RefusedException("a revocation list has no authority key identifier");
       }
     }
+  }
+
+  List<X509Certificate> authorities() {
+    List<X509Certificate> all = new ArrayList<>(roots);
+    all.addAll(intermediates);
+    return all;
   }
 
   boolean isRoot(X509Certificate certificate) {

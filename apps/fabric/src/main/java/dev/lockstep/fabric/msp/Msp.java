@@ -25,6 +25,7 @@ public final class Msp {
 
   private final FabricMSPConfig config;
   private final Chains chains;
+  private final Chains tls;
   private final List<Identity.Unit> wantedUnits;
   private final Map<Role, Identity.Unit> nodeUnits;
   private final Set<ByteString> admins;
@@ -32,11 +33,13 @@ public final class Msp {
   private Msp(
       FabricMSPConfig config,
       Chains chains,
+      Chains tls,
       List<Identity.Unit> wantedUnits,
       Map<Role, Identity.Unit> nodeUnits,
       Set<ByteString> admins) {
     this.config = config;
     this.chains = chains;
+    this.tls = tls;
     this.wantedUnits = wantedUnits;
     this.nodeUnits = nodeUnits;
     this.admins = admins;
@@ -66,7 +69,7 @@ public final class Msp {
     requireSha256(config.getCryptoConfig());
     List<X509CRL> lists = lists(config.getRevocationListList());
     Chains chains = chains(config.getRootCertsList(), config.getIntermediateCertsList(), lists);
-    chains(config.getTlsRootCertsList(), config.getTlsIntermediateCertsList(), lists);
+    Chains tls = chains(config.getTlsRootCertsList(), config.getTlsIntermediateCertsList(), lists);
     List<Identity.Unit> wanted = new ArrayList<>();
     for (FabricOUIdentifier unit : bounded(config.getOrganizationalUnitIdentifiersList())) {
       if (unit.getCertificate().isEmpty()) {
@@ -76,7 +79,7 @@ public final class Msp {
     }
     Map<Role, Identity.Unit> nodeUnits = nodeUnits(config.getFabricNodeOus(), chains);
     Set<ByteString> admins = new HashSet<>();
-    Msp msp = new Msp(config, chains, List.copyOf(wanted), nodeUnits, admins);
+    Msp msp = new Msp(config, chains, tls, List.copyOf(wanted), nodeUnits, admins);
     for (X509Certificate admin : certificates(config.getAdminsList(), "an admin's certificate")) {
       List<X509Certificate> chain = chains.ofMember(admin);
       admins.add(CertificateParts.fingerprint(admin, chain.get(1).getPublicKey()));
@@ -178,6 +181,10 @@ public final class Msp {
   /** The id under which the organisation's members sign. */
   public String id() {
     return config.getName();
+  }
+
+  List<X509Certificate> tlsAuthorities() {
+    return tls.authorities();
   }
 
   /** What it was made of. */

@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.hyperledger.fabric.protos.common.CombinedPrincipal;
@@ -58,6 +59,11 @@ public final class MspManager {
         throw new RefusedException("two organisations have the MSP id " + msp.id());
       }
     }
+  }
+
+  /** The TLS roots and TLS intermediates of all organisations. */
+  public List<X509Certificate> tlsAuthorities() {
+    return msps.values().stream().flatMap(msp -> msp.tlsAuthorities().stream()).toList();
   }
 
   /** The member that these bytes name; null if they name none. */

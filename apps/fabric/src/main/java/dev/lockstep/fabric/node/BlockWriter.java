@@ -118,6 +118,7 @@ final class BlockWriter implements AutoCloseable {
 
   /** Takes up another channel. On the service's thread. */
   void add(Ledger ledger) throws IOException {
+    ledger.amendWith(new Resigner(ledger, identity));
     channels.put(ledger.channel(), new Channel(ledger, identity));
   }
 

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.TestAuthority;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import io.grpc.ManagedChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -165,5 +167,33 @@ class AccessTest {
         request(Samples.user("User1", 1), "raftsig10crl", seek(at(0), at(0), false)));
     assertThat(refused.word()).isEqualTo("ERR(UNAVAILABLE)");
     nobody.shutdownNow();
+  }
+
+  @Test
+  void mutualTlsAdmitsTheOrganizationsOfTheChannels(@TempDir Path outsider) throws Exception {
+    Path tls =
+        Samples.path("crypto/peerOrganizations/org2.example.com/users/User1@org2.example.com/tls");
+    assertThat(broadcastWith(tls)).as("only Org1 is a configured root").isEqualTo("SUCCESS");
+    SigningIdentity stranger = TestAuthority.root("stranger").member("Org2MSP", "client");
+    Files.write(
+        outsider.resolve("client.crt"), TestAuthority.pem(stranger.certificate()).toByteArray());
+    Files.write(
+        outsider.resolve("client.key"),
+        TestAuthority.pem("PRIVATE KEY", stranger.key().getEncoded()).toByteArray());
+    assertThat(broadcastWith(outsider)).isEqualTo("ERR(UNAVAILABLE)");
+  }
+
+  private static String broadcastWith(Path tls) throws Exception {
+    ManagedChannel channel =
+        Clients.connect(mutual.port(), tls.resolve("client.crt"), tls.resolve("client.key"));
+    try {
+      Clients.Stream<Envelope, BroadcastResponse> stream = Clients.broadcast(channel);
+      stream.requests.onNext(
+          Clients.envelope(
+              Samples.user("User1", 2), "raftsig10crl", 0, Instant.now(), new byte[10]));
+      return stream.word();
+    } finally {
+      channel.shutdownNow();
+    }
   }
 }
