@@ -93,6 +93,8 @@ final class MessageCodec {
       writeIds(out, execute.ids());
     } else if (step instanceof SqlStep.Batch batch) {
       writeBatch(out.u8(BATCH), batch);
+    } else if (step instanceof SqlStep.Checked checked) {
+      CheckedCodec.write(out.u8(CheckedCodec.CHECKED_STEP), checked);
     } else if (step instanceof SqlStep.UseSchema use) {
       out.u8(USE_SCHEMA).text(use.schema());
     } else if (step instanceof SqlStep.Describe describe) {
@@ -155,6 +157,9 @@ final class MessageCodec {
     }
     if (kind == BATCH) {
       return readBatch(in);
+    }
+    if (kind == CheckedCodec.CHECKED_STEP) {
+      return CheckedCodec.readStep(in);
     }
     if (kind == USE_SCHEMA) {
       return new SqlStep.UseSchema(name(in));
@@ -279,6 +284,10 @@ final class MessageCodec {
     } else if (result instanceof StepResult.NeedsIds needs) {
       out.u8(2);
       writeList(out, needs.sources(), ByteWriter::text);
+    } else if (result instanceof StepResult.NeedsRanges needs) {
+      CheckedCodec.write(out, needs);
+    } else if (result instanceof StepResult.Wrote wrote) {
+      CheckedCodec.write(out, wrote);
     } else if (result instanceof StepResult.Batch batch) {
       out.u8(4);
       writeList(out, batch.results(), MessageCodec::writeStepResult);
@@ -292,7 +301,7 @@ final class MessageCodec {
     return readStepResult(in, in.u8());
   }
 
-  private static StepResult readStepResult(ByteReader in, int kind) throws RefusedException {
+  static StepResult readStepResult(ByteReader in, int kind) throws RefusedException {
     return switch (kind) {
       case 0 -> {
         SqlResult result = readResult(in);
@@ -303,6 +312,8 @@ final class MessageCodec {
       case 2 -> new StepResult.NeedsIds(readList(in, 4, MessageCodec::name));
       case 3 -> new StepResult.Described(readDescription(in));
       case 4 -> new StepResult.Batch(readList(in, 1, MessageCodec::readOfBatch));
+      case CheckedCodec.NEEDS_RANGES -> CheckedCodec.readNeedsRanges(in);
+      case CheckedCodec.WROTE -> CheckedCodec.readWrote(in);
       default -> throw ValueCodec.malformed("A result has the unknown kind " + kind);
     };
   }

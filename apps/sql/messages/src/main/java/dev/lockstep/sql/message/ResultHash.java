@@ -27,6 +27,9 @@ public final class ResultHash {
 
   /** The hash of a result. */
   public static byte[] of(StepResult result) {
+    if (result instanceof StepResult.Wrote wrote) {
+      return withRows(withoutRows(wrote), wrote.digest());
+    }
     MessageDigest digest = sha256();
     if (result instanceof StepResult.Done done) {
       digest.update((byte) 0);
@@ -44,6 +47,21 @@ public final class ResultHash {
       digest.update(out.toByteArray());
     }
     return digest.digest();
+  }
+
+  /** The part of a change's hash that does not cover its rows. */
+  public static byte[] withoutRows(StepResult.Wrote wrote) {
+    return digest(
+        new ByteWriter().u8(wrote.carry().ordinal()).bytes(of(wrote.result())).toByteArray());
+  }
+
+  static byte[] withRows(byte[] withoutRows, byte[] rowsDigest) {
+    return digest(new ByteWriter().u8(5).bytes(withoutRows).bytes(rowsDigest).toByteArray());
+  }
+
+  /** SHA-256. */
+  public static byte[] digest(byte[] bytes) {
+    return sha256().digest(bytes);
   }
 
   private static void add(MessageDigest digest, SqlResult result, Ordering ordering) {

@@ -24,13 +24,24 @@ public sealed interface SqlCommand {
    * committed if they come to what the client was shown.
    *
    * @param vouchers of f+1 replicas that they have done these steps, by replica: signatures over
-   *     {@link SqlVoucher#statement}. Needed only for steps that may take long
+   *     {@link SqlVoucher#statement}. Needed only for steps that may take long or carry rows
+   * @param written rows that take the place of steps, by the index of their claim
    */
-  record Commit(long transaction, List<Claim> claims, Map<Integer, byte[]> vouchers)
+  record Commit(
+      long transaction,
+      List<Claim> claims,
+      Map<Integer, byte[]> vouchers,
+      Map<Integer, WrittenRows> written)
       implements SqlCommand {
+    /** Without written rows. */
+    public Commit(long transaction, List<Claim> claims, Map<Integer, byte[]> vouchers) {
+      this(transaction, claims, vouchers, Map.of());
+    }
+
     public Commit {
       claims = List.copyOf(claims);
       vouchers = Map.copyOf(vouchers);
+      written = Map.copyOf(written);
     }
   }
 
@@ -97,15 +108,50 @@ public sealed interface SqlCommand {
     }
   }
 
+  /**
+   * Asks whether the group follows version 2 of the SQL rules. The answer is {@link SqlReply.Done},
+   * or the failure with which every release answers an unknown command. Usually not ordered.
+   */
+  record Rules() implements SqlCommand {}
+
+  /**
+   * Switches the group to version 2 of the SQL rules.
+   *
+   * @param signatures by replica, over {@link SqlVoucher#upgrade}
+   */
+  record Upgrade(Map<Integer, byte[]> signatures) implements SqlCommand {
+    public Upgrade {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /** Whether a replica that knows only version 1 of the SQL rules cannot decode it. */
+  default boolean needsVersion2() {
+    if (this instanceof Commit commit) {
+      return !commit.written.isEmpty()
+          || commit.claims.stream().anyMatch(claim -> claim.step instanceof SqlStep.Checked);
+    }
+    return this instanceof Rules
+        || this instanceof Upgrade
+        || this instanceof ExecuteNow execute && execute.step instanceof SqlStep.Checked;
+  }
+
   /** Its bytes. */
   default byte[] encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT);
     if (this instanceof Begin begin) {
       out.u8(0).i64(begin.transaction).text(begin.schema);
     } else if (this instanceof Commit commit) {
-      out.u8(1).i64(commit.transaction);
+      out.u8(commit.written.isEmpty() ? 1 : 32).i64(commit.transaction);
       Claims.write(out, commit.claims);
       writeSignatures(out, commit.vouchers);
+      if (!commit.written.isEmpty()) {
+        CheckedCodec.write(out, commit.written);
+      }
+    } else if (this instanceof Rules) {
+      out.u8(33);
+    } else if (this instanceof Upgrade upgrade) {
+      writeSignatures(out.u8(34), upgrade.signatures);
     } else if (this instanceof Rollback rollback) {
       out.u8(2).i64(rollback.transaction);
     } else if (this instanceof ExecuteNow execute) {
@@ -160,6 +206,10 @@ public sealed interface SqlCommand {
           case 8 -> new Verify();
           case 9 -> new Repair(in.i64(), in.string(MessageCodec.SQL_BYTES_MAX), signatures(in));
           case 10 -> new Lock(action(in.u8()), in.i64(), in.i64());
+          case 32 ->
+              new Commit(in.i64(), Claims.read(in), signatures(in), CheckedCodec.readWritten(in));
+          case 33 -> new Rules();
+          case 34 -> new Upgrade(signatures(in));
           default -> throw ValueCodec.malformed("There is no command " + kind);
         };
     in.end();
@@ -188,19 +238,26 @@ public sealed interface SqlCommand {
     private static final int USE_SCHEMA = -2;
     private static final int BATCH = -3;
 
+    /** Stands before the step that it wraps. */
+    private static final int CHECKED = -4;
+
     private Claims() {}
 
     private static void write(ByteWriter out, List<Claim> claims) {
       Map<String, Integer> texts = new LinkedHashMap<>();
       for (Claim claim : claims) {
-        if (claim.step instanceof SqlStep.Execute execute) {
+        if (unwrapped(claim.step) instanceof SqlStep.Execute execute) {
           texts.putIfAbsent(execute.statement().sql(), texts.size());
         }
       }
       MessageCodec.writeList(out, List.copyOf(texts.keySet()), ByteWriter::text);
       out.i32(claims.size());
       for (Claim claim : claims) {
-        if (claim.step instanceof SqlStep.Execute execute) {
+        SqlStep step = unwrapped(claim.step);
+        if (claim.step instanceof SqlStep.Checked) {
+          out.i32(CHECKED);
+        }
+        if (step instanceof SqlStep.Execute execute) {
           out.i32(texts.get(execute.statement().sql()));
           MessageCodec.writeRest(out, execute.statement());
           MessageCodec.writeIds(out, execute.ids());
@@ -209,13 +266,20 @@ public sealed interface SqlCommand {
           MessageCodec.writeSavepoint(out, savepoint);
         } else if (claim.step instanceof SqlStep.UseSchema use) {
           out.i32(USE_SCHEMA).text(use.schema());
-        } else if (claim.step instanceof SqlStep.Batch batch) {
+        } else if (step instanceof SqlStep.Batch batch) {
           MessageCodec.writeBatch(out.i32(BATCH), batch);
         } else {
           throw new IllegalArgumentException("no step of a transaction: " + claim.step);
         }
+        if (claim.step instanceof SqlStep.Checked checked) {
+          CheckedCodec.writeRest(out, checked);
+        }
         out.bytes(claim.hash);
       }
+    }
+
+    private static SqlStep unwrapped(SqlStep step) {
+      return step instanceof SqlStep.Checked checked ? checked.step() : step;
     }
 
     private static List<Claim> read(ByteReader in) throws RefusedException {
@@ -225,6 +289,8 @@ public sealed interface SqlCommand {
       List<Claim> claims = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         int text = in.i32();
+        boolean checked = text == CHECKED;
+        text = checked ? in.i32() : text;
         SqlStep step;
         if (text == SAVEPOINT) {
           step = MessageCodec.readSavepoint(in, in.u8());
@@ -238,6 +304,7 @@ public sealed interface SqlCommand {
         } else {
           throw ValueCodec.malformed("A step names a statement that is not there");
         }
+        step = checked ? CheckedCodec.readRest(in, step) : step;
         byte[] hash = in.bytes(ResultHash.BYTES);
         if (hash.length != ResultHash.BYTES) {
           throw ValueCodec.malformed("A hash has another length");

@@ -32,6 +32,33 @@ public sealed interface SqlStep {
   }
 
   /**
+   * A statement or a batch of a client that compares written rows. Needs version 2 of the SQL
+   * rules.
+   *
+   * @param step an {@link Execute} or a {@link Batch}
+   * @param clockMicros the client's time, used by read-only transactions only
+   * @param rowBytesMax how many bytes of written rows the client can put into its commit
+   * @param ranges reserved after {@link StepResult.NeedsRanges}
+   */
+  record Checked(SqlStep step, long clockMicros, int rowBytesMax, List<DrawnRange> ranges)
+      implements SqlStep {
+    public Checked {
+      if (!(step instanceof Execute || step instanceof Batch)) {
+        throw new IllegalArgumentException("only statements and batches are checked");
+      }
+      ranges = List.copyOf(ranges);
+    }
+  }
+
+  /** The statements that it executes. */
+  default List<SqlStatement> statements() {
+    if (this instanceof Checked checked) {
+      return checked.step().statements();
+    }
+    return this instanceof Execute execute ? List.of(execute.statement()) : List.of();
+  }
+
+  /**
    * Something with a savepoint.
    *
    * @param name letters, digits, underscores

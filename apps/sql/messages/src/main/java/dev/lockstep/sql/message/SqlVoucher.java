@@ -11,7 +11,23 @@ import java.util.UUID;
 public final class SqlVoucher {
   private static final String LABEL = "LOCKSTEP-SQL-VOUCHER";
 
+  /**
+   * The attempt of a {@link SessionMessage.Vouch} that asks a replica to sign {@link #upgrade}. No
+   * transaction has it, so a replica of an older release does not answer.
+   */
+  public static final int UPGRADE_ATTEMPT = Integer.MAX_VALUE;
+
   private SqlVoucher() {}
+
+  /** What a replica signs to say that it can follow version 2 of the SQL rules. */
+  public static byte[] upgrade(byte[] cluster) {
+    return new ByteWriter().text("LOCKSTEP-SQL-RULES").bytes(cluster).i32(2).toByteArray();
+  }
+
+  /** The digest of a voucher whose replica met a lock or a conflict, and so has no opinion. */
+  public static byte[] abstention() {
+    return new byte[ResultHash.BYTES];
+  }
 
   /** Names the steps of a transaction and what they came to. */
   public static byte[] digest(long transaction, List<SqlCommand.Claim> claims) {

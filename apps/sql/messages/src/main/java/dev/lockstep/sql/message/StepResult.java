@@ -1,7 +1,9 @@
 package dev.lockstep.sql.message;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** What a step came to. */
 public sealed interface StepResult {
@@ -47,8 +49,48 @@ public sealed interface StepResult {
     }
   }
 
+  /**
+   * It was undone, because values of sequences must be reserved for it first.
+   *
+   * @param counts how many, by sequence
+   */
+  record NeedsRanges(Map<String, Integer> counts) implements StepResult {
+    public NeedsRanges {
+      counts = new TreeMap<>(counts);
+    }
+  }
+
+  /**
+   * What a {@link SqlStep.Checked} came to that changes something.
+   *
+   * @param result what the application sees
+   * @param digest of the rows that it wrote
+   * @param rows those rows, encoded; empty with {@link Carry#NEVER}
+   */
+  record Wrote(StepResult result, byte[] digest, Carry carry, byte[] rows) implements StepResult {
+    /** Whether the commit carries the rows. */
+    public enum Carry {
+      NEVER,
+      IF_ROOM,
+      ALWAYS
+    }
+  }
+
+  /** What the application sees of it. */
+  default StepResult visible() {
+    return this instanceof Wrote wrote ? wrote.result() : this;
+  }
+
+  /** Whether the step is to be sent again, with reserved values. */
+  default boolean needsValues() {
+    return this instanceof NeedsIds || this instanceof NeedsRanges;
+  }
+
   /** Why the transaction has failed with this step, or null. */
   default SqlFailure failureOrNull() {
+    if (this instanceof Wrote wrote) {
+      return wrote.result().failureOrNull();
+    }
     if (this instanceof Failed failed) {
       return failed.failure();
     }
