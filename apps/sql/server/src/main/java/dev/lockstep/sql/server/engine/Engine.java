@@ -100,6 +100,11 @@ public interface Engine extends AutoCloseable {
     void close();
   }
 
+  /** What version 2 of the SQL rules needs; null if the engine supports only version 1. */
+  default EngineControl controlOrNull() {
+    return null;
+  }
+
   /** What it says of itself; see {@link java.sql.DatabaseMetaData}. */
   Map<String, Object> properties() throws SQLException;
 

@@ -45,6 +45,21 @@ public interface EngineTransaction {
     void accept(Object[] row) throws SQLException;
   }
 
+  /**
+   * Like {@link #executeTogetherOrNull} for a change that returns one BIGINT for each row.
+   *
+   * @return the counts, followed by the sum of those values
+   */
+  default long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values)
+      throws SQLException {
+    return null;
+  }
+
+  /** Only of an engine that has {@link Engine#controlOrNull}. */
+  default TransactionControl control() {
+    throw new UnsupportedOperationException("the engine supports only version 1 of the SQL rules");
+  }
+
   /** What a statement takes and gives. */
   SqlDescription describe(String sql) throws SQLException;
 

@@ -11,8 +11,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import org.h2.Driver;
@@ -50,6 +50,7 @@ public final class H2Engine extends JdbcEngine {
           ErrorCode.DATABASE_ALREADY_OPEN_1);
 
   private final String url;
+  private final H2Control control = new H2Control(this);
 
   private H2Engine(String url) {
     this.url = url;
@@ -98,7 +99,7 @@ public final class H2Engine extends JdbcEngine {
     return connect(url, USER);
   }
 
-  private Connection administrate() throws SQLException {
+  Connection administrate() throws SQLException {
     return connect(url + SETTINGS_OF_ADMINISTRATOR, "REPLICA");
   }
 
@@ -304,63 +305,25 @@ public final class H2Engine extends JdbcEngine {
   @Override
   public void define(String schema, String sql) throws SQLException {
     super.define(schema, sql);
-    limitLengths();
+    try (Connection connection = connect()) {
+      H2Lengths.limit(connection);
+    }
+    control.remember(new EngineControl.Change(schema, sql, null, Map.of(), 0, 0));
   }
 
-  private static final String LONG_COLUMNS =
-      """
-      SELECT T.TABLE_SCHEMA, T.TABLE_NAME, C.COLUMN_NAME, C.DATA_TYPE
-      FROM INFORMATION_SCHEMA.TABLES T JOIN INFORMATION_SCHEMA.COLUMNS C
-          ON T.TABLE_SCHEMA = C.TABLE_SCHEMA AND T.TABLE_NAME = C.TABLE_NAME
-      WHERE T.TABLE_TYPE = 'BASE TABLE' AND T.TABLE_SCHEMA <> 'INFORMATION_SCHEMA'
-          AND C.IS_GENERATED = 'NEVER' AND C.DOMAIN_NAME IS NULL
-          AND C.CHARACTER_OCTET_LENGTH >""";
+  @Override
+  public EngineControl controlOrNull() {
+    return control;
+  }
 
-  private static final String LONG_DOMAINS =
-      """
-      SELECT DOMAIN_SCHEMA, DOMAIN_NAME FROM INFORMATION_SCHEMA.DOMAINS
-      WHERE CHARACTER_OCTET_LENGTH >""";
-
-  /**
-   * Texts that are put together of stored ones could grow with each statement until nobody has the
-   * memory for them; so columns get an end.
-   */
-  private void limitLengths() throws SQLException {
-    List<String> changes = new ArrayList<>();
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement()) {
-      try (ResultSet row = statement.executeQuery(LONG_DOMAINS + " " + BoundedTexts.LENGTH_MAX)) {
-        if (row.next()) {
-          String domain = Dialect.quoted(row.getString(1)) + "." + Dialect.quoted(row.getString(2));
-          statement.execute("DROP DOMAIN " + domain);
-          throw new SQLException(
-              "say how long values of the domain are, at most " + BoundedTexts.LENGTH_MAX, "0A000");
-        }
-      }
-      try (ResultSet row = statement.executeQuery(LONG_COLUMNS + " " + BoundedTexts.LENGTH_MAX)) {
-        while (row.next()) {
-          changes.add(
-              "ALTER TABLE "
-                  + Dialect.quoted(row.getString(1))
-                  + "."
-                  + Dialect.quoted(row.getString(2))
-                  + " ALTER COLUMN "
-                  + Dialect.quoted(row.getString(3))
-                  + " SET DATA TYPE "
-                  + row.getString(4)
-                  + "("
-                  + BoundedTexts.LENGTH_MAX
-                  + ")");
-        }
-      }
-      for (String change : changes) {
-        statement.execute(change);
-      }
-    }
+  @Override
+  TransactionControl controlOf(JdbcConnection connection) {
+    return new H2TransactionControl(connection, control);
   }
 
   @Override
   public void clear() throws SQLException {
+    control.forget();
     dropIdle();
     try (Connection connection = administrate();
         Statement statement = connection.createStatement()) {
@@ -383,12 +346,13 @@ public final class H2Engine extends JdbcEngine {
       WHERE T.TABLE_TYPE = 'BASE TABLE' AND T.TABLE_SCHEMA <> 'INFORMATION_SCHEMA'
       ORDER BY T.TABLE_SCHEMA, T.TABLE_NAME, C.ORDINAL_POSITION""";
 
+  /** Read from the index: KEY_COLUMN_USAGE keeps the old name of a renamed column. */
   private static final String KEYS =
       """
       SELECT K.TABLE_SCHEMA, K.TABLE_NAME, K.COLUMN_NAME
-      FROM INFORMATION_SCHEMA.TABLE_CONSTRAINTS T JOIN INFORMATION_SCHEMA.KEY_COLUMN_USAGE K
-          ON T.CONSTRAINT_SCHEMA = K.CONSTRAINT_SCHEMA AND T.CONSTRAINT_NAME = K.CONSTRAINT_NAME
-      WHERE T.CONSTRAINT_TYPE = 'PRIMARY KEY'
+      FROM INFORMATION_SCHEMA.INDEXES T JOIN INFORMATION_SCHEMA.INDEX_COLUMNS K
+          ON T.INDEX_SCHEMA = K.INDEX_SCHEMA AND T.INDEX_NAME = K.INDEX_NAME
+      WHERE T.INDEX_TYPE_NAME = 'PRIMARY KEY'
       ORDER BY K.TABLE_SCHEMA, K.TABLE_NAME, K.ORDINAL_POSITION""";
 
   @Override
@@ -482,6 +446,7 @@ public final class H2Engine extends JdbcEngine {
 
   @Override
   public void close() {
+    control.forget();
     try (Connection connection = administrate();
         Statement statement = connection.createStatement()) {
       statement.execute("SHUTDOWN");

@@ -46,7 +46,7 @@ final class H2Values {
     return kept(((JdbcResultSet) row).getInternal(column));
   }
 
-  private static Object kept(Value value) {
+  static Object kept(Value value) {
     return switch (value.getValueType()) {
       case Value.NULL -> null;
       case Value.INTEGER -> value.getInt();

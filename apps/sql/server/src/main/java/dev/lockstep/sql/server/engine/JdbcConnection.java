@@ -135,7 +135,11 @@ final class JdbcConnection {
 
   /** Executes a change once with each list of values; returns how many rows each changed. */
   long[] executeBatch(String sql, List<List<SqlParameter>> values) throws SQLException {
-    PreparedStatement statement = prepare(sql, SqlStatement.Keys.NONE).statement;
+    return executeBatch(prepare(sql, SqlStatement.Keys.NONE).statement, values);
+  }
+
+  private long[] executeBatch(PreparedStatement statement, List<List<SqlParameter>> values)
+      throws SQLException {
     try {
       running = statement;
       statement.setMaxRows(0);
@@ -148,6 +152,18 @@ final class JdbcConnection {
     } finally {
       running = null;
     }
+  }
+
+  /** The same for a change that returns a BIGINT for each row; their sum follows the counts. */
+  long[] executeBatchAndSum(String sql, List<List<SqlParameter>> values) throws SQLException {
+    PreparedStatement statement = prepare(sql, SqlStatement.Keys.GENERATED).statement;
+    long[] result = Arrays.copyOf(executeBatch(statement, values), values.size() + 1);
+    try (ResultSet returned = statement.getGeneratedKeys()) {
+      while (returned.next()) {
+        result[values.size()] += returned.getLong(1);
+      }
+    }
+    return result;
   }
 
   /** Takes a column of the current row. */

@@ -32,6 +32,9 @@ abstract class JdbcEngine implements Engine {
   /** Makes a connection that does not commit by itself. */
   abstract Connection connect() throws SQLException;
 
+  /** For the transaction on a connection. */
+  abstract TransactionControl controlOf(JdbcConnection connection);
+
   /** Takes a connection for a while. */
   final JdbcConnection take() throws SQLException {
     synchronized (this) {

@@ -16,6 +16,7 @@ abstract class JdbcTransaction implements EngineTransaction {
   private String schema = "";
   private boolean schemaChanged;
   private boolean ended;
+  private TransactionControl control;
 
   JdbcTransaction(JdbcEngine engine, JdbcConnection connection) {
     this.engine = engine;
@@ -31,6 +32,14 @@ abstract class JdbcTransaction implements EngineTransaction {
       String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
       throws SQLException {
     return connection.execute(sql, parameters, maxRows, keys);
+  }
+
+  @Override
+  public TransactionControl control() {
+    if (control == null) {
+      control = engine.controlOf(connection);
+    }
+    return control;
   }
 
   @Override

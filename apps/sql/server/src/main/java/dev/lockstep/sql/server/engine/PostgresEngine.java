@@ -29,11 +29,12 @@ public final class PostgresEngine extends JdbcEngine {
   private static final Set<String> FILE_ACCESS = Set.of("md.c", "fd.c", "buffile.c", "slru.c");
 
   /** A schema that says that the database may be cleared. */
-  private static final String MARK = "lockstep_owns_this_database";
+  private static final String MARK = EngineControl.OWN_SCHEMA;
 
   private final String url;
   private final PostgresServer serverOrNull;
   private final Properties properties = new Properties();
+  private final PostgresControl control = new PostgresControl(this);
   private volatile boolean defers;
 
   /**
@@ -143,8 +144,22 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public void define(String schema, String sql) throws SQLException {
-    defers |= sql.toUpperCase(Locale.ROOT).contains("DEFERRED");
+    noteDeferral(sql);
     super.define(schema, sql);
+  }
+
+  void noteDeferral(String definition) {
+    defers |= definition.toUpperCase(Locale.ROOT).contains("DEFERRED");
+  }
+
+  @Override
+  public EngineControl controlOrNull() {
+    return control;
+  }
+
+  @Override
+  TransactionControl controlOf(JdbcConnection connection) {
+    return new PostgresTransactionControl(connection, control);
   }
 
   /** Whether there may be constraints that are checked at the commit. */
@@ -197,8 +212,9 @@ public final class PostgresEngine extends JdbcEngine {
     }
   }
 
-  private static final String OURS =
-      " n.nspname <> 'information_schema' AND n.nspname NOT LIKE 'pg\\_%' ";
+  /** The condition that namespace n is the application's. */
+  static final String OURS =
+      " n.nspname NOT IN ('information_schema', '" + MARK + "') AND n.nspname NOT LIKE 'pg\\_%' ";
 
   private static final String COLUMNS =
       """
@@ -248,8 +264,7 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public Set<String> schemas() throws SQLException {
-    return texts(
-        "SELECT n.nspname FROM pg_namespace n WHERE n.nspname <> '" + MARK + "' AND" + OURS);
+    return texts("SELECT n.nspname FROM pg_namespace n WHERE" + OURS);
   }
 
   private static final String SEQUENCE =

@@ -51,11 +51,13 @@ public final class PostgresServer implements AutoCloseable {
 
   /**
    * Whatever way a statement finds to a function that may answer differently each time, it fails.
+   * The exceptions are used under the replica's control.
    */
   private static final String REVOKE_VOLATILE =
       """
       DO $$ DECLARE f regprocedure; BEGIN
         FOR f IN SELECT oid FROM pg_proc WHERE provolatile = 'v'
+            AND proname NOT IN ('nextval', 'setval', 'set_config')
             AND prorettype <> 'trigger'::regtype AND 'internal'::regtype <> ALL (proargtypes)
         LOOP EXECUTE 'REVOKE ALL ON FUNCTION ' || f || ' FROM PUBLIC'; END LOOP;
       END $$""";

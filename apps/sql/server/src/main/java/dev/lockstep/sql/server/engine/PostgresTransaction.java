@@ -84,14 +84,31 @@ final class PostgresTransaction extends JdbcTransaction {
     if (values.size() < TOGETHER_LEAST || !PLAIN_CHANGE.matcher(sql).lookingAt()) {
       return null;
     }
-    Work<long[]> batch = () -> connection().executeBatch(sql, values);
+    return together(() -> connection().executeBatch(sql, values), values.size());
+  }
+
+  @Override
+  public long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values) throws SQLException {
+    return values.size() < TOGETHER_LEAST
+        ? null
+        : together(() -> connection().executeBatchAndSum(sql, values), values.size());
+  }
+
+  /** What it does cannot be repeated from {@link #doneOrNull}. */
+  @Override
+  public TransactionControl control() {
+    doneOrNull = null;
+    return super.control();
+  }
+
+  private long[] together(Work<long[]> batch, int size) throws SQLException {
     if (doneOrNull == null) {
       connection().run("SAVEPOINT " + BATCH);
-      long[] counts = countsOrNull(batch);
+      long[] counts = countsOrNull(batch, size);
       connection().run((counts == null ? "ROLLBACK TO " + BATCH + "; " : "") + "RELEASE " + BATCH);
       return counts;
     }
-    long[] counts = countsOrNull(batch);
+    long[] counts = countsOrNull(batch, size);
     if (counts == null) {
       doAgain();
     } else {
@@ -100,11 +117,11 @@ final class PostgresTransaction extends JdbcTransaction {
     return counts;
   }
 
-  private long[] countsOrNull(Work<long[]> batch) throws SQLException {
+  private long[] countsOrNull(Work<long[]> batch, int size) throws SQLException {
     try {
       long[] counts = batch.run();
       // An address may have the driver rewrite batches, which then have no counts.
-      return Arrays.stream(counts).anyMatch(count -> count < 0) ? null : counts;
+      return Arrays.stream(counts, 0, size).anyMatch(count -> count < 0) ? null : counts;
     } catch (SQLException e) {
       if (engine.kindOf(e) != FailureKind.STATEMENT) {
         throw e;

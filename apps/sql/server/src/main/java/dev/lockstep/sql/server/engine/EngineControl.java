@@ -1,0 +1,77 @@
+package dev.lockstep.sql.server.engine;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What version 2 of the SQL rules needs of an engine: its catalogue, its sequences, and a clock and
+ * random numbers that the group sets. Methods that change the database are called while no
+ * transaction is open.
+ */
+@NullMarked
+public interface EngineControl {
+  /** On PostgreSQL, the schema of the objects that Lockstep adds, and the name of its triggers. */
+  String OWN_SCHEMA = "lockstep_owns_this_database";
+
+  /** On H2, the function that takes the place of {@code RANDOM_UUID}. */
+  String H2_UUID = "PUBLIC.LOCKSTEP_RANDOM_UUID";
+
+  /** What a built-in function is, from the least to the most troublesome. */
+  enum FunctionKind {
+    /** The engine has none of this name. */
+    NONE,
+    /** Its value follows from its arguments. */
+    PURE,
+    /** Like {@link #PURE}, but it returns any number of rows. */
+    ROWS,
+    /** It takes the values of several rows. */
+    AGGREGATE,
+    /** It has no side effect, but its value may differ between replicas. */
+    LOCAL,
+    /** It has side effects, or nothing is known of it. */
+    VOLATILE
+  }
+
+  /**
+   * A schema change.
+   *
+   * @param sql ready for the engine
+   * @param probe the same with texts such as 'now' replaced by texts that are no times; if that
+   *     fails as an invalid time, the change is refused
+   * @param positions where sequences stand before it
+   */
+  record Change(
+      String schema,
+      String sql,
+      @Nullable String probe,
+      Map<String, SequenceState> positions,
+      long timeMicros,
+      long seed) {}
+
+  /** Adds the objects that the rules need. Once after {@link Engine#clear}. */
+  void install() throws SQLException;
+
+  /** Makes a schema change if the database can be checkpointed afterwards; else changes nothing. */
+  void define(Change change) throws SQLException;
+
+  /** Repeats a schema change of a checkpoint, on tables without rows. */
+  void redefine(Change change) throws SQLException;
+
+  /** Reads the schema after it has changed, and prepares new tables for recording. */
+  DatabaseSchema refresh(List<TableInfo> tables) throws SQLException;
+
+  /** All sequences, including those of identity columns, by name. */
+  Map<String, SequenceState> sequences() throws SQLException;
+
+  /** What the built-in functions with a name, as it is stored, are at worst. */
+  FunctionKind function(String name) throws SQLException;
+
+  /** Whether a name, as it is stored, stands for tables in which the engine describes itself. */
+  boolean isCatalog(String name);
+
+  /** A text of the catalogue as it would read without Lockstep's functions. */
+  String withoutOwnFunctions(String text);
+}

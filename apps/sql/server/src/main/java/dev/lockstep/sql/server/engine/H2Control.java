@@ -1,0 +1,255 @@
+package dev.lockstep.sql.server.engine;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.h2.engine.SessionLocal;
+import org.h2.mvstore.db.MVTable;
+import org.h2.schema.Sequence;
+import org.h2.table.Table;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Version 2 of the SQL rules on H2. H2 cannot roll a schema change back, so each is first made in
+ * an empty copy of the schema, where it must leave tables that can be dumped and loaded.
+ */
+@NullMarked
+final class H2Control implements EngineControl {
+  private static final int FUNCTIONS_CACHED_MAX = 10_000;
+
+  /**
+   * What transactions need of the schema.
+   *
+   * @param byMap the tables by the name of the map that holds their rows
+   * @param related the tables that have a foreign key or are the target of one
+   */
+  record Layout(
+      Map<String, TableInfo> tables,
+      Map<String, TableInfo> byMap,
+      Set<String> related,
+      Map<String, Sequence> sequences) {}
+
+  private final H2Engine engine;
+  private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
+  private final List<Change> history = new ArrayList<>();
+  private @Nullable H2Engine rehearsal;
+  private volatile Layout layout = new Layout(Map.of(), Map.of(), Set.of(), Map.of());
+
+  H2Control(H2Engine engine) {
+    this.engine = engine;
+  }
+
+  static SessionLocal sessionOf(Connection connection) {
+    return (SessionLocal) ((org.h2.jdbc.JdbcConnection) connection).getSession();
+  }
+
+  Layout layout() {
+    return layout;
+  }
+
+  void remember(Change change) {
+    history.add(change);
+  }
+
+  /** The database is emptied or closed. */
+  void forget() {
+    history.clear();
+    dropRehearsal();
+  }
+
+  private void dropRehearsal() {
+    if (rehearsal != null) {
+      rehearsal.close();
+      rehearsal = null;
+    }
+  }
+
+  @Override
+  public void install() throws SQLException {
+    install(engine);
+  }
+
+  private static void install(H2Engine into) throws SQLException {
+    try (Connection connection = into.administrate();
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          "CREATE ALIAS " + H2_UUID + " FOR '" + H2Functions.class.getName() + ".randomUuid'");
+    }
+  }
+
+  @Override
+  public void define(Change change) throws SQLException {
+    H2Engine copy = rehearsal();
+    long before = schemaVersion(copy);
+    try {
+      execute(copy, change);
+      checkDump(copy);
+      executeWhole(change);
+    } catch (SQLException | RuntimeException e) {
+      if (schemaVersion(copy) != before) {
+        dropRehearsal();
+      }
+      throw e;
+    }
+    remember(change);
+  }
+
+  @Override
+  public void redefine(Change change) throws SQLException {
+    execute(engine, change);
+    remember(change);
+    dropRehearsal();
+  }
+
+  private H2Engine rehearsal() throws SQLException {
+    if (rehearsal == null) {
+      H2Engine copy = H2Engine.inMemory("rehearsal-" + UUID.randomUUID());
+      try {
+        copy.clear();
+        install(copy);
+        for (Change each : history) {
+          execute(copy, each);
+        }
+      } catch (SQLException | RuntimeException e) {
+        copy.close();
+        throw e;
+      }
+      rehearsal = copy;
+    }
+    return rehearsal;
+  }
+
+  private static long schemaVersion(H2Engine of) throws SQLException {
+    try (Connection connection = of.connect()) {
+      return sessionOf(connection).getDatabase().getModificationMetaId();
+    }
+  }
+
+  private static void execute(H2Engine on, Change change) throws SQLException {
+    try (Connection connection = on.connect();
+        Statement statement = connection.createStatement()) {
+      SessionLocal session = sessionOf(connection);
+      connection.setSchema(
+          change.schema().isEmpty() ? Dialect.H2.defaultSchema() : change.schema());
+      H2Catalog.position(H2Catalog.sequences(session.getDatabase()), change.positions());
+      H2TransactionControl.executeFrozen(statement, change);
+      connection.commit();
+      H2Lengths.limit(connection);
+    } finally {
+      on.dropIdle();
+    }
+  }
+
+  /** H2 keeps an added column when the rows violate its constraint; that is undone here. */
+  private void executeWhole(Change change) throws SQLException {
+    try (Connection connection = engine.connect();
+        Statement statement = connection.createStatement()) {
+      Set<String> before = new HashSet<>(H2Catalog.drops(sessionOf(connection)));
+      try {
+        execute(engine, change);
+      } catch (SQLException e) {
+        for (String drop : H2Catalog.drops(sessionOf(connection))) {
+          if (!before.contains(drop)) {
+            statement.execute(drop);
+          }
+        }
+        throw e;
+      }
+    }
+  }
+
+  private static void checkDump(H2Engine copy) throws SQLException {
+    try (Connection connection = copy.connect()) {
+      for (TableInfo table : copy.tables()) {
+        try {
+          connection.prepareStatement(table.select(Dialect.H2)).close();
+        } catch (SQLException e) {
+          throw new SQLException(
+              "after this change, table "
+                  + table.qualified()
+                  + " could not be written to a checkpoint: "
+                  + e.getMessage(),
+              "0A000",
+              e);
+        }
+      }
+    }
+  }
+
+  @Override
+  public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
+    try (Connection connection = engine.connect()) {
+      org.h2.engine.Database database = sessionOf(connection).getDatabase();
+      DatabaseSchema schema = H2Catalog.schema(database);
+      Map<String, TableInfo> byName = new HashMap<>();
+      tables.forEach(table -> byName.put(table.qualified(), table));
+      Map<String, TableInfo> byMap = new HashMap<>();
+      for (Table table : H2Catalog.relations(database)) {
+        TableInfo info = byName.get(H2Catalog.name(table));
+        if (table instanceof MVTable stored && info != null) {
+          byMap.put(stored.getMapName(), info);
+        }
+      }
+      Set<String> related = new HashSet<>();
+      for (DatabaseSchema.Reference reference : schema.references()) {
+        related.add(reference.child());
+        related.add(reference.parent());
+      }
+      layout = new Layout(byName, byMap, related, H2Catalog.sequences(database));
+      return schema;
+    }
+  }
+
+  @Override
+  public Map<String, SequenceState> sequences() throws SQLException {
+    Map<String, SequenceState> states = new TreeMap<>();
+    try (Connection connection = engine.connect()) {
+      H2Catalog.sequences(sessionOf(connection).getDatabase())
+          .forEach((name, sequence) -> states.put(name, H2Catalog.state(sequence)));
+    }
+    return states;
+  }
+
+  @Override
+  public FunctionKind function(String name) throws SQLException {
+    String upper = name.toUpperCase(Locale.ROOT);
+    FunctionKind kind = H2FunctionList.listed(upper);
+    if (upper.startsWith("LOCKSTEP_")) {
+      return FunctionKind.NONE;
+    }
+    kind = kind == null ? functions.get(upper) : kind;
+    if (kind == null) {
+      try (Connection connection = engine.connect()) {
+        kind =
+            H2FunctionList.isKnown(connection, upper) ? FunctionKind.VOLATILE : FunctionKind.NONE;
+      }
+      if (functions.size() < FUNCTIONS_CACHED_MAX) {
+        functions.put(upper, kind);
+      }
+    }
+    return kind;
+  }
+
+  @Override
+  public boolean isCatalog(String name) {
+    return name.equals("INFORMATION_SCHEMA");
+  }
+
+  @Override
+  public String withoutOwnFunctions(String text) {
+    return text.contains("LOCKSTEP_")
+        ? text.replaceAll("(\"PUBLIC\"\\.\"|PUBLIC\\.)LOCKSTEP_([A-Z_]+)\"?\\(", "$2(")
+        : text;
+  }
+}

@@ -1,0 +1,223 @@
+package dev.lockstep.sql.server.engine;
+
+import dev.lockstep.sql.message.ResultHash;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.h2.api.DatabaseEventListener;
+import org.h2.engine.SessionLocal;
+import org.h2.mvstore.tx.Transaction;
+import org.h2.mvstore.tx.TransactionStore;
+import org.h2.result.Row;
+import org.h2.schema.Sequence;
+import org.h2.util.DateTimeUtils;
+import org.h2.value.ValueTimestampTimeZone;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A transaction's part of {@link H2Control}. Written rows are read from H2's undo log. */
+@NullMarked
+final class H2TransactionControl extends RowWriter implements TransactionControl {
+  /** H2 has no setter for the time of a transaction. */
+  private static final VarHandle TIME = field("currentTimestamp", ValueTimestampTimeZone.class);
+
+  /** From which H2 takes the time again after a commit. */
+  private static final VarHandle COMMAND_START = field("commandStartOrEnd", Instant.class);
+
+  private final H2Control control;
+  private final SessionLocal session;
+  private final H2Values values;
+  private long recordingFrom;
+
+  H2TransactionControl(JdbcConnection connection, H2Control control) {
+    super(connection, Dialect.H2);
+    this.control = control;
+    session = H2Control.sessionOf(connection.jdbc());
+    values = new H2Values(connection.jdbc());
+  }
+
+  private static VarHandle field(String name, Class<?> type) {
+    try {
+      return MethodHandles.privateLookupIn(SessionLocal.class, MethodHandles.lookup())
+          .findVarHandle(SessionLocal.class, name, type);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "this is not the version of H2 that Lockstep was built with", e);
+    }
+  }
+
+  /** Sets a session's time until its next commit, and seeds its random numbers. */
+  static void freeze(SessionLocal session, long timeMicros, long seed) {
+    Instant time = Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS);
+    TIME.set(session, DateTimeUtils.currentTimestamp(session.currentTimeZone(), time));
+    session.getRandom().setSeed(seed);
+  }
+
+  /** The same for a definition, within which H2 commits. Nothing else may run meanwhile. */
+  static void executeFrozen(Statement statement, EngineControl.Change change) throws SQLException {
+    SessionLocal session = H2Control.sessionOf(statement.getConnection());
+    freeze(session, change.timeMicros(), change.seed());
+    session
+        .getDatabase()
+        .setEventListener(
+            new DatabaseEventListener() {
+              @Override
+              public void setProgress(int state, String name, long done, long total) {
+                COMMAND_START.set(
+                    session, Instant.EPOCH.plus(change.timeMicros(), ChronoUnit.MICROS));
+              }
+            });
+    try {
+      statement.execute(change.sql());
+    } finally {
+      session.getDatabase().setEventListener(null);
+    }
+  }
+
+  @Override
+  public void setContext(long timeMicros, long seed) {
+    freeze(session, timeMicros, seed);
+  }
+
+  @Override
+  public void position(Map<String, SequenceState> sequences) {
+    H2Catalog.position(control.layout().sequences(), sequences);
+  }
+
+  @Override
+  public Map<String, SequenceState> positions(Map<String, SequenceState> sequences) {
+    Map<String, SequenceState> now = new TreeMap<>();
+    for (Map.Entry<String, Sequence> each : control.layout().sequences().entrySet()) {
+      now.put(each.getKey(), H2Catalog.state(each.getValue()));
+    }
+    return now;
+  }
+
+  @Override
+  public void startRecording() {
+    recordingFrom = session.getTransaction().setSavepoint();
+  }
+
+  @Override
+  public Recording stopRecording(int bytesMax) {
+    Transaction transaction = session.getTransaction();
+    Map<String, TableInfo> tables = control.layout().byMap();
+    // The log is read backwards, so the last entry for a row holds what it was at the start.
+    Map<String, Map<Object, Object>> before = new HashMap<>();
+    for (Iterator<TransactionStore.Change> log = transaction.getChanges(recordingFrom);
+        log.hasNext(); ) {
+      TransactionStore.Change change = log.next();
+      if (tables.containsKey(change.mapName)) {
+        before
+            .computeIfAbsent(change.mapName, name -> new HashMap<>())
+            .put(change.key, change.value);
+      }
+    }
+    Collector collector = new Collector(bytesMax);
+    before.forEach(
+        (map, rows) -> {
+          TableInfo table = Objects.requireNonNull(tables.get(map));
+          var current = transaction.openMap(map);
+          rows.forEach(
+              (key, old) -> {
+                collector.add(table, old, -1);
+                collector.add(table, current.getImmediate(key), 1);
+              });
+        });
+    return new Recording(collector.checksum, collector.bytesLeft < 0 ? null : collector.changes);
+  }
+
+  private static final class Collector {
+    private final RowChanges changes = new RowChanges();
+    private long bytesLeft;
+    private long checksum;
+
+    Collector(int bytesMax) {
+      bytesLeft = bytesMax;
+    }
+
+    void add(TableInfo table, @Nullable Object version, int sign) {
+      if (version instanceof Row row) {
+        List<Object> stored = new ArrayList<>();
+        for (int i = 0; i < table.columns().size(); i++) {
+          if (!table.columns().get(i).computed()) {
+            stored.add(H2Values.kept(row.getValue(i)));
+          }
+        }
+        byte[] encoded = ResultHash.encoded(stored.toArray());
+        checksum +=
+            sign
+                * (ByteBuffer.wrap(ResultHash.digest(encoded)).getLong() ^ table.name().hashCode());
+        bytesLeft -= encoded.length + RowChanges.ROW_OVERHEAD_BYTES;
+        if (bytesLeft >= 0) {
+          changes.count(table.qualified(), encoded, sign);
+        }
+      }
+    }
+  }
+
+  /** H2 can switch foreign keys off only for all sessions. */
+  @Override
+  public boolean needsExclusiveAccess(RowChanges changes) {
+    return changes.tables().stream().anyMatch(control.layout().related()::contains);
+  }
+
+  /** H2 checks foreign keys against the snapshot, which the statement has done already. */
+  @Override
+  public boolean conflicts(RowChanges changes, TransactionControl latest) {
+    return false;
+  }
+
+  @Override
+  public void apply(RowChanges changes) throws SQLException {
+    if (!needsExclusiveAccess(changes)) {
+      write(changes, control.layout().tables());
+      return;
+    }
+    session.getDatabase().setReferentialIntegrity(false);
+    try {
+      write(changes, control.layout().tables());
+    } finally {
+      session.getDatabase().setReferentialIntegrity(true);
+    }
+  }
+
+  /** H2 has no deferrable constraints. */
+  @Override
+  public boolean satisfiesDeferred(RowChanges changes) {
+    return true;
+  }
+
+  @Override
+  Object[] values(TableInfo table, Object[] row) throws SQLException {
+    return values.restored(table, row);
+  }
+
+  @Override
+  void bind(PreparedStatement statement, int index, @Nullable Object value) throws SQLException {
+    statement.setObject(index, value);
+  }
+
+  @Override
+  String rowId() {
+    return "_ROWID_";
+  }
+
+  @Override
+  @Nullable Object read(ResultSet row, int column) {
+    return H2Values.kept(row, column);
+  }
+}

@@ -1,0 +1,166 @@
+package dev.lockstep.sql.server.engine;
+
+import dev.lockstep.sql.message.SqlParameter;
+import dev.lockstep.sql.message.SqlResult;
+import dev.lockstep.sql.message.SqlStatement;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does the work of PostgreSQL's constraint triggers for recorded rows, which are applied with
+ * triggers switched off. The statement itself has checked immediate constraints against its
+ * snapshot; what remains is concurrent transactions and deferred constraints.
+ */
+@NullMarked
+final class PostgresConstraints {
+  private final PostgresControl.Layout layout;
+  private final RowChanges changes;
+  private final List<DatabaseSchema.Reference> references;
+
+  PostgresConstraints(PostgresControl.Layout layout, RowChanges changes) {
+    this.layout = layout;
+    this.changes = changes;
+    references =
+        layout.schema().references().stream()
+            .filter(each -> !written(each.child()).isEmpty() || !written(each.parent()).isEmpty())
+            .toList();
+  }
+
+  /** The written tables that hold rows of a table: itself, or its partitions. */
+  private List<TableInfo> written(@Nullable String whole) {
+    return changes.tables().stream()
+        .filter(
+            name ->
+                name.equals(whole)
+                    || (whole != null
+                        && layout.partitioned().contains(whole)
+                        && layout.schema().isPartOf(name, whole)))
+        .map(layout.tables()::get)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /** Whether recorded rows lack a column of the constraint, because it is generated. */
+  private boolean isOpaque(DatabaseSchema.Reference reference) {
+    return written(reference.child()).stream()
+            .anyMatch(table -> !RowWriter.isStored(table, reference.columns()))
+        || written(reference.parent()).stream()
+            .anyMatch(table -> !RowWriter.isStored(table, reference.parentColumns()));
+  }
+
+  /** Without the trigger, a deferrable unique index does not wait for uncommitted duplicates. */
+  boolean needExclusiveAccess() {
+    return references.stream().anyMatch(each -> each.parent() == null || isOpaque(each));
+  }
+
+  /** The keys without null that added (1) or removed (-1) rows of a table have. */
+  private Set<List<Object>> keys(@Nullable String whole, List<String> columns, int sign)
+      throws SQLException {
+    Set<List<Object>> keys = new LinkedHashSet<>();
+    for (TableInfo table : written(whole)) {
+      if (RowWriter.isStored(table, columns)) {
+        for (Object[] row : changes.rows(table, sign)) {
+          keys.add(Arrays.asList(RowWriter.project(table, row, columns)));
+        }
+      }
+    }
+    keys.removeIf(key -> key.contains(null));
+    return keys;
+  }
+
+  private Set<List<Object>> removedParentKeys(DatabaseSchema.Reference reference)
+      throws SQLException {
+    Set<List<Object>> keys = keys(reference.parent(), reference.parentColumns(), -1);
+    keys.removeAll(keys(reference.parent(), reference.parentColumns(), 1));
+    return keys;
+  }
+
+  /** The lock fails with 40001 if the parent was removed since the snapshot. */
+  void lockParents(JdbcConnection connection) throws SQLException {
+    for (DatabaseSchema.Reference reference : references) {
+      String parent = reference.parent();
+      if (parent != null) {
+        Set<List<Object>> keys = keys(reference.child(), reference.columns(), 1);
+        keys.removeAll(keys(reference.child(), reference.columns(), -1));
+        for (List<Object> key : keys) {
+          find(connection, parent, reference.parentColumns(), key, " FOR KEY SHARE");
+        }
+      }
+    }
+  }
+
+  /**
+   * Whether a row committed since the snapshot refers to a removed parent, or takes a unique key.
+   */
+  boolean conflict(JdbcConnection snapshot, JdbcConnection latest) throws SQLException {
+    for (DatabaseSchema.Reference reference : references) {
+      if (isOpaque(reference)) {
+        return true;
+      }
+      for (List<Object> key :
+          reference.parent() == null
+              ? keys(reference.child(), reference.columns(), 1)
+              : removedParentKeys(reference)) {
+        List<String> now = find(latest, reference.child(), reference.columns(), key, "");
+        find(snapshot, reference.child(), reference.columns(), key, "").forEach(now::remove);
+        if (!now.isEmpty()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  boolean deferredHold(JdbcConnection connection) throws SQLException {
+    for (DatabaseSchema.Reference reference : references) {
+      if (!reference.deferrable()) {
+        continue;
+      }
+      String parent = reference.parent();
+      Set<List<Object>> keys = keys(reference.child(), reference.columns(), 1);
+      keys.addAll(removedParentKeys(reference));
+      for (List<Object> key : keys) {
+        int children =
+            find(connection, reference.child(), reference.columns(), key, " LIMIT 2").size();
+        boolean broken =
+            parent == null
+                ? children > 1
+                : children > 0
+                    && find(connection, parent, reference.parentColumns(), key, "").isEmpty();
+        if (broken) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** The texts of the rows with a key. */
+  private List<String> find(
+      JdbcConnection connection,
+      String table,
+      List<String> columns,
+      List<Object> key,
+      String suffix)
+      throws SQLException {
+    String from = layout.partitioned().contains(table) ? table : "ONLY " + table;
+    SqlResult result =
+        connection.execute(
+            "SELECT ROW(t.*)::text FROM " + from + " t" + RowWriter.where(columns) + suffix,
+            key.stream().map(value -> new SqlParameter(value, Types.OTHER)).toList(),
+            0,
+            SqlStatement.Keys.NONE);
+    return result.rowsOrNull().rows().stream()
+        .map(row -> (String) row[0])
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+}

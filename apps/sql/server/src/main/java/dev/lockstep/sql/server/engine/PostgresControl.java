@@ -1,0 +1,247 @@
+package dev.lockstep.sql.server.engine;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Version 2 of the SQL rules on PostgreSQL. Time and random numbers come from functions that read
+ * settings of the transaction. A trigger on every table records written rows when it is asked to.
+ */
+@NullMarked
+final class PostgresControl implements EngineControl {
+  private static final String INSTALL =
+      """
+      CREATE UNLOGGED TABLE @.written (relation oid, sign int, content text);
+      CREATE FUNCTION @.record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        IF TG_OP <> 'INSERT' THEN INSERT INTO @.written VALUES (TG_RELID, -1, OLD::text); END IF;
+        IF TG_OP <> 'DELETE' THEN INSERT INTO @.written VALUES (TG_RELID, 1, NEW::text); END IF;
+        RETURN NULL;
+      END $$;
+      CREATE FUNCTION @.now() RETURNS timestamptz STABLE LANGUAGE sql
+        AS $$ SELECT pg_catalog.current_setting('lockstep.time')::timestamptz $$;
+      CREATE FUNCTION @.transaction_timestamp() RETURNS timestamptz STABLE LANGUAGE sql
+        AS 'SELECT @.now()';
+      CREATE FUNCTION @.statement_timestamp() RETURNS timestamptz STABLE LANGUAGE sql
+        AS 'SELECT @.now()';
+      CREATE FUNCTION @."current_timestamp"(int DEFAULT 6) RETURNS timestamptz STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog.timestamptz(@.now(), least($1, 6))';
+      CREATE FUNCTION @."localtimestamp"(int DEFAULT 6) RETURNS timestamp STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog."timestamp"(@.now()::timestamp, least($1, 6))';
+      CREATE FUNCTION @."current_time"(int DEFAULT 6) RETURNS timetz STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog.timetz(@.now()::timetz, least($1, 6))';
+      CREATE FUNCTION @."localtime"(int DEFAULT 6) RETURNS time STABLE LANGUAGE sql
+        AS 'SELECT pg_catalog."time"(@.now()::time, least($1, 6))';
+      CREATE FUNCTION @."current_date"() RETURNS date STABLE LANGUAGE sql
+        AS 'SELECT @.now()::date';
+      CREATE FUNCTION @.next_hash() RETURNS text VOLATILE LANGUAGE sql AS $$
+        SELECT pg_catalog.set_config('lockstep.seed', pg_catalog.encode(pg_catalog.sha256(
+            pg_catalog.convert_to(pg_catalog.current_setting('lockstep.seed'), 'UTF8')), 'hex'), true) $$;
+      CREATE FUNCTION @.random() RETURNS float8 VOLATILE LANGUAGE sql AS $$
+        SELECT ('x' || pg_catalog.left(@.next_hash(), 13))::bit(52)::int8 / 4503599627370496::float8 $$;
+      CREATE FUNCTION @.gen_random_uuid() RETURNS uuid VOLATILE LANGUAGE plpgsql AS $$
+        DECLARE h text := @.next_hash();
+        BEGIN RETURN (substr(h, 1, 12) || '4' || substr(h, 14, 3)
+            || translate(substr(h, 17, 1), '01234567cdef', '89ab89ab89ab') || substr(h, 18, 15))::uuid;
+        END $$;
+      CREATE FUNCTION @.uuid_generate_v4() RETURNS uuid VOLATILE LANGUAGE sql
+        AS 'SELECT @.gen_random_uuid()'
+      """
+          .replace("@", OWN_SCHEMA);
+
+  /** Functions that are not immutable only because they follow settings that Lockstep fixes. */
+  private static final Set<String> FIXED_BY_SETTINGS =
+      Set.of(
+          """
+          to_char to_date to_timestamp to_number date_trunc date_part extract timezone date time
+          timetz timestamp timestamptz interval make_timestamptz overlaps concat concat_ws format
+          length convert_from convert_to quote_literal quote_nullable array_to_string to_json
+          to_jsonb row_to_json array_to_json json_build_object json_build_array jsonb_build_object
+          jsonb_build_array to_tsvector to_tsquery plainto_tsquery phraseto_tsquery
+          websearch_to_tsquery numeric money text name varchar pg_typeof"""
+              .split("\\s+"));
+
+  private static final String FUNCTIONS =
+      """
+      SELECT proname, CASE WHEN prorettype = 'trigger'::regtype THEN 'LOCAL'
+          WHEN provolatile = 'v' THEN 'VOLATILE' WHEN prokind IN ('a', 'w') THEN 'AGGREGATE'
+          WHEN proretset THEN 'ROWS' WHEN provolatile = 's' THEN 'LOCAL' ELSE 'PURE' END
+      FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace""";
+
+  private static final Pattern OWN_CALL =
+      Pattern.compile(OWN_SCHEMA + "\\.(?:\"([a-z_]+)\"(?:\\(\\))?)?");
+
+  /** What transactions need of the schema. */
+  record Layout(Map<String, TableInfo> tables, DatabaseSchema schema, Set<String> partitioned) {}
+
+  private final PostgresEngine engine;
+  private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
+  private final Set<String> catalog = ConcurrentHashMap.newKeySet();
+  private volatile Layout layout = new Layout(Map.of(), DatabaseSchema.empty(), Set.of());
+
+  PostgresControl(PostgresEngine engine) {
+    this.engine = engine;
+  }
+
+  Layout layout() {
+    return layout;
+  }
+
+  private interface Work<T> {
+    T on(JdbcConnection connection) throws SQLException;
+  }
+
+  /** In one transaction, with only the catalogue in the search path. */
+  private <T> T transaction(Work<T> work) throws SQLException {
+    JdbcConnection connection = engine.take();
+    try {
+      connection.run("SET LOCAL search_path = pg_catalog; SET LOCAL jit = off");
+      T result = work.on(connection);
+      connection.jdbc().commit();
+      return result;
+    } finally {
+      engine.giveBack(connection, connection.rollbackQuietly());
+    }
+  }
+
+  @Override
+  public void install() throws SQLException {
+    transaction(
+        connection -> {
+          connection.run(INSTALL);
+          PostgresCatalog.each(
+              connection.jdbc(),
+              FUNCTIONS,
+              row -> {
+                FunctionKind kind = FunctionKind.valueOf(row.getString(2));
+                boolean fixed =
+                    kind == FunctionKind.LOCAL && FIXED_BY_SETTINGS.contains(row.getString(1));
+                functions.merge(
+                    row.getString(1),
+                    fixed ? FunctionKind.PURE : kind,
+                    (one, other) -> one.compareTo(other) > 0 ? one : other);
+              });
+          PostgresCatalog.each(
+              connection.jdbc(),
+              "SELECT relname FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace",
+              row -> catalog.add(row.getString(1)));
+          return catalog.add("information_schema");
+        });
+  }
+
+  @Override
+  public void define(Change change) throws SQLException {
+    execute(change, true);
+  }
+
+  @Override
+  public void redefine(Change change) throws SQLException {
+    execute(change, false);
+  }
+
+  private void execute(Change change, boolean checked) throws SQLException {
+    String schema =
+        change.schema().isEmpty() ? Dialect.POSTGRESQL.defaultSchema() : change.schema();
+    engine.noteDeferral(change.sql());
+    transaction(
+        connection -> {
+          PostgresCatalog.position(connection.jdbc(), change.positions());
+          connection.run(PostgresTransactionControl.context(change.timeMicros(), change.seed()));
+          connection.run("SET LOCAL search_path = " + Dialect.quoted(schema));
+          String probe = change.probe();
+          if (probe != null && checked) {
+            refuseTimeTexts(connection, probe);
+            PostgresCatalog.position(connection.jdbc(), change.positions());
+          }
+          executeWithBodies(connection, change.sql());
+          if (checked) {
+            connection.run("SET LOCAL search_path = pg_catalog");
+            PostgresCatalog.check(connection.jdbc());
+          }
+          return change;
+        });
+    engine.dropIdle();
+  }
+
+  /** A dump defines functions before the tables that their bodies use. */
+  private static void executeWithBodies(JdbcConnection connection, String sql) throws SQLException {
+    connection.run("SAVEPOINT lockstep_bodies");
+    try {
+      connection.run(sql);
+    } catch (SQLException e) {
+      if (!Set.of("42P01", "42883", "42704").contains(String.valueOf(e.getSQLState()))) {
+        throw e;
+      }
+      connection.run("ROLLBACK TO lockstep_bodies; SET LOCAL check_function_bodies = off");
+      connection.run(sql);
+    }
+  }
+
+  private static void refuseTimeTexts(JdbcConnection connection, String probe) throws SQLException {
+    connection.run("SAVEPOINT lockstep_probe");
+    try {
+      connection.run(probe);
+    } catch (SQLException e) {
+      if ("22007".equals(e.getSQLState())) {
+        throw new SQLException(
+            "a time such as 'now' or 'today' in a definition is fixed by each replica's own clock; write CURRENT_TIMESTAMP or CURRENT_DATE",
+            "0A000",
+            e);
+      }
+    }
+    connection.run("ROLLBACK TO lockstep_probe");
+  }
+
+  @Override
+  public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
+    return transaction(
+        connection -> {
+          for (Map.Entry<String, Boolean> each :
+              PostgresCatalog.unrecorded(connection.jdbc()).entrySet()) {
+            connection.run(
+                each.getValue()
+                    ? "CREATE TRIGGER "
+                        + OWN_SCHEMA
+                        + " AFTER INSERT OR UPDATE OR DELETE ON "
+                        + each.getKey()
+                        + " FOR EACH ROW WHEN (current_setting('lockstep.recording', true) = 'on') EXECUTE FUNCTION "
+                        + OWN_SCHEMA
+                        + ".record()"
+                    : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
+          }
+          Map<String, TableInfo> byName = new HashMap<>();
+          tables.forEach(table -> byName.put(table.qualified(), table));
+          DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());
+          layout = new Layout(byName, schema, PostgresCatalog.partitioned(connection.jdbc()));
+          return schema;
+        });
+  }
+
+  @Override
+  public Map<String, SequenceState> sequences() throws SQLException {
+    return transaction(connection -> PostgresCatalog.sequences(connection.jdbc()));
+  }
+
+  @Override
+  public FunctionKind function(String name) {
+    return functions.getOrDefault(name, FunctionKind.NONE);
+  }
+
+  @Override
+  public boolean isCatalog(String name) {
+    return catalog.contains(name);
+  }
+
+  @Override
+  public String withoutOwnFunctions(String text) {
+    return OWN_CALL
+        .matcher(text)
+        .replaceAll(call -> call.group(1) == null ? "" : call.group(1).toUpperCase(Locale.ROOT));
+  }
+}

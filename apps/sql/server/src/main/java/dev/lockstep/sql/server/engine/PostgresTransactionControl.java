@@ -1,0 +1,179 @@
+package dev.lockstep.sql.server.engine;
+
+import dev.lockstep.sql.message.ResultHash;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A transaction's part of {@link PostgresControl}. */
+@NullMarked
+final class PostgresTransactionControl extends RowWriter implements TransactionControl {
+  private static final String WRITTEN = EngineControl.OWN_SCHEMA + ".written";
+
+  private static final String NAMED =
+      " FROM "
+          + WRITTEN
+          + " w JOIN pg_catalog.pg_class c ON c.oid = w.relation JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace";
+
+  private static final String TOTALS =
+      "SELECT coalesce(sum(octet_length(content) + "
+          + RowChanges.ROW_OVERHEAD_BYTES
+          + "), 0),"
+          + " coalesce(sum(sign * hashtextextended(c.relname || content, 0)::numeric), 0)"
+          + NAMED;
+
+  private final PostgresControl control;
+
+  PostgresTransactionControl(JdbcConnection connection, PostgresControl control) {
+    super(connection, Dialect.POSTGRESQL);
+    this.control = control;
+  }
+
+  static String context(long timeMicros, long seed) {
+    return "SET LOCAL lockstep.time = '"
+        + Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS)
+        + "'; SET LOCAL lockstep.seed = '"
+        + seed
+        + "'";
+  }
+
+  @Override
+  public void setContext(long timeMicros, long seed) throws SQLException {
+    connection.run(context(timeMicros, seed));
+  }
+
+  @Override
+  public void position(Map<String, SequenceState> sequences) throws SQLException {
+    PostgresCatalog.position(connection.jdbc(), sequences);
+  }
+
+  @Override
+  public Map<String, SequenceState> positions(Map<String, SequenceState> sequences)
+      throws SQLException {
+    return PostgresCatalog.positions(connection.jdbc(), sequences);
+  }
+
+  @Override
+  public void startRecording() throws SQLException {
+    connection.runPrepared("SET LOCAL lockstep.recording = 'on'");
+  }
+
+  @Override
+  public Recording stopRecording(int bytesMax) throws SQLException {
+    long[] totals = new long[2];
+    PostgresCatalog.each(
+        connection.jdbc(),
+        TOTALS,
+        row -> {
+          totals[0] = row.getLong(1);
+          totals[1] = row.getBigDecimal(2).longValue();
+        });
+    RowChanges changes = totals[0] > bytesMax ? null : readWritten();
+    connection.runPrepared("DELETE FROM " + WRITTEN + "; SET LOCAL lockstep.recording = 'off'");
+    return new Recording(totals[1], changes);
+  }
+
+  private RowChanges readWritten() throws SQLException {
+    RowChanges changes = new RowChanges();
+    PostgresCatalog.each(
+        connection.jdbc(),
+        "SELECT n.nspname, c.relname, sign, content" + NAMED,
+        row -> {
+          String name = DatabaseSchema.name(row.getString(1), row.getString(2));
+          TableInfo table = control.layout().tables().get(name);
+          if (table == null || table.stored().isEmpty()) {
+            throw new SQLException(
+                "table " + name + " needs a column before it can have rows", "0A000");
+          }
+          changes.count(
+              name, ResultHash.encoded(storedFields(table, row.getString(4))), row.getInt(3));
+        });
+    return changes;
+  }
+
+  /** Takes apart the text of a row, such as {@code (1,,"a b")}, whose second field is null. */
+  static Object[] storedFields(TableInfo table, String text) {
+    List<@Nullable String> fields = new ArrayList<>();
+    int at = 1;
+    for (TableInfo.Column column : table.columns()) {
+      int start = at;
+      StringBuilder field = new StringBuilder();
+      for (boolean quoted = false;
+          quoted || (text.charAt(at) != ',' && text.charAt(at) != ')');
+          at++) {
+        char c = text.charAt(at);
+        if (c == '\\' || (c == '"' && quoted && text.charAt(at + 1) == '"')) {
+          field.append(text.charAt(++at));
+        } else if (c == '"') {
+          quoted = !quoted;
+        } else {
+          field.append(c);
+        }
+      }
+      if (!column.computed()) {
+        fields.add(at == start ? null : field.toString());
+      }
+      at++;
+    }
+    return fields.toArray();
+  }
+
+  private PostgresConstraints constraints(RowChanges changes) {
+    return new PostgresConstraints(control.layout(), changes);
+  }
+
+  @Override
+  public boolean needsExclusiveAccess(RowChanges changes) {
+    return constraints(changes).needExclusiveAccess();
+  }
+
+  @Override
+  public boolean conflicts(RowChanges changes, TransactionControl latest) throws SQLException {
+    return constraints(changes)
+        .conflict(connection, ((PostgresTransactionControl) latest).connection);
+  }
+
+  @Override
+  public void apply(RowChanges changes) throws SQLException {
+    if (!changes.tables().isEmpty()) {
+      connection.run("SET LOCAL session_replication_role = replica");
+      write(changes, control.layout().tables());
+      connection.run("SET LOCAL session_replication_role = origin");
+      constraints(changes).lockParents(connection);
+    }
+  }
+
+  @Override
+  public boolean satisfiesDeferred(RowChanges changes) throws SQLException {
+    return constraints(changes).deferredHold(connection);
+  }
+
+  @Override
+  Object[] values(TableInfo table, Object[] row) {
+    return row;
+  }
+
+  /** As text without a type, which the server reads as the column's type. */
+  @Override
+  void bind(PreparedStatement statement, int index, @Nullable Object value) throws SQLException {
+    statement.setObject(index, value, Types.OTHER);
+  }
+
+  @Override
+  String rowId() {
+    return "ctid";
+  }
+
+  @Override
+  @Nullable Object read(ResultSet row, int column) throws SQLException {
+    return row.getString(column);
+  }
+}
