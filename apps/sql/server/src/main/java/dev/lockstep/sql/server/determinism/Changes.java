@@ -16,7 +16,7 @@ final class Changes {
   private final String schema;
   private final Planner.Tables tables;
 
-  private Changes(List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables) {
+  Changes(List<Token> tokens, Dialect dialect, String schema, Planner.Tables tables) {
     this.tokens = tokens;
     this.dialect = dialect;
     this.schema = schema;
@@ -45,7 +45,7 @@ final class Changes {
   }
 
   /** Where the name begins of what is changed by the statement that begins here; or -1. */
-  private int targetAt(int at) {
+  int targetAt(int at) {
     if ((is(at, "INSERT") || is(at, "MERGE")) && is(at + 1, "INTO")
         || is(at, "DELETE") && is(at + 1, "FROM")) {
       return at + 2;

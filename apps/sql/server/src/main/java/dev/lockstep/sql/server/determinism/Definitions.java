@@ -62,7 +62,7 @@ public final class Definitions {
    * made empty.
    */
   public static String withoutRows(String sql) throws RefusedSql {
-    List<Token> tokens = Lexer.tokens(sql);
+    List<Token> tokens = Lexer.lenient(sql);
     if (queryAt(tokens) == tokens.size()) {
       return sql;
     }
@@ -162,7 +162,7 @@ public final class Definitions {
   }
 
   /** A checkpoint could not be loaded whose rows break a condition of their table. */
-  private static void checkAllRowsAreChecked(List<Token> tokens) throws RefusedSql {
+  static void checkAllRowsAreChecked(List<Token> tokens) throws RefusedSql {
     boolean checks = false;
     for (int i = 1; i < tokens.size(); i++) {
       Token token = tokens.get(i);
@@ -178,7 +178,7 @@ public final class Definitions {
   }
 
   /** Refuses what would later happen where no statement says so. */
-  private static void checkNothingIsHidden(List<Token> tokens) throws RefusedSql {
+  static void checkNothingIsHidden(List<Token> tokens) throws RefusedSql {
     boolean isView = tokens.get(1).is("VIEW") || tokens.get(1).is("OR");
     for (int i = 2; i < tokens.size(); i++) {
       Token token = tokens.get(i);

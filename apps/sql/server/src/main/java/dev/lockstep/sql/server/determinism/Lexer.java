@@ -14,7 +14,10 @@ final class Lexer {
   private int at;
   private int depth;
 
-  private Lexer(String sql) {
+  private final boolean lenient;
+
+  private Lexer(String sql, boolean lenient) {
+    this.lenient = lenient;
     this.sql = sql;
   }
 
@@ -24,7 +27,14 @@ final class Lexer {
    * @throws RefusedSql if a string, a name, a comment or a parenthesis does not end
    */
   static List<Token> tokens(String sql) throws RefusedSql {
-    Lexer lexer = new Lexer(sql);
+    Lexer lexer = new Lexer(sql, false);
+    lexer.run();
+    return lexer.tokens;
+  }
+
+  /** As {@link #tokens}, but takes nested arrays and the {@code $1} of function bodies. */
+  static List<Token> lenient(String sql) throws RefusedSql {
+    Lexer lexer = new Lexer(sql, true);
     lexer.run();
     return lexer.tokens;
   }
@@ -51,9 +61,11 @@ final class Lexer {
       } else if (c == '"') {
         skipQuoted('"', false);
         add(Token.Kind.QUOTED_NAME, begin);
-      } else if (c == '`' || c == '[' && isBracketName()) {
+      } else if (c == '`' || c == '[' && !lenient && isBracketName()) {
         throw new RefusedSql(
             "42601", "names are quoted with \" in a replicated database, not with " + c);
+      } else if (c == '$' && lenient && dollarTag() == null) {
+        symbol(c, begin);
       } else if (c == '$') {
         skipDollarQuoted();
         add(Token.Kind.STRING, begin);

@@ -102,7 +102,7 @@ final class Orders {
    */
   static Select parsed(String sql) throws RefusedSql {
     if (sql.length() > PARSED_CHARACTERS_MAX
-        || Complexity.depth(Lexer.tokens(sql)) > PARSED_DEPTH_MAX) {
+        || Complexity.depth(Lexer.lenient(sql)) > PARSED_DEPTH_MAX) {
       return null;
     }
     try {
@@ -137,7 +137,7 @@ final class Orders {
   }
 
   /** Whether the query reads one table and is ordered by all columns of its primary key. */
-  private static boolean coversKey(
+  static boolean coversKey(
       PlainSelect select, Dialect dialect, String schema, Planner.Tables tables) {
     if (!(select.getFromItem() instanceof Table from)
         || select.getJoins() != null && !select.getJoins().isEmpty()
@@ -205,7 +205,7 @@ final class Orders {
   }
 
   /** What the whole query is ordered by, as far as they are names or numbers. */
-  private static List<String> keys(List<Token> tokens) {
+  static List<String> keys(List<Token> tokens) {
     List<String> keys = new ArrayList<>();
     int at = -1;
     for (int i = 0; i + 1 < tokens.size(); i++) {

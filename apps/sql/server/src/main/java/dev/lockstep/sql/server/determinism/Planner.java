@@ -23,7 +23,7 @@ public final class Planner {
   /** Characters of the statements of which plans are kept. */
   private static final long PLAN_CHARACTERS_MAX = 16L << 20;
 
-  private static final int SQL_CHARACTERS_MAX = 1 << 20;
+  static final int SQL_CHARACTERS_MAX = 1 << 20;
 
   /** What a plan needs to know of the database. */
   public interface Tables {
@@ -170,7 +170,7 @@ public final class Planner {
   }
 
   /** A semicolon at the end is left out; elsewhere it would begin a second statement. */
-  private static List<Token> withoutEnd(List<Token> tokens) throws RefusedSql {
+  static List<Token> withoutEnd(List<Token> tokens) throws RefusedSql {
     int size = tokens.size();
     while (size > 0 && tokens.get(size - 1).isSymbol(";")) {
       size--;
@@ -185,7 +185,7 @@ public final class Planner {
 
   private static final Set<String> CHANGING = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
 
-  private static Kind kind(List<Token> tokens) throws RefusedSql {
+  static Kind kind(List<Token> tokens) throws RefusedSql {
     String first = tokens.get(0).upper();
     StatementPolicy policy = StatementPolicy.ofOrNull(first);
     if (policy == null || policy.kind() == null) {
@@ -285,7 +285,7 @@ public final class Planner {
         says(tokens, "DO", "NOTHING"));
   }
 
-  private static boolean says(List<Token> tokens, String word, String next) {
+  static boolean says(List<Token> tokens, String word, String next) {
     return IntStream.range(1, tokens.size())
         .anyMatch(i -> tokens.get(i - 1).is(word) && tokens.get(i).is(next));
   }

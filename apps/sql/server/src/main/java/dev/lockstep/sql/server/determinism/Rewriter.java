@@ -4,6 +4,7 @@ import dev.lockstep.sql.server.determinism.FunctionPolicy.Action;
 import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Replaces pieces of a statement and keeps account of its parameters. Pieces are replaced from left
@@ -177,8 +178,7 @@ final class Rewriter {
   }
 
   /** A sequence's name as it is stored, with its schema. */
-  private static String sequence(List<Token> name, Dialect dialect, String schema)
-      throws RefusedSql {
+  static String sequence(List<Token> name, Dialect dialect, String schema) throws RefusedSql {
     List<String> parts = new ArrayList<>();
     for (Token token : name) {
       if (token.isName()) {

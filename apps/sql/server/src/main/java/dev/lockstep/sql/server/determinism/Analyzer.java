@@ -1,0 +1,362 @@
+package dev.lockstep.sql.server.determinism;
+
+import dev.lockstep.sql.message.SqlColumn;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.server.engine.DatabaseSchema;
+import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.engine.EngineControl;
+import dev.lockstep.sql.server.engine.TableInfo;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how statements are executed under version 2 of the SQL rules, for one state of the
+ * schema. {@link Planner} holds version 1, by which older logs are replayed. Safe for any number of
+ * threads.
+ */
+@NullMarked
+public final class Analyzer {
+  private static final int CACHED_MAX = 10_000;
+  private static final long CACHED_CHARACTERS_MAX = 16L << 20;
+
+  /** Functions that do not fail, so that it does not matter on which rows a plan tries them. */
+  private static final Set<String> TOTAL =
+      Set.of(
+          "LOWER",
+          "UPPER",
+          "COALESCE",
+          "NULLIF",
+          "TRIM",
+          "LENGTH",
+          "CHAR_LENGTH",
+          "CONCAT",
+          "GREATEST",
+          "LEAST",
+          "VARCHAR",
+          "NUMERIC",
+          "TIMESTAMP");
+
+  /** What a directly executed statement may do. Random values need a fixed order of rows too. */
+  private static final Set<Trait> HARMLESS = EnumSet.of(Trait.TIME, Trait.WRITES, Trait.ROWS);
+
+  /** What the analyzer needs to know of the database. */
+  public interface Source extends Planner.Tables {
+    /** The columns of a statement's result, none for a change; null if the engine rejects it. */
+    @Nullable List<SqlColumn> columnsOrNull(String schema, String sql);
+  }
+
+  private record Key(String schema, String sql) {}
+
+  private final Dialect dialect;
+  private final Source source;
+  private final DatabaseSchema schema;
+  private final Names names;
+  private final StoredCode code;
+  private final Numbering numbering;
+  private final DefinitionRules definitions;
+  private final Map<Key, Analysis> cache = new ConcurrentHashMap<>();
+  private final AtomicLong cachedCharacters = new AtomicLong();
+
+  /** Reads the schema of a database in which no transaction is open. */
+  public Analyzer(Dialect dialect, EngineControl control, List<TableInfo> tables, Source source)
+      throws SQLException {
+    this.dialect = dialect;
+    this.source = source;
+    schema = control.refresh(tables);
+    names = new Names(dialect, control, schema, tables, true);
+    Names inDefinitions = new Names(dialect, control, schema, tables, false);
+    code = new StoredCode(inDefinitions, schema);
+    numbering = new Numbering(source, names, schema, code, control.sequences().keySet());
+    definitions = new DefinitionRules(inDefinitions, schema, code, source);
+  }
+
+  /** The rules for statements whose kind is DEFINE. */
+  public DefinitionRules definitions() {
+    return definitions;
+  }
+
+  /** The sequence of an identity or serial column of a table; null if it has none. */
+  public @Nullable String sequenceOf(String table, String column) {
+    return numbering.sequenceOf(table, column);
+  }
+
+  /**
+   * Analyzes a statement. Without values, PostgreSQL's question marks are operators.
+   *
+   * @throws RefusedSql if it cannot be replicated
+   */
+  public Analysis analyze(String inSchema, SqlStatement statement) throws RefusedSql {
+    Analysis analysis = analyze(inSchema, statement.sql());
+    if (dialect == Dialect.H2
+        || analysis.plain().given() == 0
+        || !statement.parameters().isEmpty()) {
+      return analysis;
+    }
+    Tokens tokens = Tokens.of(statement.sql());
+    List<Tokens.Edit> operators =
+        IntStream.range(0, tokens.size())
+            .filter(
+                i ->
+                    tokens.is(i, Token.Kind.PARAMETER)
+                        && (tokens.is(i + 1, Token.Kind.STRING)
+                            || tokens.isName(i + 1)
+                            || tokens.is(i + 1, "|", "&", "(")))
+            .mapToObj(i -> tokens.append(i, "?"))
+            .toList();
+    return analyze(inSchema, tokens.with(operators));
+  }
+
+  /** The same with any values. */
+  public Analysis analyze(String inSchema, String sql) throws RefusedSql {
+    Key key = new Key(inSchema, sql);
+    Analysis known = cache.get(key);
+    if (known == null) {
+      known = make(inSchema, checked(sql, dialect));
+      if (cachedCharacters.addAndGet(3L * sql.length()) > CACHED_CHARACTERS_MAX
+          || cache.size() >= CACHED_MAX) {
+        cache.clear();
+        cachedCharacters.set(0);
+      }
+      cache.put(key, known);
+    }
+    return known;
+  }
+
+  /** One statement within the limits, without what follows its last token. */
+  static Tokens checked(String given, Dialect dialect) throws RefusedSql {
+    if (given.length() > Planner.SQL_CHARACTERS_MAX) {
+      throw new RefusedSql("54000", "the statement is longer than a million characters");
+    }
+    List<Token> list = Planner.withoutEnd(Lexer.lenient(given));
+    if (list.isEmpty()) {
+      throw new RefusedSql("42601", "the statement is empty");
+    }
+    Lexer.checkFor(dialect, list);
+    Complexity.check(list);
+    Tokens tokens = new Tokens(given.substring(0, list.get(list.size() - 1).end()), list);
+    if (tokens.has("$") && !tokens.is(0, "CREATE")) {
+      throw new RefusedSql("42601", "write ? for a parameter, not $1");
+    }
+    if (dialect == Dialect.POSTGRESQL) {
+      return tokens;
+    }
+    String bounded = Bounds.in(tokens.sql(), list);
+    // H2 has no procedures, so CALL only asks for the value of an expression.
+    return Tokens.of(
+        tokens.is(0, "CALL") ? "SELECT" + bounded.substring(list.get(0).end()) : bounded);
+  }
+
+  private Analysis make(String inSchema, Tokens given) throws RefusedSql {
+    if (given.list().stream()
+        .anyMatch(
+            token -> token.isName() && token.bare().equalsIgnoreCase(EngineControl.OWN_SCHEMA))) {
+      throw new RefusedSql(
+          "0A000",
+          "the name " + EngineControl.OWN_SCHEMA + " is reserved for Lockstep's own objects");
+    }
+    if (Planner.says(given.list(), "SKIP", "LOCKED")) {
+      throw new RefusedSql(
+          "0A000",
+          "SKIP LOCKED is not possible in a replicated database, where each replica has other rows locked; leave it out, and run the transaction again after a conflict");
+    }
+    StatementPolicy.Kind kind = Planner.kind(given.list());
+    if (kind == StatementPolicy.Kind.DEFINE) {
+      Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
+      return new Analysis(plan, plan, Analysis.Mode.DIRECT, Set.of(), false, false, null, null);
+    }
+    Scan scan = new Scan(given, names, inSchema);
+    SingleWrite write = SingleWrite.of(given, inSchema, dialect, schema, source);
+    Set<Trait> traits = traits(given, scan, write, inSchema);
+    Tokens tokens = Tokens.of(scan.rewritten());
+    write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
+    if (write != null && (traits.contains(Trait.DRAWS) || traits.contains(Trait.CHANCE))) {
+      tokens = Tokens.of(write.withOrderedSource(inSchema, source));
+    }
+    Limits.Result limits = Limits.complete(tokens, inSchema, dialect, source);
+    if (limits.open()) {
+      traits.add(Trait.ORDERED);
+    }
+    boolean query = tokens.is(0, "SELECT", "WITH") && !traits.contains(Trait.WRITES);
+    Plan.Order order =
+        query ? new Plan.Order(limits.total(), Orders.keys(tokens.list())) : Plan.Order.NONE;
+    return decide(inSchema, Tokens.of(limits.sql()), kind, order, traits);
+  }
+
+  private Set<Trait> traits(Tokens tokens, Scan scan, @Nullable SingleWrite write, String inSchema)
+      throws RefusedSql {
+    StoredCode.Effects effects = code.of(scan);
+    if (!names.hasTimes(tokens)) {
+      effects.traits.remove(Trait.TIME_TEXT);
+    }
+    if (write != null) {
+      effects.traits.add(Trait.WRITES);
+      effects.add(code.ofWrite(write.table.qualified(), !write.isInsert() || tokens.has("UPDATE")));
+      schema.expressions().stream().filter(write::uses).forEach(each -> effects.add(code.of(each)));
+    } else {
+      addOtherWrites(tokens, inSchema, effects);
+    }
+    if (effects.refusal != null) {
+      throw new RefusedSql("0A000", effects.refusal);
+    }
+    if (scan.unordered != null && !effects.traits.contains(Trait.CATALOG)) {
+      throw new RefusedSql(
+          "0A000",
+          scan.unordered
+              + " takes values in another order on each replica: say ORDER BY within its parentheses");
+    }
+    if (scan.traits.contains(Trait.CHANCE)
+        && !effects.traits.contains(Trait.WRITES)
+        && names.readsRows(tokens)) {
+      throw new RefusedSql(
+          "0A000",
+          "a query would give its random values to other rows on each replica; draw them in the application, or in a SELECT without FROM");
+    }
+    return effects.traits;
+  }
+
+  /** A MERGE, changes within a query, or a change through a view. */
+  private void addOtherWrites(Tokens tokens, String inSchema, StoredCode.Effects effects) {
+    List<Integer> targets = SingleWrite.targets(tokens, dialect, inSchema, source);
+    boolean unknown = targets.isEmpty() && tokens.is(0, "INSERT", "UPDATE", "DELETE", "MERGE");
+    for (int at : targets) {
+      TableInfo table = Inserts.target(tokens.list(), at, dialect, inSchema, source).tableOrNull();
+      if (table == null) {
+        unknown = true;
+      } else {
+        effects.add(code.ofWrite(table.qualified(), true));
+        schema.expressions().stream()
+            .filter(each -> each.table().equals(table.qualified()))
+            .forEach(each -> effects.add(code.of(each)));
+      }
+    }
+    if (unknown) {
+      effects.add(code.ofAnyWrite());
+    }
+    if (unknown || !targets.isEmpty()) {
+      effects.traits.addAll(List.of(Trait.WRITES, Trait.ORDERED));
+    }
+  }
+
+  private Analysis decide(
+      String inSchema,
+      Tokens tokens,
+      StatementPolicy.Kind given,
+      Plan.Order order,
+      Set<Trait> traits)
+      throws RefusedSql {
+    boolean moves =
+        traits.contains(Trait.WRITES)
+            || traits.contains(Trait.DRAWS)
+            || traits.contains(Trait.SETS_SEQUENCE);
+    Plan plain =
+        Numbering.unchanged(
+            tokens,
+            moves ? StatementPolicy.Kind.CHANGE : given,
+            order,
+            Extent.isLimited(tokens.sql(), tokens.list(), dialect, inSchema, source));
+    Scan scan = new Scan(tokens, names, inSchema);
+    SingleWrite write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
+    Plan numbered =
+        traits.contains(Trait.DRAWS) ? numbered(tokens, scan, write, inSchema, plain) : plain;
+    boolean listed = write != null && write.writesListedRows() && !traits.contains(Trait.ROWS);
+    Set<Trait> trouble = EnumSet.complementOf(EnumSet.copyOf(HARMLESS));
+    trouble.retainAll(traits);
+    boolean draws = numbered == null || !numbered.ids().isEmpty();
+    if (!draws || (numbered != null && Numbering.drawsLikeTheEngine(tokens, scan, numbered))) {
+      trouble.remove(Trait.DRAWS);
+    }
+    if (listed || !traits.contains(Trait.WRITES)) {
+      trouble.remove(Trait.CHANCE);
+    }
+    boolean involved =
+        mayFailByPlan(tokens, scan)
+            || (write != null && (write.hasQuery() || write.cascadesFromManyRows()));
+    Analysis.Mode mode = Analysis.Mode.DIRECT;
+    if (!trouble.isEmpty() || (write != null && write.dependsOnOrder()) || (involved && draws)) {
+      mode = Analysis.Mode.RECORDED;
+    } else if (involved) {
+      mode = Analysis.Mode.REPEATABLE;
+    }
+    String checksum =
+        dialect == Dialect.POSTGRESQL && numbered != null && write != null && !write.returnsRows()
+            ? withChecksum(numbered.sql(), write.table, listed)
+            : null;
+    List<SqlColumn> columns =
+        draws && write == null && numbered != null
+            ? source.columnsOrNull(inSchema, plain.sql())
+            : null;
+    return new Analysis(
+        plain,
+        numbered,
+        mode,
+        Collections.unmodifiableSet(traits),
+        listed,
+        names.hasTimes(tokens),
+        checksum,
+        columns == null ? null : columns.stream().map(SqlColumn::label).toList());
+  }
+
+  private @Nullable Plan numbered(
+      Tokens tokens, Scan scan, @Nullable SingleWrite write, String inSchema, Plan plain) {
+    boolean hidden =
+        scan.routines.stream().anyMatch(name -> !names.isView(name))
+            || (write != null
+                && code.ofWrite(write.table.qualified(), true).traits.contains(Trait.DRAWS))
+            || (write != null
+                && schema.expressions().stream()
+                    .anyMatch(
+                        each ->
+                            each.onUpdate()
+                                && write.uses(each)
+                                && code.of(each).traits.contains(Trait.DRAWS)));
+    return hidden || (!scan.routines.isEmpty() && code.of(scan).traits.contains(Trait.DRAWS))
+        ? null
+        : numbering.numbered(tokens, scan, inSchema, plain);
+  }
+
+  /** Whether a condition may fail on a row that one plan looks at and another skips. */
+  private static boolean mayFailByPlan(Tokens tokens, Scan scan) {
+    int where =
+        IntStream.range(0, tokens.size())
+            .filter(i -> tokens.is(i, "WHERE"))
+            .findFirst()
+            .orElse(tokens.size());
+    for (int i = where; i < tokens.size(); i++) {
+      boolean cast =
+          (tokens.is(i, "::") && !tokens.isConstant(i - 1))
+              || (tokens.is(i, "CAST") && !tokens.isConstant(i + 2));
+      boolean divides = tokens.is(i, "/", "%") && !tokens.is(i + 1, Token.Kind.NUMBER);
+      if (cast || divides) {
+        return true;
+      }
+    }
+    return scan.builtIns.stream()
+        .anyMatch(at -> at > where && !TOTAL.contains(tokens.get(at).upper()));
+  }
+
+  private static String withChecksum(String sql, TableInfo table, boolean listed) {
+    String returning =
+        table.stored().stream()
+            .map(column -> Dialect.quoted(column.name()))
+            .collect(
+                Collectors.joining(
+                    ", ",
+                    sql + " RETURNING pg_catalog.hashtextextended(ROW(",
+                    ")::text, 0) AS hash"));
+    return listed
+        ? returning
+        : "WITH lockstep_written AS ("
+            + returning
+            + ") SELECT count(*), coalesce(sum(hash), 0) FROM lockstep_written";
+  }
+}

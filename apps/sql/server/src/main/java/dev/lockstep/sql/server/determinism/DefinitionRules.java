@@ -1,0 +1,309 @@
+package dev.lockstep.sql.server.determinism;
+
+import dev.lockstep.sql.server.engine.DatabaseSchema;
+import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.engine.TableInfo;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which schema changes version 2 of the SQL rules accepts, as far as their text tells. The engine
+ * checks the resulting schema; see {@link EngineControl#define}.
+ */
+@NullMarked
+public final class DefinitionRules {
+  private static final String[] MODIFIERS = {
+    "OR",
+    "REPLACE",
+    "UNIQUE",
+    "NULLS",
+    "NOT",
+    "ALL",
+    "DISTINCT",
+    "CACHED",
+    "MEMORY",
+    "UNLOGGED",
+    "RECURSIVE",
+    "FORCE",
+    "HASH",
+    "SPATIAL"
+  };
+
+  private static final String[] OBJECTS = {
+    "TABLE", "INDEX", "VIEW", "SCHEMA", "SEQUENCE", "DOMAIN", "TYPE", "PRIMARY"
+  };
+
+  /** On H2 these would be Java code. */
+  private static final String[] CODE = {"FUNCTION", "TRIGGER", "AGGREGATE"};
+
+  /**
+   * A schema change for the engine.
+   *
+   * @param probe see {@link EngineControl.Change}
+   * @param filled a table to whose rows it gives values in their physical order
+   */
+  public record Definition(String sql, @Nullable String probe, @Nullable TableInfo filled) {}
+
+  private final Names names;
+  private final DatabaseSchema schema;
+  private final StoredCode code;
+  private final Analyzer.Source source;
+  private final boolean postgres;
+
+  DefinitionRules(Names names, DatabaseSchema schema, StoredCode code, Analyzer.Source source) {
+    this.names = names;
+    this.schema = schema;
+    this.code = code;
+    this.source = source;
+    postgres = names.dialect() == Dialect.POSTGRESQL;
+  }
+
+  /**
+   * Checks a schema change and rewrites its functions.
+   *
+   * @param sql as {@link Analysis#plain} has it
+   */
+  public Definition plan(String inSchema, String sql) throws RefusedSql {
+    Tokens tokens = Tokens.of(sql);
+    int object = objectAt(tokens);
+    if (!tokens.is(0, "CREATE", "ALTER")) {
+      return new Definition(sql, null, null);
+    }
+    Scan scan = new Scan(tokens, names, inSchema);
+    if (tokens.is(object, CODE)) {
+      return planCode(tokens, object, scan);
+    }
+    StoredCode.Effects effects = code.of(scan);
+    if (effects.refusal != null) {
+      throw refused(effects.refusal);
+    }
+    int query = Definitions.queryAt(tokens.list());
+    List<Token> head = tokens.list().subList(0, query);
+    if (!tokens.is(object, "VIEW")) {
+      Definitions.checkAllRowsAreChecked(head);
+      Definitions.checkNothingIsHidden(head);
+      checkChangingValues(tokens, object, query, scan);
+    } else if (IntStream.range(0, tokens.size()).anyMatch(i -> Planner.locks(tokens.list(), i))) {
+      throw refused("a view locks no rows; say FOR UPDATE where it is read");
+    }
+    Tokens rewritten = Tokens.of(scan.rewritten());
+    if (query < tokens.size()) {
+      rewritten = Tokens.of(withCheckedQuery(rewritten, inSchema));
+    }
+    TableInfo filled = fillsRows(tokens, effects) ? alteredTable(tokens, inSchema) : null;
+    return new Definition(rewritten.sql(), postgres ? TimeTexts.probe(rewritten) : null, filled);
+  }
+
+  /** Checks the text for the engine that a checkpoint holds, which may be forged. */
+  public void checkStored(String sql) throws RefusedSql {
+    Tokens tokens = Analyzer.checked(sql, names.dialect());
+    if (Planner.kind(tokens.list()) != StatementPolicy.Kind.DEFINE) {
+      throw refused("one of its definitions is none");
+    }
+    boolean evaluates = !tokens.is(objectAt(tokens), CODE) && tokens.is(0, "CREATE", "ALTER");
+    String refusal = evaluates ? new Scan(tokens, names, "").refusal : null;
+    if (refusal != null) {
+      throw refused(refusal);
+    }
+  }
+
+  /** Statements that make defaults of version 1 of the rules use the group's time and seed. */
+  public List<String> upgradeDefaults() throws RefusedSql {
+    List<String> changes = new ArrayList<>();
+    for (DatabaseSchema.Expression each : schema.expressions()) {
+      String rewritten = new Scan(Tokens.of(each.sql()), names, "").rewritten();
+      if (!rewritten.equals(each.sql())) {
+        changes.add(
+            "ALTER TABLE "
+                + (postgres ? "ONLY " : "")
+                + each.table()
+                + " ALTER COLUMN "
+                + Dialect.quoted(each.column())
+                + (each.onUpdate() ? " SET ON UPDATE " : " SET DEFAULT ")
+                + rewritten);
+      }
+    }
+    return changes;
+  }
+
+  /**
+   * Whether the position of a sequence can decide if a statement succeeds: a new bound or type must
+   * include it.
+   */
+  public boolean mayDependOnPositions(String sql) throws RefusedSql {
+    Tokens tokens = Tokens.of(sql);
+    return tokens.is(0, "ALTER")
+        && (tokens.has("MINVALUE", "MAXVALUE", "NOMINVALUE", "NOMAXVALUE", "INCREMENT", "TYPE")
+            || (tokens.is(1, "SEQUENCE") && tokens.has("AS")));
+  }
+
+  private static RefusedSql refused(String message) {
+    return new RefusedSql("0A000", message);
+  }
+
+  /** Where the word stands that says what is defined. */
+  private int objectAt(Tokens tokens) throws RefusedSql {
+    if (tokens.is(0, "TRUNCATE", "COMMENT")) {
+      return 0;
+    }
+    int at = 1;
+    while (tokens.is(0, "CREATE") && tokens.is(at, MODIFIERS)) {
+      at++;
+    }
+    if (!tokens.is(at, OBJECTS) && !(postgres && tokens.is(at, CODE))) {
+      throw refused(
+          tokens.text(0, Math.min(at + 1, tokens.size())).toUpperCase(Locale.ROOT)
+              + " is not possible in a replicated database: tables, indexes, views, schemas, sequences, domains and types can be defined"
+              + (postgres
+                  ? ", and functions, aggregates and triggers in SQL or PL/pgSQL"
+                  : "; put the work of triggers and functions into the application's transactions"));
+    }
+    int engine = tokens.find(at, Definitions.queryAt(tokens.list()), 0, "ENGINE");
+    if (!postgres
+        && tokens.is(0, "CREATE")
+        && tokens.is(at, "TABLE")
+        && engine > at + 1
+        && tokens.is(engine, "ENGINE")
+        && !tokens.is(engine - 1, "EXISTS")) {
+      throw refused(
+          "a table ENGINE is not possible: replicas reach nothing but their own database");
+    }
+    return at;
+  }
+
+  private Definition planCode(Tokens tokens, int object, Scan scan) throws RefusedSql {
+    if (tokens.is(object, "TRIGGER")) {
+      String refusal = code.of(scan).refusal;
+      if (refusal != null || tokens.has("TRUNCATE")) {
+        throw refused(
+            refusal == null
+                ? "a trigger on TRUNCATE is not possible; use DELETE and a trigger on that"
+                : refusal);
+      }
+    }
+    int language = tokens.find(0, tokens.size(), 0, "LANGUAGE");
+    if (tokens.is(object, "FUNCTION")
+        && language + 1 < tokens.size()
+        && language > object + 1
+        && !tokens.get(language + 1).text().matches("(?i)['\"]?(sql|plpgsql)['\"]?")) {
+      throw refused("functions of a replicated database are written in SQL or PL/pgSQL");
+    }
+    Tokens rewritten = Tokens.of(scan.rewritten());
+    List<Tokens.Edit> bodies = new ArrayList<>();
+    for (int i = 1; i < rewritten.size(); i++) {
+      if (rewritten.is(i - 1, "AS") && rewritten.is(i, Token.Kind.STRING)) {
+        bodies.add(rewritten.replace(i, i, rewrittenBody(rewritten.get(i).text())));
+      }
+    }
+    return new Definition(rewritten.with(bodies), null, null);
+  }
+
+  /** A function that cannot be replicated can be defined, so that dumps load, but not called. */
+  private String rewrittenBody(String quoted) throws RefusedSql {
+    boolean dollars = quoted.startsWith("$");
+    if (!dollars && !quoted.startsWith("'")) {
+      throw refused("put the body of a function between dollar quotes");
+    }
+    String quote = dollars ? quoted.substring(0, quoted.indexOf('$', 1) + 1) : "'";
+    String body = quoted.substring(quote.length(), quoted.length() - quote.length());
+    String rewritten =
+        new Scan(Tokens.of(dollars ? body : body.replace("''", "'")), names, "").rewritten();
+    return quote + (dollars ? rewritten : rewritten.replace("'", "''")) + quote;
+  }
+
+  /** Rows must satisfy a condition or a generated column again when a checkpoint is loaded. */
+  private static void checkChangingValues(Tokens tokens, int object, int query, Scan scan)
+      throws RefusedSql {
+    for (int at : scan.changingValues) {
+      if (at < query && !tokens.is(clauseOf(tokens, at), "DEFAULT", "UPDATE", "USING")) {
+        throw refused(
+            tokens.get(at).text()
+                + " changes its value, so stored rows might not load from a checkpoint later; in a table it is possible only as a default. Check the value in the application");
+      }
+    }
+    if (tokens.is(object, "DOMAIN")
+        && (scan.traits.contains(Trait.DRAWS) || scan.traits.contains(Trait.CHANCE))) {
+      throw refused(
+          "a domain's default cannot be random or come from a sequence; give the column that default");
+    }
+  }
+
+  /** The keyword of the clause in which a token stands. */
+  private static int clauseOf(Tokens tokens, int at) {
+    int depth = tokens.get(at).depth();
+    int i = at;
+    while (i > 0
+        && !(tokens.get(i).depth() <= depth
+            && tokens.is(i, "DEFAULT", "UPDATE", "USING", "CHECK", "AS", "WHERE"))) {
+      depth = Math.min(depth, tokens.get(--i).depth());
+    }
+    return i;
+  }
+
+  /**
+   * The query that fills a new table runs where it is ordered, so it must be direct and limited.
+   */
+  private String withCheckedQuery(Tokens tokens, String inSchema) throws RefusedSql {
+    int query = Definitions.queryAt(tokens.list());
+    int data = Definitions.dataAt(tokens.list());
+    if (tokens.is(data + 1, "NO")) {
+      return tokens.sql();
+    }
+    Tokens filling = Tokens.of(tokens.text(query, data));
+    Limits.Result limits = Limits.complete(filling, inSchema, names.dialect(), source);
+    Set<Trait> traits = code.of(new Scan(filling, names, inSchema)).traits;
+    traits.removeAll(List.of(Trait.TIME, Trait.TIME_TEXT));
+    if (limits.open()
+        || !traits.isEmpty()
+        || !Extent.isLimited(filling.sql(), filling.list(), names.dialect(), inSchema, source)) {
+      throw refused(
+          "a table is not filled while it is made by a query that may take long or differ between replicas; make it WITH NO DATA, and fill it with INSERT ... SELECT");
+    }
+    return tokens.with(List.of(tokens.replace(query, data - 1, limits.sql())));
+  }
+
+  private static boolean fillsRows(Tokens tokens, StoredCode.Effects effects) {
+    if (!tokens.is(0, "ALTER") || !tokens.is(1, "TABLE")) {
+      return false;
+    }
+    boolean adds = false;
+    for (int i = 2; i < tokens.size(); i++) {
+      if (tokens.is(i, "ADD")
+          && !tokens.is(
+              i + 1, "GENERATED", "CONSTRAINT", "CHECK", "FOREIGN", "PRIMARY", "UNIQUE")) {
+        adds = true;
+      }
+      boolean numbers =
+          (tokens.is(
+                  i,
+                  "SERIAL",
+                  "SMALLSERIAL",
+                  "BIGSERIAL",
+                  "SERIAL2",
+                  "SERIAL4",
+                  "SERIAL8",
+                  "IDENTITY",
+                  "AUTO_INCREMENT"))
+              && !tokens.is(i - 1, "ADD", "COLUMN", "EXISTS", "(", ",", "TABLE");
+      if (adds && numbers) {
+        return true;
+      }
+    }
+    Set<Trait> traits = EnumSet.of(Trait.DRAWS, Trait.CHANCE, Trait.CODE, Trait.SETS_SEQUENCE);
+    traits.retainAll(effects.traits);
+    return (adds || tokens.has("USING")) && !traits.isEmpty();
+  }
+
+  private @Nullable TableInfo alteredTable(Tokens tokens, String inSchema) {
+    int at = tokens.is(2, "IF") ? 4 : 2;
+    return Inserts.target(
+            tokens.list(), tokens.is(at, "ONLY") ? at + 1 : at, names.dialect(), inSchema, source)
+        .tableOrNull();
+  }
+}

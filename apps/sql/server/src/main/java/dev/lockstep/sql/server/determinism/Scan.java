@@ -1,0 +1,348 @@
+package dev.lockstep.sql.server.determinism;
+
+import dev.lockstep.sql.server.engine.DatabaseSchema;
+import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.engine.EngineControl;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over SQL text that finds what it calls. A name is a function only where it is called and
+ * the engine or the application has such a function.
+ */
+@NullMarked
+final class Scan {
+  private static final Map<String, FunctionPolicy> CALLED = FunctionPolicy.called();
+  private static final Map<String, FunctionPolicy> WORDS = FunctionPolicy.words();
+
+  /** What H2 evaluates from the session's time and seed. */
+  private static final Set<String> H2_OWN =
+      Set.of(
+          "CURRENT_TIMESTAMP",
+          "CURRENT_DATE",
+          "CURRENT_TIME",
+          "LOCALTIMESTAMP",
+          "LOCALTIME",
+          "NOW",
+          "CURDATE",
+          "CURTIME",
+          "RAND",
+          "RANDOM");
+
+  /** Those that keep their name, and so their column label, in Lockstep's schema. */
+  private static final Set<String> POSTGRES_OWN =
+      Set.of("NOW", "TRANSACTION_TIMESTAMP", "STATEMENT_TIMESTAMP", "UUID_GENERATE_V4");
+
+  private static final Set<String> ORDER_FREE = Set.of("COUNT", "BOOL_AND", "BOOL_OR", "EVERY");
+  private static final Set<String> ORDER_FREE_IF_EXACT = Set.of("SUM", "AVG", "MIN", "MAX");
+
+  /**
+   * A call of {@code nextval} or {@code NEXT VALUE FOR}.
+   *
+   * @param sequence null if it is not named by a constant
+   */
+  record Draw(int first, int last, @Nullable String sequence) {}
+
+  final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+  final List<Draw> draws = new ArrayList<>();
+
+  /** The functions and views of the application that it uses. */
+  final Set<String> routines = new TreeSet<>();
+
+  /** Where it takes the time, a random value or a value of a sequence. */
+  final List<Integer> changingValues = new ArrayList<>();
+
+  /** Where it calls built-in functions. */
+  final List<Integer> builtIns = new ArrayList<>();
+
+  /** Why it cannot be executed. */
+  @Nullable String refusal;
+
+  /** An aggregate that lists values in no given order. */
+  @Nullable String unordered;
+
+  private final List<Tokens.Edit> edits = new ArrayList<>();
+  private final Tokens tokens;
+  private final Names names;
+  private final String schema;
+  private final boolean postgres;
+  private boolean inexact;
+  private boolean combinesRows;
+
+  Scan(Tokens tokens, Names names, String schema) {
+    this.tokens = tokens;
+    this.names = names;
+    this.schema = schema;
+    postgres = names.dialect() == Dialect.POSTGRESQL;
+    for (int i = 0; i < tokens.size(); i++) {
+      if (tokens.isName(i)) {
+        name(i);
+      } else if (postgres && tokens.is(i, Token.Kind.STRING)) {
+        text(i);
+      } else if (!postgres && tokens.is(i, "@")) {
+        refuse(
+            "a variable",
+            "it would live in a connection that others use next; pass the value as a parameter");
+      }
+    }
+    if (inexact && combinesRows) {
+      traits.add(Trait.ORDERED);
+    }
+  }
+
+  /** The text with functions whose time and random values are the same on all replicas. */
+  String rewritten() {
+    return tokens.with(edits);
+  }
+
+  private void refuse(String what, String advice) {
+    if (refusal == null) {
+      refusal = what + " is not possible in a replicated database: " + advice;
+    }
+  }
+
+  private void text(int at) {
+    if (TimeTexts.isLateNow(tokens, at)) {
+      edits.add(tokens.replace(at, at, EngineControl.OWN_SCHEMA + ".now()"));
+      changing(at, Trait.TIME);
+    } else if (TimeTexts.mayBeTime(tokens.get(at).text())) {
+      traits.add(Trait.TIME_TEXT);
+    }
+  }
+
+  private void changing(int at, Trait trait) {
+    traits.add(trait);
+    changingValues.add(at);
+  }
+
+  private String stored(int at) {
+    return Rewriter.stored(tokens.get(at), names.dialect());
+  }
+
+  private void name(int at) {
+    int first = tokens.nameStart(at);
+    if (tokens.is(at, "NEXT", "CURRENT")
+        && tokens.is(at + 1, "VALUE")
+        && tokens.is(at + 2, "FOR")
+        && tokens.isName(at + 3)) {
+      valueFor(at);
+    } else if (tokens.is(at + 1, "(") && !isDeclared(first)) {
+      call(first, at);
+    } else {
+      word(at);
+    }
+  }
+
+  /** Whether the name before a parenthesis is followed by its columns or parameters. */
+  private boolean isDeclared(int first) {
+    return (first > 0 && !tokens.is(first - 1, ".") && Bounds.isTable(tokens.list(), first))
+        || tokens.is(first - 1, "ONLY")
+        || (tokens.is(first - 1, "FUNCTION", "AGGREGATE") && !tokens.is(first - 2, "EXECUTE"))
+        || (tokens.is(first, "IDENTITY") && tokens.is(first - 1, "AS"));
+  }
+
+  private void word(int at) {
+    String name = stored(at);
+    boolean column = names.isColumn(name);
+    boolean qualified = tokens.is(at - 1, ".");
+    inexact |= names.isInexact(name);
+    combinesRows |= tokens.is(at, "DISTINCT", "GROUP", "UNION", "INTERSECT", "EXCEPT");
+    if (tokens.is(at, "OVER")
+        || (postgres && TimeTexts.isCastOfValue(tokens, at) && !tokens.is(at - 2, ")"))) {
+      traits.add(tokens.is(at, "OVER") ? Trait.ORDERED : Trait.TIME_TEXT);
+    }
+    if (names.isView(name) || (qualified && !column && names.isRoutine(name))) {
+      routines.add(name);
+    }
+    if (!column && names.isCatalog(name)) {
+      traits.add(Trait.CATALOG);
+    }
+    if (names.showsSequences(name) && tokens.is(at - 1, "FROM", "JOIN", ".", ",") && !column) {
+      traits.add(Trait.READS_SEQUENCE);
+    }
+    if (postgres
+        && qualified
+        && tokens.is(at - 2, ")")
+        && !column
+        && names.function(name) == EngineControl.FunctionKind.VOLATILE) {
+      refuse(name, "it has side effects"); // (x).f is a call of f(x)
+    }
+    FunctionPolicy policy = WORDS.get(name.toUpperCase(Locale.ROOT));
+    if (policy == null
+        || tokens.is(at - 1, "AS") && !tokens.get(0).is("CREATE") && !tokens.get(0).is("ALTER")) {
+      return;
+    }
+    if (policy.action() == FunctionPolicy.Action.REFUSE) {
+      if (!column
+          && postgres != tokens.is(at, "_ROWID_", "ROWNUM")
+          && !name.equals("rownum")
+          && names.checksPseudoColumns()) {
+        refuse(tokens.get(at).text(), policy.advice());
+      }
+    } else if (tokens.is(at, Token.Kind.WORD)
+        && !qualified
+        && !(tokens.is(at, "SYSDATE", "SYSTIMESTAMP")
+            && (column || !names.checksPseudoColumns()))) {
+      replace(at, at, policy.action(), "()");
+    }
+  }
+
+  private void call(int first, int at) {
+    String name = stored(at);
+    String upper = name.toUpperCase(Locale.ROOT);
+    String qualifier = first == at ? "" : stored(at - 2);
+    boolean routine = names.isRoutine(name) && !names.isView(name);
+    if (routine) {
+      routines.add(name);
+    }
+    if (tokens.is(at, "ARRAY", "OVER")
+        && (tokens.is(at, "OVER") || tokens.is(at + 2, "SELECT", "WITH"))) {
+      traits.add(Trait.ORDERED);
+    }
+    combinesRows |= tokens.is(at, "DISTINCT", "UNION", "INTERSECT", "EXCEPT");
+    FunctionPolicy policy = CALLED.get(upper);
+    if (qualifier.equals(EngineControl.OWN_SCHEMA)
+        || (qualifier + "." + name).equals(EngineControl.H2_UUID)) {
+      changing(at, upper.contains("RANDOM") || upper.contains("UUID") ? Trait.CHANCE : Trait.TIME);
+    } else if (!qualifier.isEmpty() && !qualifier.equals("pg_catalog")) {
+      if (postgres && upper.equals("UUID_GENERATE_V4") && !routine) {
+        replace(
+            first, at, FunctionPolicy.Action.UUID, ""); // as dumps name the extension's function
+      }
+    } else if (upper.equals("NEXTVAL")) {
+      nextval(first, at);
+    } else if (postgres && upper.equals("SETVAL")) {
+      changing(at, Trait.SETS_SEQUENCE);
+    } else if (policy != null
+        && isReplaced(policy.action(), at)
+        && !(routine && names.function(name) == EngineControl.FunctionKind.NONE)) {
+      replace(first, at, policy.action(), "");
+    } else {
+      builtIn(at, upper, policy);
+    }
+  }
+
+  private boolean isReplaced(FunctionPolicy.Action action, int at) {
+    return switch (action) {
+      case TIMESTAMP_ZONED, TIMESTAMP, DATE, TIME_ZONED, TIME -> true;
+      case RANDOM, UUID -> !postgres || tokens.is(at + 2, ")");
+      default -> false;
+    };
+  }
+
+  private void replace(int first, int at, FunctionPolicy.Action action, String arguments) {
+    String name = tokens.get(at).bare().toUpperCase(Locale.ROOT);
+    boolean random = action == FunctionPolicy.Action.RANDOM || action == FunctionPolicy.Action.UUID;
+    changing(at, random ? Trait.CHANCE : Trait.TIME);
+    String standard =
+        switch (action) {
+          case TIMESTAMP_ZONED -> "CURRENT_TIMESTAMP";
+          case TIMESTAMP -> "LOCALTIMESTAMP";
+          case DATE -> "CURRENT_DATE";
+          case TIME_ZONED -> "CURRENT_TIME";
+          case TIME -> "LOCALTIME";
+          case RANDOM -> "RANDOM";
+          default -> postgres ? "GEN_RANDOM_UUID" : EngineControl.H2_UUID;
+        };
+    if (postgres) {
+      String own = (POSTGRES_OWN.contains(name) ? name : standard).toLowerCase(Locale.ROOT);
+      edits.add(
+          tokens.replace(
+              first, at, EngineControl.OWN_SCHEMA + "." + Dialect.quoted(own) + arguments));
+    } else if (!H2_OWN.contains(name)) {
+      edits.add(tokens.replace(first, at, standard));
+    }
+  }
+
+  private void builtIn(int at, String upper, @Nullable FunctionPolicy policy) {
+    EngineControl.FunctionKind kind = names.function(stored(at));
+    String name = tokens.get(at).text();
+    if (kind == EngineControl.FunctionKind.NONE && !upper.equals("ROWNUM")) {
+      return;
+    }
+    builtIns.add(at);
+    if (policy != null && policy.action() == FunctionPolicy.Action.REFUSE) {
+      refuse(name, policy.advice());
+      return;
+    }
+    switch (kind) {
+      case VOLATILE ->
+          refuse(
+              name,
+              "it has side effects, or gives each replica another value; compute the value in the application");
+      case LOCAL -> traits.add(Trait.LOCAL);
+      case ROWS -> traits.add(Trait.ROWS);
+      case AGGREGATE -> aggregate(at, upper, policy);
+      default -> {}
+    }
+  }
+
+  private void aggregate(int at, String upper, @Nullable FunctionPolicy policy) {
+    int close = tokens.closing(at + 1);
+    if (ORDER_FREE_IF_EXACT.contains(upper)) {
+      combinesRows = true;
+      inexact |=
+          IntStream.range(at + 2, close)
+              .anyMatch(i -> tokens.is(i, "(", "::") || tokens.is(i, Token.Kind.PARAMETER));
+    } else if (!ORDER_FREE.contains(upper)) {
+      traits.add(Trait.ORDERED);
+    }
+    boolean lists = policy != null && policy.action() == FunctionPolicy.Action.NEEDS_ORDER;
+    if (lists && IntStream.range(at, close + 5).noneMatch(i -> tokens.is(i, "ORDER"))) {
+      unordered = tokens.get(at).text();
+    }
+  }
+
+  private void nextval(int first, int at) {
+    int close = tokens.closing(at + 1);
+    boolean constant =
+        tokens.is(at + 2, Token.Kind.STRING)
+            && tokens.get(at + 2).text().startsWith("'")
+            && (close == at + 3 || (close == at + 5 && tokens.is(at + 4, "REGCLASS")));
+    String text = constant ? tokens.get(at + 2).text() : "''";
+    String sequence;
+    try {
+      sequence = sequence(Lexer.lenient(text.substring(1, text.length() - 1).replace("''", "'")));
+    } catch (RefusedSql e) {
+      sequence = null; // the engine will say what is wrong with it
+    }
+    changing(at, Trait.DRAWS);
+    draws.add(new Draw(first, close, sequence));
+  }
+
+  private void valueFor(int at) {
+    if (tokens.is(at, "CURRENT")) {
+      refuse("CURRENT VALUE FOR", "ask for the generated keys when you insert");
+      return;
+    }
+    int last = at + 3;
+    while (tokens.is(last + 1, ".") && tokens.isName(last + 2)) {
+      last += 2;
+    }
+    changing(at, Trait.DRAWS);
+    draws.add(new Draw(at, last, sequence(tokens.list().subList(at + 3, last + 1))));
+    if (postgres) {
+      edits.add(
+          tokens.replace(
+              at, last, "nextval('" + tokens.text(at + 3, last + 1).replace("'", "''") + "')"));
+    }
+  }
+
+  private @Nullable String sequence(List<Token> name) {
+    try {
+      IdSource source = IdSource.parseOrNull(Rewriter.sequence(name, names.dialect(), schema));
+      return source == null ? null : DatabaseSchema.name(source.schema(), source.name());
+    } catch (RefusedSql e) {
+      return null;
+    }
+  }
+}

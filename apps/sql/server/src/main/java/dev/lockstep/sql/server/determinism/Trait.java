@@ -1,0 +1,32 @@
+package dev.lockstep.sql.server.determinism;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Something that a statement may do, itself or through defaults, views, functions and triggers. */
+@NullMarked
+public enum Trait {
+  /** It reads the transaction's time. */
+  TIME,
+  /** It draws random values. */
+  CHANCE,
+  /** It draws from a sequence. */
+  DRAWS,
+  /** It calls {@code setval}. */
+  SETS_SEQUENCE,
+  /** It reads the position of a sequence. */
+  READS_SEQUENCE,
+  /** It writes rows. */
+  WRITES,
+  /** It runs a function or trigger of the application. */
+  CODE,
+  /** It uses a value that may differ between replicas. */
+  LOCAL,
+  /** It reads the catalogue. */
+  CATALOG,
+  /** Its result may depend on the physical order of rows. */
+  ORDERED,
+  /** It calls a function that returns rows. */
+  ROWS,
+  /** It has a text such as 'today', which PostgreSQL may read as a time of its own clock. */
+  TIME_TEXT
+}
