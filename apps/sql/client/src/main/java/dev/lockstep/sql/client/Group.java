@@ -31,6 +31,10 @@ final class Group {
     this.onDissent = onDissent;
   }
 
+  int commandBytesMax() {
+    return commandBytesMax;
+  }
+
   /** An ordered command, without waiting. */
   CompletableFuture<byte[]> order(SqlCommand command) throws SQLException {
     byte[] bytes = command.encode();

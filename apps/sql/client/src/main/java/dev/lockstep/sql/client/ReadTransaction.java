@@ -8,6 +8,8 @@ import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +39,7 @@ final class ReadTransaction implements SessionLinks.Listener {
   private final String schema;
   private final long id;
   private final Answers answers = new Answers();
+  private final long clockMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   private long version = -1;
   private int attempt;
   private int stepsBegun;
@@ -57,7 +60,9 @@ final class ReadTransaction implements SessionLinks.Listener {
    *
    * @throws SQLException {@code 40001} if no f+1 say the same
    */
-  StepResult perform(SqlStep step, long deadline) throws SQLException {
+  StepResult perform(SqlStep given, long deadline) throws SQLException {
+    boolean checked = client.rules().isVersion2(deadline);
+    SqlStep step = checked ? client.rules().checked(given, clockMicros) : given;
     int index = stepsBegun++;
     answers.expectNone();
     if (index < STEPS_KEPT) {
@@ -106,6 +111,7 @@ final class ReadTransaction implements SessionLinks.Listener {
     int index = stepsBegun - 1;
     Map<Integer, ByteBuffer> votes = new TreeMap<>();
     Set<Integer> heard = new HashSet<>();
+    boolean disturbed = false;
     long patience = PATIENCE_NANOS;
     long againAt = System.nanoTime() + patience;
     while (true) {
@@ -128,11 +134,15 @@ final class ReadTransaction implements SessionLinks.Listener {
         sendAgain(List.of(event.replica()));
       } else if (answer.attempt() == attempt && answer.index() == index) {
         heard.add(event.replica());
+        disturbed |= answer.result().failureOrNull() != null;
         if (answer.version() == version && isAgreed(votes, event.replica(), answer.result())) {
           return answer.result();
         }
       }
       if (heard.size() == client.all().size()) {
+        if (votes.size() == heard.size() && !disturbed && (attempt > 0 || index > 0)) {
+          throw SqlErrors.differentEverywhere();
+        }
         throw SqlErrors.exception(
             "40001", "no " + (client.faults() + 1) + " replicas read the same; run it again");
       }

@@ -1,10 +1,8 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlParameter;
-import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
@@ -236,11 +234,7 @@ final class ReplicatedSession implements SqlSession {
   /** A transaction that is done where it is ordered, if it cannot take long. */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
     try {
-      SqlReply reply = client.group().call(new SqlCommand.ExecuteNow(schemaText(), step), deadline);
-      if (!(reply instanceof SqlReply.Result result)) {
-        throw Group.unexpected(reply);
-      }
-      return result.result();
+      return client.executeNow(schemaText(), step, deadline);
     } catch (SQLTransactionRollbackException e) {
       if (e.getErrorCode() == SqlFailure.UNTRIED) {
         return tried(step, deadline);

@@ -8,6 +8,8 @@ import dev.lockstep.network.Endpoint;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepResult;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
@@ -36,6 +38,7 @@ final class ReplicatedSqlClient implements SqlClient {
   private final SessionLinks links;
   private final Group group;
   private final IdBlocks ids;
+  private final GroupRules rules;
   private final Crowds crowds = new Crowds();
   private final List<Integer> replicas;
   private final int faults;
@@ -61,6 +64,7 @@ final class ReplicatedSqlClient implements SqlClient {
             cluster.view().limits().requestBytes(),
             () -> onDissent("replicas contradicted each other"));
     ids = new IdBlocks(group, settings.idBlock());
+    rules = new GroupRules(this, background, group.commandBytesMax());
     replicas = cluster.members().stream().map(ClusterConfig.Member::id).toList();
     faults = cluster.view().faults();
     keeper.scheduleWithFixedDelay(
@@ -93,6 +97,10 @@ final class ReplicatedSqlClient implements SqlClient {
 
   IdBlocks ids() {
     return ids;
+  }
+
+  GroupRules rules() {
+    return rules;
   }
 
   Crowds crowds() {
@@ -161,6 +169,16 @@ final class ReplicatedSqlClient implements SqlClient {
     } catch (SQLException e) {
       return false;
     }
+  }
+
+  /** Has all replicas execute a step where it is ordered. */
+  StepResult executeNow(String schema, SqlStep given, long deadline) throws SQLException {
+    SqlStep step = rules.isVersion2(deadline) ? rules.checked(given, 0) : given;
+    SqlReply reply = group.call(new SqlCommand.ExecuteNow(schema, step), deadline);
+    if (!(reply instanceof SqlReply.Result result)) {
+      throw Group.unexpected(reply);
+    }
+    return result.result().visible();
   }
 
   void forget(ReplicatedSession session) {

@@ -7,7 +7,8 @@ package dev.lockstep.sql.client;
  *     for another master, which is given twice as long. Longer than engines wait for locks, which
  *     is four seconds
  * @param timeoutMillis how long a call waits altogether, unless its session says otherwise
- * @param idBlock how many values of a sequence are reserved at a time, once a session has drawn one
+ * @param idBlock up to how many values of a sequence are reserved at a time. More than 1 saves
+ *     round trips, but leaves gaps, like a sequence's CACHE
  */
 public record SqlClientSettings(
     SqlVariant variant, int operationPatienceMillis, int timeoutMillis, int idBlock) {
@@ -23,9 +24,9 @@ public record SqlClientSettings(
     }
   }
 
-  /** The optimised variant, five seconds for a step, thirty for a call, 16 values at a time. */
+  /** The optimised variant, five seconds for a step, thirty for a call, no values in advance. */
   public static SqlClientSettings defaults() {
-    return new SqlClientSettings(SqlVariant.OPTIMISED, 5_000, 30_000, 16);
+    return new SqlClientSettings(SqlVariant.OPTIMISED, 5_000, 30_000, 1);
   }
 
   public SqlClientSettings with(SqlVariant other) {

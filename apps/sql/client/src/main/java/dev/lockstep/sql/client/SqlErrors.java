@@ -57,4 +57,12 @@ public final class SqlErrors {
         };
     return maker.make(message, sqlState, vendorCode);
   }
+
+  /** Every replica has done the statements, and no f+1 have come to the same. */
+  static SQLException differentEverywhere() {
+    return exception(
+        "0A000",
+        "each replica comes to another result, so nothing was done. The outcome depends on the physical order of rows (add ORDER BY, or make each row match"
+            + " once), on a time such as 'now' in quotes (write CURRENT_TIMESTAMP), or on another value that belongs to one replica");
+  }
 }

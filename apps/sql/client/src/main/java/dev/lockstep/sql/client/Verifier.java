@@ -113,7 +113,9 @@ final class Verifier implements SessionLinks.DigestListener {
             agreeing.add(replica);
             signatures.put(replica, digest.signature());
           } else {
-            differing.put(replica, agreed == null ? List.of() : difference(agreed, digest));
+            differing.put(
+                replica,
+                agreed == null ? differenceFromAny(digests, digest) : difference(agreed, digest));
           }
         });
     List<Integer> silent =
@@ -124,6 +126,15 @@ final class Verifier implements SessionLinks.DigestListener {
     }
     int tables = agreed == null ? 0 : (int) agreed.lines().count();
     return new SqlVerification(agreeing, differing, silent, tables, repairing);
+  }
+
+  /** Without agreement: the tables in which a replica differs from some other. */
+  private static List<String> differenceFromAny(
+      Map<Integer, SessionMessage.Digest> digests, SessionMessage.Digest digest) {
+    return digests.values().stream()
+        .flatMap(other -> difference(other.report(), digest).stream())
+        .distinct()
+        .toList();
   }
 
   private static List<String> difference(String agreed, SessionMessage.Digest digest) {

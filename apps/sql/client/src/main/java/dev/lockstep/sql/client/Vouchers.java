@@ -3,7 +3,9 @@ package dev.lockstep.sql.client;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlVoucher;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,6 +45,28 @@ final class Vouchers {
     return given;
   }
 
+  /** Whether a correct replica could not do the steps because of another transaction. */
+  boolean metConflict(int attempt) {
+    return heard.values().stream()
+            .filter(
+                each ->
+                    each.attempt() == attempt
+                        && Arrays.equals(each.digest(), SqlVoucher.abstention()))
+            .count()
+        > client.faults();
+  }
+
+  /** Whether the replicas that were heard have all done the steps, and no f+1 of them agree. */
+  boolean allDiffer(int attempt) {
+    Map<ByteBuffer, Integer> counts = new HashMap<>();
+    heard.values().stream()
+        .filter(each -> each.attempt() == attempt)
+        .forEach(each -> counts.merge(ByteBuffer.wrap(each.digest()), 1, Integer::sum));
+    return counts.size() > client.faults() + 1
+        && !counts.containsKey(ByteBuffer.wrap(SqlVoucher.abstention()))
+        && counts.values().stream().allMatch(count -> count <= client.faults());
+  }
+
   /**
    * Asks replicas, which were sent the steps of a transaction, until enough of them vouch for what
    * the client saw; one more than the last time, which was not enough.
@@ -66,7 +90,9 @@ final class Vouchers {
         given = equal;
         return true;
       }
-      if (client.all().size() - others < wanted || System.nanoTime() - deadline > 0) {
+      if (client.all().size() - others < wanted
+          || metConflict(attempt)
+          || System.nanoTime() - deadline > 0) {
         return false;
       }
       List<Integer> silent =

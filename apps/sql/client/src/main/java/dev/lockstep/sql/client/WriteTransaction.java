@@ -1,7 +1,5 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.DrawnId;
-import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
@@ -11,7 +9,6 @@ import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +29,6 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** How often a transaction is begun anew before the application is told. */
   private static final int BEGUN_AGAIN_MAX = 5;
 
-  /** Values that one step may draw. */
-  private static final int IDS_MAX = 10_000;
-
   /**
    * The others are sent steps when the master has done so many, or after so long, or at the commit.
    * A short step costs them less than its message, and of a transaction that meets a conflict they
@@ -51,7 +45,8 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** Another one when the group has ended the transaction, and it is begun anew. */
   private volatile long id;
 
-  private final List<SqlCommand.Claim> claims = new ArrayList<>();
+  private final Claims claims = new Claims();
+  private final boolean checked;
   private final Answers answers = new Answers();
   private final Vouchers vouchers;
   private int master;
@@ -70,7 +65,9 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** Whether going back to a savepoint mends it. */
   private boolean mendable;
 
-  private WriteTransaction(ReplicatedSqlClient client, String schema, Crowds.Place place) {
+  private WriteTransaction(
+      ReplicatedSqlClient client, String schema, Crowds.Place place, boolean checked) {
+    this.checked = checked;
     this.client = client;
     this.schema = schema;
     this.place = place;
@@ -84,8 +81,9 @@ final class WriteTransaction implements SessionLinks.Listener {
    */
   static WriteTransaction begin(
       ReplicatedSqlClient client, String schema, SqlStep first, long deadline) throws SQLException {
+    boolean checked = client.rules().isVersion2(deadline);
     WriteTransaction transaction =
-        new WriteTransaction(client, schema, client.crowds().join(first));
+        new WriteTransaction(client, schema, client.crowds().join(first), checked);
     transaction.begin(deadline);
     return transaction;
   }
@@ -205,54 +203,32 @@ final class WriteTransaction implements SessionLinks.Listener {
   }
 
   private StepResult exchange(SqlStep first, long deadline) throws SQLException {
-    SqlStep step = first;
+    SqlStep step = checked ? client.rules().checked(first, 0) : first;
     int index = claims.size();
     boolean hasIds = false;
     send(index, step);
     while (true) {
       SqlStep sent = step;
       SessionMessage.Answer answer = next(index, () -> send(index, sent), deadline);
-      if (answer == null || !isAnswer(answer.result(), step, hasIds)) {
+      if (answer == null || !MasterAnswers.isPossible(answer.result(), step, hasIds)) {
         // Gone, too slow, or it says what no correct master says.
         replaceMaster(deadline);
         send(index, step);
       } else if (answer.result().failureOrNull() != null
           && begunAgain(answer.result().failureOrNull(), deadline)) {
         send(index, step);
-      } else if (answer.result() instanceof StepResult.NeedsIds needs) {
-        List<DrawnId> ids = client.ids().take(needs.sources(), deadline);
-        step =
-            step instanceof SqlStep.Batch batch
-                ? new SqlStep.Batch(batch.statements(), ids)
-                : new SqlStep.Execute(((SqlStep.Execute) step).statement(), ids);
+      } else if (answer.result().needsValues()) {
+        step = client.ids().supply(step, answer.result(), deadline);
         hasIds = true;
         send(index, step);
       } else {
-        claims.add(new SqlCommand.Claim(step, ResultHash.of(answer.result())));
+        claims.add(step, answer.result());
         if (answer.result().failureOrNull() == null) {
           passOnWhenDue();
         }
-        return answer.result();
+        return answer.result().visible();
       }
     }
-  }
-
-  /** Whether a correct master may answer this. */
-  private static boolean isAnswer(StepResult result, SqlStep step, boolean hasIds) {
-    if (result instanceof StepResult.Failed) {
-      return true;
-    } else if (result instanceof StepResult.NeedsIds needs) {
-      return !hasIds
-          && (step instanceof SqlStep.Execute || step instanceof SqlStep.Batch)
-          && !needs.sources().isEmpty()
-          && needs.sources().size() <= IDS_MAX;
-    } else if (step instanceof SqlStep.Batch batch) {
-      return result instanceof StepResult.Batch done
-          && (done.failureOrNull() == null
-              ? done.results().size() == batch.statements().size()
-              : done.results().size() <= batch.statements().size());
-    }
-    return result instanceof StepResult.Done;
   }
 
   private void send(int index, SqlStep step) {
@@ -276,7 +252,7 @@ final class WriteTransaction implements SessionLinks.Listener {
     List<SessionMessage> messages = new ArrayList<>();
     for (; passedOn < claims.size(); passedOn++) {
       messages.add(
-          new SessionMessage.Operation(id, attempt, passedOn, false, claims.get(passedOn).step()));
+          new SessionMessage.Operation(id, attempt, passedOn, false, claims.step(passedOn)));
     }
     messages.add(new SessionMessage.Confirm(id, attempt, passedOn));
     client.links().send(client.others(master), messages);
@@ -343,7 +319,7 @@ final class WriteTransaction implements SessionLinks.Listener {
 
   private void sendClaims(int from) {
     for (int i = from; i < claims.size(); i++) {
-      send(i, claims.get(i).step());
+      send(i, claims.step(i));
     }
   }
 
@@ -355,7 +331,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       if (answer == null) {
         return false;
       }
-      if (!Arrays.equals(ResultHash.of(answer.result()), claims.get(i).hash())) {
+      if (!claims.replace(i, answer.result())) {
         throw SqlErrors.exception(
             "40001", "the new master does not find what the last one showed; run it again");
       }
@@ -373,7 +349,7 @@ final class WriteTransaction implements SessionLinks.Listener {
           why.sqlState().startsWith("40") ? why.sqlState() : "25P02",
           "the transaction was rolled back, because it had failed: " + why.message());
     }
-    if (claims.isEmpty()) {
+    if (claims.size() == 0) {
       rollback();
       return;
     }
@@ -400,7 +376,7 @@ final class WriteTransaction implements SessionLinks.Listener {
     try {
       Map<Integer, byte[]> given = vouchers.given();
       CompletableFuture<byte[]> call =
-          client.group().order(new SqlCommand.Commit(id, claims, given));
+          client.group().order(claims.commit(id, given, client.group().commandBytesMax()));
       place.committing(!given.isEmpty());
       SqlReply reply = client.group().await(call, deadline);
       if (!(reply instanceof SqlReply.Committed)) {
@@ -410,21 +386,36 @@ final class WriteTransaction implements SessionLinks.Listener {
       return true;
     } catch (SQLTransactionRollbackException e) {
       if (e.getErrorCode() == SqlFailure.UNTRIED) {
-        passOn();
-        if (vouchers.gather(id, attempt, claims, deadline)) {
-          return false;
-        }
-        // Perhaps the master has lied. The group believes a client as often as others.
-        client.group().order(new SqlCommand.Suspect(epoch));
-        rollback();
-        throw SqlErrors.exception(
-            "40001", "too few replicas can do the transaction's statements; run it again");
+        gatherVouchers(deadline);
+        return false;
       }
       if (begunAgain(new SqlFailure(e.getSQLState(), e.getErrorCode(), e.getMessage()), deadline)) {
         return false;
       }
       throw e;
     }
+  }
+
+  /** Begins anew if the others met a conflict; rolls back if too few vouch. */
+  private void gatherVouchers(long deadline) throws SQLException {
+    passOn();
+    if (vouchers.gather(id, attempt, claims.all(), deadline)) {
+      return;
+    }
+    if (vouchers.metConflict(attempt)) {
+      if (begunAgain(SqlFailure.conflict(), deadline)) {
+        return;
+      }
+      rollback();
+      throw SqlErrors.exception(SqlFailure.conflict());
+    }
+    // Perhaps the master has lied. The group believes a client as often as others.
+    client.group().order(new SqlCommand.Suspect(epoch));
+    rollback();
+    throw checked && vouchers.allDiffer(attempt)
+        ? SqlErrors.differentEverywhere()
+        : SqlErrors.exception(
+            "40001", "too few replicas can do the transaction's statements; run it again");
   }
 
   /** Does not wait: what comes after it is ordered after it. */

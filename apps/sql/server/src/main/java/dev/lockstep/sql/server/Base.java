@@ -29,6 +29,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Base {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
+
+  /** Under version 2 of the SQL rules: a longer state, and an outcome behind each command. */
+  private static final int FORMAT_OF_VERSION_2 = 3;
+
   private static final int FORMAT = 2;
 
   /** Its state ends before the number of advisory locks. */
@@ -44,10 +48,22 @@ final class Base {
    */
   record Entry(byte[] command, MessageContext context, long seed) {}
 
+  /**
+   * A command that was executed.
+   *
+   * @param outcome see {@link Outcomes}
+   * @param skipped how many commands up to it were skipped; -1 if the outcome is not known
+   */
+  record Executed(Entry entry, long outcome, int skipped) {}
+
+  /** The start of a checkpoint. */
+  record Head(byte[] state, boolean version2) {}
+
   private final byte[] state;
   private final EngineTransaction transaction;
   private final List<TableInfo> tables;
-  private final List<Entry> log = new ArrayList<>();
+  private final boolean version2;
+  private final List<Executed> log = new ArrayList<>();
   private long logBytes;
 
   // Guarded by this.
@@ -56,18 +72,19 @@ final class Base {
   private boolean closed;
 
   /**
-   * @param state encoded
+   * @param head with the encoded state
    * @param transaction whose snapshot it is
    */
-  Base(byte[] state, EngineTransaction transaction, List<TableInfo> tables) {
-    this.state = state;
+  Base(Head head, EngineTransaction transaction, List<TableInfo> tables) {
+    state = head.state;
+    version2 = head.version2;
     this.transaction = transaction;
     this.tables = tables;
   }
 
-  void add(Entry entry) {
-    log.add(entry);
-    logBytes += entry.command.length + 64L;
+  void add(Executed executed) {
+    log.add(executed);
+    logBytes += executed.entry.command.length + 64L;
   }
 
   long logBytes() {
@@ -76,7 +93,7 @@ final class Base {
 
   /** The state as of the last command. On the service's thread. */
   Snapshot snapshot() {
-    List<Entry> entries = List.copyOf(log);
+    List<Executed> entries = List.copyOf(log);
     synchronized (this) {
       readers++;
     }
@@ -86,7 +103,7 @@ final class Base {
       @Override
       public void writeTo(OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
-        out.writeInt(FORMAT);
+        out.writeInt(version2 ? FORMAT_OF_VERSION_2 : FORMAT);
         out.writeInt(state.length);
         out.write(state);
         try {
@@ -98,8 +115,12 @@ final class Base {
           throw new IOException("the database cannot be read: " + e.getMessage(), e);
         }
         out.writeInt(entries.size());
-        for (Entry entry : entries) {
-          write(out, entry);
+        for (Executed each : entries) {
+          write(out, each.entry);
+          if (version2) {
+            out.writeLong(each.outcome);
+            out.writeInt(each.skipped);
+          }
         }
         out.flush();
       }
@@ -176,22 +197,28 @@ final class Base {
   }
 
   /** Where a state begins: the encoded common state, then the rows. */
-  static byte[] readState(DataInputStream in) throws IOException {
+  static Head readHead(DataInputStream in) throws IOException {
     int format = in.readInt();
-    if (format != FORMAT && format != FORMAT_WITHOUT_LOCKS) {
-      throw new IOException("the state has the format " + format + ", not " + FORMAT);
+    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_OF_VERSION_2) {
+      throw new IOException(
+          "the state has the format "
+              + format
+              + ", but this release reads formats 1 to "
+              + FORMAT_OF_VERSION_2);
     }
     int length = in.readInt();
     if (length < 0 || length > 1 << 30) {
       throw new IOException("the state is impossibly long");
     }
     byte[] state = in.readNBytes(length);
-    return format == FORMAT ? state : Arrays.copyOf(state, state.length + Integer.BYTES);
+    return new Head(
+        format == FORMAT_WITHOUT_LOCKS ? Arrays.copyOf(state, state.length + Integer.BYTES) : state,
+        format == FORMAT_OF_VERSION_2);
   }
 
-  static List<Entry> readLog(DataInputStream in) throws IOException {
+  static List<Executed> readLog(DataInputStream in, boolean version2) throws IOException {
     int count = in.readInt();
-    List<Entry> log = new ArrayList<>();
+    List<Executed> log = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       int length = in.readInt();
       if (length < 0 || length > 1 << 28) {
@@ -206,13 +233,15 @@ final class Base {
           new MessageContext.BatchContext(
               in.readLong(), in.readLong(), in.readInt(), in.readLong(), 0);
       MessageContext context = new MessageContext(batch, client, session, sequence, position);
-      log.add(new Entry(command, context, in.readLong()));
+      Entry entry = new Entry(command, context, in.readLong());
+      log.add(
+          version2 ? new Executed(entry, in.readLong(), in.readInt()) : new Executed(entry, 0, -1));
     }
     return log;
   }
 
   /** Does the commands since a state, which may take as long as they took at first. */
-  static void doAgain(int self, List<Entry> log, Consumer<Entry> doing) {
+  static void doAgain(int self, List<Executed> log, Consumer<Executed> doing) {
     long toldAt = System.nanoTime();
     for (int i = 0; i < log.size(); i++) {
       doing.accept(log.get(i));

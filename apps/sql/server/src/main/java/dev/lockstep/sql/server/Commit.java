@@ -3,11 +3,16 @@ package dev.lockstep.sql.server;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out the COMMIT of one transaction that is seized. Service thread only. */
 final class Commit {
@@ -23,6 +28,11 @@ final class Commit {
     CONFLICT(SqlFailure.conflict()),
     /** Rolled back: a constraint does not hold that is checked at the end. */
     VIOLATED(failure("23000", "the transaction violates a deferred constraint")),
+    /** Rolled back: the engine does not take the rows that it wrote itself. */
+    UNAPPLIED(
+        failure(
+            "0A000",
+            "the rows that a statement wrote cannot be logged and written again; write them with plain INSERT, UPDATE and DELETE")),
     /** Rolled back: a step has failed, as the client knows. */
     FAILED(failure("25P02", "a transaction that has failed cannot be committed"));
 
@@ -42,32 +52,56 @@ final class Commit {
     }
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(Commit.class);
+
   private final Database database;
   private final Speculation speculation;
   private final SpeculativeTransaction transaction;
   private final List<SqlCommand.Claim> claims;
+  private final AgreedRows agreed;
+  private final boolean vouched;
+  private final boolean overtaken;
+  private long checksum;
 
+  /**
+   * @param vouched whether f+1 replicas have signed that the steps come to what is claimed
+   * @param overtaken whether anything was committed since the transaction's snapshot
+   */
   Commit(
       Database database,
       Speculation speculation,
       SpeculativeTransaction transaction,
-      List<SqlCommand.Claim> claims) {
+      SqlCommand.Commit command,
+      boolean vouched,
+      boolean overtaken) {
     this.database = database;
     this.speculation = speculation;
     this.transaction = transaction;
-    this.claims = claims;
+    this.vouched = vouched && database.isVersion2();
+    this.overtaken = overtaken;
+    claims = command.claims();
+    agreed = new AgreedRows(database, command);
+  }
+
+  /** Of the rows that it has committed. */
+  long checksum() {
+    return checksum;
   }
 
   Verdict carryOut() {
-    TransactionRun run = transaction.continuedOrNull(claims);
-    if (run != null && run.isUnguarded()) {
-      run = rewoundOrNull(run);
+    if (!agreed.areValid()) {
+      transaction.rollback();
+      return Verdict.FALSE;
     }
-    if (run == null || !goOn(run)) {
+    TransactionRun run = transaction.continuedOrNull(claims);
+    if (run != null && (run.isUnguarded() || !agreed.isEmpty())) {
+      run = agreed.needExclusiveAccess(run.transaction()) ? null : rewoundOrNull(run);
+    }
+    if (run == null) {
       return again();
     }
     try {
-      return run.finish() == null ? committed(run) : again();
+      return goOn(run) && finishOrNull(run) == null ? committed(run) : again();
     } catch (TransactionRun.Disturbed e) {
       return again();
     }
@@ -85,12 +119,17 @@ final class Commit {
 
   private TransactionRun newRun(EngineTransaction in) {
     SpeculativeTransaction.Beginning beginning = transaction.beginning();
-    return new TransactionRun(database, in, beginning.schema(), beginning.circumstances(), false);
+    return new TransactionRun(
+        database, in, beginning.schema(), beginning.circumstances(), TransactionRun.Role.ORDERED);
   }
 
   private Verdict committed(TransactionRun run) {
     try {
       run.transaction().commit();
+      checksum = run.runner().checksum();
+      if (database.isVersion2()) {
+        database.sequences().set(run.runner().ownSequences());
+      }
       return run.hasChanged() ? Verdict.CHANGED : Verdict.UNCHANGED;
     } catch (SQLException e) {
       return afterFailedCommit(e);
@@ -98,21 +137,14 @@ final class Commit {
   }
 
   /** Does the rest; whether all of it came to what was claimed. */
-  private boolean goOn(TransactionRun run) {
+  private boolean goOn(TransactionRun run) throws TransactionRun.Disturbed {
     if (run.steps() == claims.size()) {
       return true;
     }
     Watch watching = speculation.watch();
     try {
       run.transaction().hurry();
-      for (int i = run.steps(); i < claims.size(); i++) {
-        if (!matches(next(run, claims.get(i)), claims.get(i)) || run.isFailed()) {
-          return false;
-        }
-      }
-      return true;
-    } catch (TransactionRun.Disturbed e) {
-      return false;
+      return restOrNull(run) == null;
     } catch (SQLException e) {
       throw new DatabaseBroken("a transaction cannot be hurried", e);
     } finally {
@@ -120,13 +152,81 @@ final class Commit {
     }
   }
 
-  private static boolean matches(StepResult result, SqlCommand.Claim claim) {
-    return Arrays.equals(ResultHash.of(result), claim.hash());
+  /** Does the steps that are left; returns why the transaction fails, if it does. */
+  private Verdict restOrNull(TransactionRun run) throws TransactionRun.Disturbed {
+    try {
+      if (overtaken && agreed.conflict(run.transaction())) {
+        return Verdict.CONFLICT;
+      }
+      for (int i = run.steps(); i < claims.size(); i++) {
+        Verdict failure = agreed.apply(i, run) ? null : executeOrNull(run, claims.get(i));
+        if (failure != null) {
+          return failure;
+        }
+      }
+      return run.isFailed() ? Verdict.FAILED : null;
+    } catch (SQLException e) {
+      return afterFailedRows(e);
+    }
   }
 
-  private static StepResult next(TransactionRun run, SqlCommand.Claim claim)
+  private Verdict afterFailedRows(SQLException e) throws TransactionRun.Disturbed {
+    Engine.FailureKind kind = database.engine().kindOf(e);
+    if (kind == Engine.FailureKind.FATAL) {
+      throw new DatabaseBroken("rows cannot be written", e);
+    } else if (kind != Engine.FailureKind.STATEMENT && kind != Engine.FailureKind.CONFLICT) {
+      throw new TransactionRun.Disturbed(kind, String.valueOf(e.getMessage()));
+    } else if (overtaken) {
+      return Verdict.CONFLICT;
+    }
+    LOG.warn("recorded rows cannot be written: {}", e.getMessage());
+    return Verdict.UNAPPLIED;
+  }
+
+  /**
+   * Executes a step; returns why the transaction fails, if it does. What replicas have vouched for
+   * is not read again, because another physical order of rows could give another answer.
+   */
+  private Verdict executeOrNull(TransactionRun run, SqlCommand.Claim claim)
       throws TransactionRun.Disturbed {
-    return run.next(claim.step(), TransactionRun::givenIds);
+    AnalyzedStep step = vouched ? analyzedOrNull(run, claim.step()) : null;
+    if (step != null && step.onlyReads()) {
+      run.skip();
+      return null;
+    }
+    StepResult result = run.next(claim.step(), TransactionRun::givenIds);
+    SqlFailure failure = result.failureOrNull();
+    if (Arrays.equals(ResultHash.of(result), claim.hash())
+        || step != null && failure == null && !step.writes()) {
+      return null;
+    }
+    if (failure != null && failure.sqlState().equals("40001")) {
+      return Verdict.CONFLICT;
+    }
+    return Verdict.FALSE;
+  }
+
+  private AnalyzedStep analyzedOrNull(TransactionRun run, SqlStep step) {
+    try {
+      return step.statements().isEmpty() ? null : AnalyzedStep.of(database, run.schema(), step);
+    } catch (DatabaseBroken e) {
+      throw e;
+    } catch (RefusedSql | RuntimeException | StackOverflowError e) {
+      return null; // executing it fails in the same way
+    }
+  }
+
+  /** Checks deferred constraints; returns why the transaction fails, if it does. */
+  private Verdict finishOrNull(TransactionRun run) throws TransactionRun.Disturbed {
+    SqlFailure late = run.finish();
+    if (late != null) {
+      return late.isConflict() ? Verdict.CONFLICT : Verdict.VIOLATED;
+    }
+    try {
+      return agreed.satisfyDeferred(run.transaction()) ? null : Verdict.VIOLATED;
+    } catch (SQLException e) {
+      return afterFailedRows(e);
+    }
   }
 
   /** Does everything from the first step, with nothing in the way. */
@@ -138,22 +238,9 @@ final class Commit {
       fresh = beginning.transaction().undisturbed();
       speculation.exclusive();
       TransactionRun run = newRun(fresh);
-      for (SqlCommand.Claim claim : claims) {
-        StepResult result = next(run, claim);
-        if (!matches(result, claim)) {
-          boolean conflict =
-              result.failureOrNull() != null && result.failureOrNull().sqlState().equals("40001");
-          return conflict ? Verdict.CONFLICT : Verdict.FALSE;
-        }
-      }
-      if (run.isFailed()) {
-        return Verdict.FAILED;
-      }
-      SqlFailure late = run.finish();
-      if (late != null) {
-        return late.isConflict() ? Verdict.CONFLICT : Verdict.VIOLATED;
-      }
-      return committed(run);
+      Verdict failure = restOrNull(run);
+      failure = failure == null ? finishOrNull(run) : failure;
+      return failure == null ? committed(run) : failure;
     } catch (TransactionRun.Disturbed e) {
       throw new DatabaseBroken(
           "a statement has no locks or memory, though nothing of Lockstep is in its way", e);

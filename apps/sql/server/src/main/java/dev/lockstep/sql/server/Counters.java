@@ -4,6 +4,8 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.ReplicatedState.Counter;
 import dev.lockstep.sql.server.determinism.IdSource;
+import dev.lockstep.sql.server.determinism.Refusals;
+import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import java.sql.SQLException;
 import java.util.Map;
@@ -13,7 +15,7 @@ import java.util.TreeMap;
  * Counts for sequences and identity columns in place of the engines, which would count in the order
  * in which transactions happen to run. Service thread only.
  */
-final class Counters {
+final class Counters implements Numbers {
   private static final int RESERVE_MAX = 1000;
 
   private final Database database;
@@ -24,8 +26,8 @@ final class Counters {
     this.counters = counters;
   }
 
-  /** The answer to a client that wants values for itself. */
-  SqlReply reserve(SqlCommand.Reserve reserve) {
+  @Override
+  public SqlReply reserve(SqlCommand.Reserve reserve) {
     if (reserve.count() < 1 || reserve.count() > RESERVE_MAX) {
       return SqlReply.Failed.of(
           "22023", "1 to " + RESERVE_MAX + " values can be reserved at a time");
@@ -42,7 +44,7 @@ final class Counters {
    * @return the state before, of which {@link Counter#next} is the first of them; null if there is
    *     no such sequence
    */
-  Counter takeOrNull(String source, int count) {
+  private Counter takeOrNull(String source, int count) {
     Counter counter = counters.get(source);
     if (counter == null) {
       Engine.Sequence sequence = look(source);
@@ -87,12 +89,22 @@ final class Counters {
     }
   }
 
-  /** What the counters are, to return to it. */
-  Map<String, Counter> copy() {
-    return new TreeMap<>(counters);
+  @Override
+  public long draw(String source) throws RefusedSql {
+    Counter taken = takeOrNull(source, 1);
+    if (taken == null) {
+      throw Refusals.noSequence();
+    }
+    return taken.next();
   }
 
-  void returnTo(Map<String, Counter> copy) {
+  @Override
+  public Runnable mark() {
+    Map<String, Counter> copy = new TreeMap<>(counters);
+    return () -> returnTo(copy);
+  }
+
+  private void returnTo(Map<String, Counter> copy) {
     counters.clear();
     counters.putAll(copy);
   }

@@ -1,6 +1,8 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.server.determinism.Analyzer;
 import dev.lockstep.sql.server.determinism.Definitions;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Planner;
@@ -13,13 +15,21 @@ import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** An engine together with the plans of its statements. Safe for any number of threads. */
-final class Database implements Planner.Tables {
+final class Database implements Analyzer.Source {
   private final Engine engine;
   private final Planner planner;
   private volatile List<TableInfo> tables = List.of();
   private volatile Set<String> schemas = Set.of();
+
+  // Null under version 1 of the SQL rules.
+  private volatile Sequences sequences;
+  private volatile Analyzer analyzer;
+
+  /** Held while a statement uses the engine's sequences. */
+  private final ReentrantLock sequenceLock = new ReentrantLock(true);
 
   Database(Engine engine) {
     this.engine = engine;
@@ -40,12 +50,41 @@ final class Database implements Planner.Tables {
     try {
       tables = engine.tables();
       schemas = engine.schemas();
+      analyzer =
+          sequences == null
+              ? null
+              : new Analyzer(engine.dialect(), engine.controlOrNull(), tables, this);
     } catch (SQLException e) {
       throw new DatabaseBroken("the tables cannot be listed", e);
     }
     planner.forget();
   }
 
+  /** Follows version 2 of the SQL rules from now on. No transaction is open. */
+  void followVersion2(Sequences positions) throws SQLException {
+    engine.controlOrNull().install();
+    sequences = positions;
+    refresh();
+  }
+
+  boolean isVersion2() {
+    return sequences != null;
+  }
+
+  /** Only under version 2, as are the next two. */
+  Analyzer analyzer() {
+    return analyzer;
+  }
+
+  Sequences sequences() {
+    return sequences;
+  }
+
+  ReentrantLock sequenceLock() {
+    return sequenceLock;
+  }
+
+  /** By version 1 of the SQL rules. */
   Plan plan(String schema, String sql) throws RefusedSql {
     return planner.plan(schema, sql);
   }
@@ -57,6 +96,7 @@ final class Database implements Planner.Tables {
    * @throws RefusedSql for what no client could have defined
    */
   void defineAnew(List<ReplicatedState.Definition> definitions) throws SQLException, RefusedSql {
+    sequences = null;
     engine.clear();
     for (ReplicatedState.Definition each : definitions) {
       if (Definitions.hasQuery(each.sql())) {
@@ -107,10 +147,24 @@ final class Database implements Planner.Tables {
 
   @Override
   public int resultColumns(String schema, String sql) throws RefusedSql {
+    return columns(schema, sql).size();
+  }
+
+  @Override
+  public List<SqlColumn> columnsOrNull(String schema, String sql) {
+    try {
+      return columns(schema, sql);
+    } catch (RefusedSql e) {
+      return null;
+    }
+  }
+
+  /** Of a statement's result; none for a change. */
+  List<SqlColumn> columns(String schema, String sql) throws RefusedSql {
     EngineTransaction transaction = begin(schema, Engine.Patience.SHORT);
     try {
       var columns = transaction.describe(sql).columnsOrNull();
-      return columns == null ? 0 : columns.size();
+      return columns == null ? List.of() : columns;
     } catch (SQLException e) {
       if (engine.kindOf(e) == Engine.FailureKind.FATAL) {
         throw new DatabaseBroken("a statement cannot be described", e);

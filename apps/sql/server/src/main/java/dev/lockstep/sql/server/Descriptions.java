@@ -1,7 +1,9 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.SqlDescription;
+import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
 
@@ -10,7 +12,20 @@ final class Descriptions {
   private Descriptions() {}
 
   /** Of the parameters those that the application gives. */
-  static SqlDescription of(EngineTransaction transaction, Plan plan) throws SQLException {
+  static SqlDescription of(
+      Database database, EngineTransaction transaction, String schema, String sql)
+      throws SQLException, RefusedSql {
+    if (database.isVersion2()) {
+      Analysis analysis = database.analyzer().analyze(schema, sql);
+      SqlDescription plain = transaction.describe(analysis.plain().sql());
+      return plain.columnsOrNull() == null
+          ? plain
+          : new SqlDescription(
+              OriginalNames.restore(
+                  plain.columnsOrNull(), analysis, database.engine().controlOrNull()),
+              plain.parameters());
+    }
+    Plan plan = database.plan(schema, sql);
     SqlDescription all = transaction.describe(plan.sql());
     return new SqlDescription(all.columnsOrNull(), plan.givenOf(all.parameters()));
   }

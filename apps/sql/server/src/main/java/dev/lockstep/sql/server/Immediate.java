@@ -6,16 +6,13 @@ import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.ReplicatedState.Counter;
 import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A transaction that is done where it is ordered, by all replicas: it meets nobody, for whoever
@@ -26,20 +23,21 @@ final class Immediate {
 
   private final Database database;
   private final Speculation speculation;
-  private final Counters counters;
+  private final Numbers numbers;
   private final String schema;
   private final Plan.Circumstances circumstances;
   private boolean changed;
+  private long checksum;
 
   Immediate(
       Database database,
       Speculation speculation,
-      Counters counters,
+      Numbers numbers,
       String schema,
       Plan.Circumstances circumstances) {
     this.database = database;
     this.speculation = speculation;
-    this.counters = counters;
+    this.numbers = numbers;
     this.schema = schema;
     this.circumstances = circumstances;
   }
@@ -49,14 +47,19 @@ final class Immediate {
     return changed;
   }
 
+  /** Of the rows that it has committed. */
+  long checksum() {
+    return checksum;
+  }
+
   /** What the step came to; if it failed, nothing was done. */
   StepResult carryOut(SqlStep step) {
-    Map<String, Counter> before = counters.copy();
+    Runnable undoDrawing = numbers.mark();
     Watch watching = speculation.watch();
     try {
       return attempt(step, false);
     } catch (TransactionRun.Disturbed e) {
-      counters.returnTo(before);
+      undoDrawing.run();
     } finally {
       watching.close();
     }
@@ -75,7 +78,9 @@ final class Immediate {
     EngineTransaction transaction = database.begin(schema, Engine.Patience.SHORT);
     boolean committed = false;
     try {
-      TransactionRun run = new TransactionRun(database, transaction, schema, circumstances, false);
+      TransactionRun run =
+          new TransactionRun(
+              database, transaction, schema, circumstances, TransactionRun.Role.ORDERED);
       StepResult result = run.next(step, this::draw);
       SqlFailure late = result.failureOrNull() == null ? run.finish() : null;
       result = late == null ? result : new StepResult.Failed(late);
@@ -89,6 +94,7 @@ final class Immediate {
       committed = true;
       transaction.commit();
       changed = run.hasChanged();
+      checksum = run.runner().checksum();
       return result;
     } catch (SQLException e) {
       if (database.engine().kindOf(e) != Engine.FailureKind.STATEMENT) {
@@ -106,11 +112,7 @@ final class Immediate {
   private List<Long> draw(List<String> sources, List<DrawnId> given) throws RefusedSql {
     List<Long> values = new ArrayList<>();
     for (String source : sources) {
-      Counter taken = counters.takeOrNull(source, 1);
-      if (taken == null) {
-        throw Refusals.noSequence();
-      }
-      values.add(taken.next());
+      values.add(numbers.draw(source));
     }
     return values;
   }

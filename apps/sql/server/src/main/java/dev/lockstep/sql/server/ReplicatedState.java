@@ -35,6 +35,9 @@ final class ReplicatedState {
   final Map<UUID, Suspicions> suspicions = new TreeMap<>();
   final AdvisoryLeases locks = new AdvisoryLeases();
 
+  /** Null until the group follows version 2 of the SQL rules. */
+  Version2State version2OrNull;
+
   /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
 
@@ -69,10 +72,17 @@ final class ReplicatedState {
     out.i32(definitions.size());
     definitions.forEach(definition -> out.text(definition.schema).text(definition.sql));
     locks.write(out);
+    if (version2OrNull != null) {
+      version2OrNull.write(out);
+    }
     return out.toByteArray();
   }
 
-  static ReplicatedState decode(byte[] bytes) throws RefusedException {
+  /**
+   * @param version2OrNull empty, to be filled if the bytes are those of version 2 of the rules
+   */
+  static ReplicatedState decode(byte[] bytes, Version2State version2OrNull)
+      throws RefusedException {
     ByteReader in = new ByteReader(bytes);
     ReplicatedState state = new ReplicatedState();
     state.version = in.i64();
@@ -88,6 +98,10 @@ final class ReplicatedState {
       state.define(in.string(TEXT_MAX), in.string(TEXT_MAX));
     }
     state.locks.read(in);
+    if (version2OrNull != null) {
+      version2OrNull.read(in);
+      state.version2OrNull = version2OrNull;
+    }
     in.end();
     return state;
   }

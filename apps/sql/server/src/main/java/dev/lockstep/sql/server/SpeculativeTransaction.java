@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -70,6 +71,10 @@ final class SpeculativeTransaction {
               "the transaction was rolled back, because a definition or a checkpoint came between,"
                   + " or because it was open for too long; run it again"));
 
+  /** Failures that say nothing of the statement. */
+  private static final Set<String> DISTURBANCES =
+      Set.of("40001", "57014", SqlFailure.OUT_OF_MEMORY);
+
   private static final long READ_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
   /** A first step comes with the beginning, unless that was found in a log long afterwards. */
@@ -102,6 +107,7 @@ final class SpeculativeTransaction {
   private boolean running;
   private boolean dead;
   private boolean undone;
+  private boolean disturbed;
   private boolean seized;
 
   /** What it takes of the budget. */
@@ -131,7 +137,7 @@ final class SpeculativeTransaction {
         beginning.transaction,
         beginning.schema,
         beginning.circumstances,
-        beginning.readOnly);
+        beginning.readOnly ? TransactionRun.Role.READ_ONLY : TransactionRun.Role.SPECULATIVE);
   }
 
   boolean isReadOnly() {
@@ -210,6 +216,7 @@ final class SpeculativeTransaction {
       hashes.clear();
       trial = null;
       stepsDone = 0;
+      disturbed = false;
       give(held);
       confirmed = 0;
       restart = true;
@@ -275,7 +282,9 @@ final class SpeculativeTransaction {
   Consumer<Answer> done(Task task, Answer answer) {
     taskUnderWay = false;
     if (task.attempt == attempt && !restart) {
-      boolean done = !(answer.result() instanceof StepResult.NeedsIds);
+      boolean done = !answer.result().needsValues();
+      SqlFailure failure = answer.result().failureOrNull();
+      disturbed |= failure != null && DISTURBANCES.contains(failure.sqlState());
       stepsDone += done ? 1 : 0;
       if (done && !isReadOnly()) {
         trial = null;
@@ -293,6 +302,9 @@ final class SpeculativeTransaction {
   Trial trialOrNull(int ofAttempt, int count) {
     if (ofAttempt != attempt || restart || steps.size() != count) {
       return null;
+    }
+    if (disturbed && database.isVersion2()) {
+      return new Trial(beginning.position, SqlVoucher.abstention());
     }
     if (trial == null) {
       List<SqlCommand.Claim> claims = new ArrayList<>();

@@ -5,6 +5,7 @@ import dev.lockstep.network.ClientListener;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlVoucher;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -77,6 +78,17 @@ final class SqlEndpoint implements ClientListener.Handler {
       speculation.operation(client, operation, message.length, answersTo(connection));
     } else if (decoded instanceof SessionMessage.Confirm confirm) {
       speculation.confirm(client, confirm);
+    } else if (decoded instanceof SessionMessage.Vouch vouch
+        && vouch.attempt() == SqlVoucher.UPGRADE_ATTEMPT) {
+      if (speculation.database().engine().controlOrNull() != null) {
+        send(
+            connection,
+            new SessionMessage.Voucher(
+                vouch.transaction(),
+                vouch.attempt(),
+                SqlVoucher.abstention(),
+                verification.signUpgrade()));
+      }
     } else if (decoded instanceof SessionMessage.Vouch vouch) {
       SpeculativeTransaction.Trial trial = speculation.trialOrNull(client, vouch);
       if (trial != null) {

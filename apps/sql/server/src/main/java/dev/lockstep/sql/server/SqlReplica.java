@@ -27,6 +27,7 @@ import java.security.cert.X509Certificate;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +107,13 @@ public final class SqlReplica implements AutoCloseable {
               public void onDiverged(String reason) {
                 ending.complete(new Ending(Ending.Kind.DIVERGED, reason));
               }
-            });
+
+              @Override
+              public void onUnreproducible(String reason) {
+                ending.complete(new Ending(Ending.Kind.STOPPED, reason));
+              }
+            },
+            new Outcomes(builder.settings.data().orElse(null), builder.skipped));
     endpoint = new SqlEndpoint(service.speculation(), verification, builder.answersPass);
     verification.sendTo(endpoint::send);
     loops = Transports.loops(1, "lockstep-" + id + "-sessions");
@@ -188,6 +195,7 @@ public final class SqlReplica implements AutoCloseable {
     private final Engine engine;
     private SqlSettings sql = SqlSettings.defaults();
     private int sessionPort;
+    private Set<String> skipped = Set.of();
     private boolean first;
     private UnaryOperator<SessionMessage.Answer> answersPass = UnaryOperator.identity();
     private UnaryOperator<Actions> interceptor = UnaryOperator.identity();
@@ -206,6 +214,15 @@ public final class SqlReplica implements AutoCloseable {
     /** What must be the same on all replicas. */
     public Builder sql(SqlSettings settingsOfAll) {
       sql = settingsOfAll;
+      return this;
+    }
+
+    /** Commands to leave out, the same on all replicas; see {@link SkippedCommands}. */
+    public Builder skip(Set<String> commands) {
+      if (!commands.stream().allMatch(SkippedCommands::isName)) {
+        throw new IllegalArgumentException("not all of these are names of commands: " + commands);
+      }
+      skipped = Set.copyOf(commands);
       return this;
     }
 

@@ -4,27 +4,23 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.services.command.Status;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.SpeculativeTransaction.Beginning;
-import dev.lockstep.sql.server.determinism.Definitions;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +47,11 @@ public final class SqlService implements Service, AutoCloseable {
 
     /** The database is not what that of the others is, as f+1 of them prove. */
     void onDiverged(String reason);
+
+    /** Replaying the log does not give what was acknowledged; another start would not help. */
+    default void onUnreproducible(String reason) {
+      onBroken(reason);
+    }
   }
 
   private final int self;
@@ -60,14 +61,17 @@ public final class SqlService implements Service, AutoCloseable {
   private final Speculation speculation;
   private final Verification verification;
   private final Observer observer;
-  private final Map<TransactionKey, SpeculativeTransaction> open = new LinkedHashMap<>();
-  private final Map<TransactionKey, Long> begunMicros = new LinkedHashMap<>();
+  private final OpenTransactions open;
+  private final Outcomes outcomes;
   private ReplicatedState state = new ReplicatedState();
-  private Counters counters;
   private Base base;
   private long drainUntilMicros;
   private boolean draining;
   private boolean replaying;
+
+  /** Of the command that is being executed; see {@link Outcomes}. */
+  private long outcome;
+
   private boolean diverged;
   private volatile boolean broken;
   private volatile long commandsDone;
@@ -87,6 +91,19 @@ public final class SqlService implements Service, AutoCloseable {
       Verification verification,
       Observer observer)
       throws SQLException {
+    this(self, replicas, engine, settings, verification, observer, new Outcomes(null, Set.of()));
+  }
+
+  SqlService(
+      int self,
+      int replicas,
+      Engine engine,
+      SqlSettings settings,
+      Verification verification,
+      Observer observer,
+      Outcomes outcomes)
+      throws SQLException {
+    this.outcomes = outcomes;
     this.self = self;
     this.replicas = replicas;
     this.settings = settings;
@@ -97,7 +114,7 @@ public final class SqlService implements Service, AutoCloseable {
         new Speculation(self, database, SpeculationBudget.ofThisProcess(), this::onBroken);
     engine.clear();
     database.refresh();
-    counters = new Counters(database, state.counters);
+    open = new OpenTransactions(speculation, settings);
     base = newBase();
   }
 
@@ -122,32 +139,96 @@ public final class SqlService implements Service, AutoCloseable {
 
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
-    return ordered(new Base.Entry(command, context, context.random().nextLong())).encode();
+    Base.Entry entry = new Base.Entry(command, context, context.random().nextLong());
+    try {
+      return ordered(new Base.Executed(entry, 0, -1)).encode();
+    } catch (UnreproducibleException e) {
+      broken = true;
+      LOG.error("replica {}: {}", self, e.getMessage());
+      observer.onUnreproducible(e.getMessage());
+      return broken().encode();
+    }
   }
 
-  private SqlReply ordered(Base.Entry entry) {
+  /**
+   * @param earlier the command, with its outcome if a checkpoint holds one
+   */
+  private SqlReply ordered(Base.Executed earlier) {
     if (broken) {
       return broken();
     }
+    Base.Entry entry = earlier.entry();
+    Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     try {
-      SqlCommand command = SqlCommand.decode(entry.command());
-      if (command instanceof SqlCommand.BeginRead || command instanceof SqlCommand.Properties) {
+      SqlCommand command = decode(entry.command());
+      if (command instanceof SqlCommand.BeginRead
+          || command instanceof SqlCommand.Properties
+          || command instanceof SqlCommand.Rules
+          || command instanceof SqlCommand.Upgrade && database.isVersion2()) {
         return question(command, entry.context().client());
       }
-      base.add(entry);
+      Base before = base;
       state.commands++;
       long now = entry.context().timestampMicros();
-      expire(now);
-      SqlReply reply = execute(command, entry, now);
+      boolean changes =
+          command instanceof SqlCommand.Commit || command instanceof SqlCommand.ExecuteNow;
+      boolean remembered = changes && !replaying && speculation.isVerified();
+      Long expected = remembered ? outcomes.begin(name) : null;
+      outcome = Outcomes.NOTHING;
+      open.expire(now);
+      SqlReply reply =
+          outcomes.isSkipped(name) ? skip(command, entry) : execute(command, entry, now);
+      before.add(outcomes.compare(name, earlier, expected, outcome));
+      if (remembered && expected == null) {
+        outcomes.remember(name, outcome);
+      }
       renewBase(now);
       commandsDone = state.commands;
       return reply;
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage());
     } catch (DatabaseBroken e) {
-      onBroken(e);
+      onBroken(
+          new DatabaseBroken(
+              "command "
+                  + name
+                  + " failed. If it fails on all replicas: "
+                  + Outcomes.wayOut(name)
+                  + ". The cause",
+              e));
       return broken();
     }
+  }
+
+  /** Until the upgrade, this replica knows no more commands than one of an older release. */
+  private SqlCommand decode(byte[] bytes) throws RefusedException {
+    SqlCommand command = SqlCommand.decode(bytes);
+    if (!database.isVersion2()
+        && command.needsVersion2()
+        && !(command instanceof SqlCommand.Upgrade upgrade
+            && verification.allowsUpgrade(upgrade, replicas, state.definitions().isEmpty()))) {
+      throw new RefusedException(Status.MALFORMED, "The group follows version 1 of the SQL rules.");
+    }
+    return command;
+  }
+
+  private SqlReply skip(SqlCommand command, Base.Entry entry) {
+    if (command instanceof SqlCommand.Commit commit) {
+      open.abandon(new TransactionKey(entry.context().client(), commit.transaction()));
+    }
+    return failed("57000", "an operator has told the replicas to skip this command");
+  }
+
+  private void changed(long checksum, long now) {
+    state.version++;
+    outcome = Outcomes.committed(checksum);
+    if (database.isVersion2()) {
+      state.version2OrNull.changedMicros = now;
+    }
+  }
+
+  private Numbers numbers() {
+    return database.isVersion2() ? database.sequences() : new Counters(database, state.counters);
   }
 
   /** Says something that no replica says whose database works. */
@@ -170,12 +251,18 @@ public final class SqlService implements Service, AutoCloseable {
     } else if (command instanceof SqlCommand.Commit commit) {
       return commit(new TransactionKey(client, commit.transaction()), commit, now);
     } else if (command instanceof SqlCommand.Rollback rollback) {
-      abandon(new TransactionKey(client, rollback.transaction()));
+      open.abandon(new TransactionKey(client, rollback.transaction()));
       return new SqlReply.Done();
     } else if (command instanceof SqlCommand.ExecuteNow execute) {
       return executeNow(execute, new Plan.Circumstances(now, entry.seed()));
     } else if (command instanceof SqlCommand.Reserve reserve) {
-      return counters.reserve(reserve);
+      return numbers().reserve(reserve);
+    } else if (command instanceof SqlCommand.Upgrade) {
+      endAllTransactions();
+      new SchemaChanges(database, state).upgrade(now);
+      base = newBase();
+      LOG.info("replica {}: the group follows version 2 of the SQL rules from now on", self);
+      return new SqlReply.Done();
     } else if (command instanceof SqlCommand.Lock lock) {
       return state.locks.execute(client, lock, now);
     } else if (command instanceof SqlCommand.Suspect suspect) {
@@ -202,7 +289,7 @@ public final class SqlService implements Service, AutoCloseable {
       return broken().encode();
     }
     try {
-      return question(SqlCommand.decode(query), context.client()).encode();
+      return question(decode(query), context.client()).encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
     } catch (DatabaseBroken e) {
@@ -221,7 +308,10 @@ public final class SqlService implements Service, AutoCloseable {
         throw new DatabaseBroken("the database does not describe itself", e);
       }
     }
-    return failed("0A000", "this command must be ordered");
+    boolean upgraded =
+        database.isVersion2()
+            && (command instanceof SqlCommand.Rules || command instanceof SqlCommand.Upgrade);
+    return upgraded ? new SqlReply.Done() : failed("0A000", "this command must be ordered");
   }
 
   // ---- transactions -------------------------------------------------------------------------
@@ -234,31 +324,22 @@ public final class SqlService implements Service, AutoCloseable {
     if (draining) {
       return new SqlReply.Deferred();
     }
-    if (open.containsKey(key)) {
+    if (open.get(key) != null) {
       return failed("25001", "the transaction has begun already");
     }
     if (!database.hasSchema(schema)) {
       return noSchema(schema);
     }
-    long ofClient = open.keySet().stream().filter(k -> k.client().equals(key.client())).count();
-    if (open.size() >= settings.transactionsMax()
-        || ofClient >= settings.transactionsPerClientMax()) {
-      return failed(
-          "53300",
-          "too many transactions are open: at most "
-              + settings.transactionsMax()
-              + ", and "
-              + settings.transactionsPerClientMax()
-              + " of one client");
+    SqlReply refusal = open.refusal(key.client());
+    if (refusal != null) {
+      return refusal;
     }
     speculation.endRead(key); // nobody could end one whose name is taken
     Plan.Circumstances circumstances = new Plan.Circumstances(now, entry.seed());
     EngineTransaction transaction = database.begin(schema, Engine.Patience.LONG);
-    open.put(
-        key,
-        speculation.begin(
-            new Beginning(key, transaction, schema, circumstances, false, 0, state.commands)));
-    begunMicros.put(key, now);
+    Beginning beginning =
+        new Beginning(key, transaction, schema, circumstances, false, 0, state.commands);
+    open.add(key, new OpenTransactions.Open(speculation.begin(beginning), now, state.version));
     return new SqlReply.Begun(now, mastership().master(), state.epoch);
   }
 
@@ -266,7 +347,7 @@ public final class SqlService implements Service, AutoCloseable {
     if (!database.hasSchema(schema)) {
       return noSchema(schema);
     }
-    if (open.containsKey(key)) {
+    if (open.get(key) != null) {
       return failed("25001", "the transaction has begun already");
     }
     if (speculation.wasOver(key) || speculation.reads(key, state.version)) {
@@ -281,55 +362,43 @@ public final class SqlService implements Service, AutoCloseable {
               + " of one client");
     }
     EngineTransaction transaction = database.begin(schema, Engine.Patience.SHORT);
-    Plan.Circumstances circumstances = new Plan.Circumstances(0, 0);
+    Plan.Circumstances circumstances =
+        database.isVersion2()
+            ? new Plan.Circumstances(state.version2OrNull.changedMicros, key.number())
+            : new Plan.Circumstances(0, 0);
     speculation.begin(
         new Beginning(key, transaction, schema, circumstances, true, state.version, 0));
     return new SqlReply.ReadBegun(state.version);
   }
 
-  private void abandon(TransactionKey key) {
-    SpeculativeTransaction transaction = open.remove(key);
-    begunMicros.remove(key);
-    if (transaction != null) {
-      speculation.expel(transaction);
-      transaction.rollback();
-    }
-  }
-
-  private void abandonAll() {
-    List.copyOf(open.keySet()).forEach(this::abandon);
-  }
-
-  private void expire(long now) {
-    for (Map.Entry<TransactionKey, Long> each : new ArrayList<>(begunMicros.entrySet())) {
-      if (now - each.getValue() <= settings.transactionMicrosMax()) {
-        return; // those behind are younger
-      }
-      abandon(each.getKey());
-    }
-  }
-
-  private SqlReply commit(TransactionKey key, SqlCommand.Commit commit, long now) {
-    SpeculativeTransaction transaction = open.get(key);
-    if (transaction == null) {
+  private SqlReply commit(TransactionKey key, SqlCommand.Commit command, long now) {
+    OpenTransactions.Open ending = open.get(key);
+    if (ending == null) {
       return new SqlReply.Failed(SpeculativeTransaction.ENDED.failure());
     }
-    Beginning beginning = transaction.beginning();
-    if (!Weights.areLimited(database, beginning.schema(), commit.claims())
-        && !verification.isVouchedFor(key.client(), beginning.position(), commit)) {
+    Beginning beginning = ending.transaction().beginning();
+    boolean vouched =
+        !command.written().isEmpty()
+            || !Weights.areLimited(database, beginning.schema(), command.claims());
+    if (vouched && !verification.isVouchedFor(key.client(), beginning.position(), command)) {
       return new SqlReply.Failed(SqlFailure.untried());
     }
-    open.remove(key);
-    begunMicros.remove(key);
-    speculation.seize(transaction);
-    Commit.Verdict verdict =
-        new Commit(database, speculation, transaction, commit.claims()).carryOut();
+    open.seize(ending);
+    Commit commit =
+        new Commit(
+            database,
+            speculation,
+            ending.transaction(),
+            command,
+            vouched,
+            ending.version() != state.version);
+    Commit.Verdict verdict = commit.carryOut();
     if (verdict == Commit.Verdict.FALSE) {
       // Somebody lies: the master, or this client. It is believed as often as others are.
       mastership().suspect(key.client(), now);
     }
     if (verdict == Commit.Verdict.CHANGED) {
-      state.version++;
+      changed(commit.checksum(), now);
     }
     return verdict.failureOrNull() == null
         ? new SqlReply.Committed(state.version)
@@ -340,12 +409,15 @@ public final class SqlService implements Service, AutoCloseable {
     if (!database.hasSchema(execute.schema())) {
       return noSchema(execute.schema());
     }
-    if (execute.step() instanceof SqlStep.Execute only) {
+    SqlStep step =
+        execute.step() instanceof SqlStep.Checked checked ? checked.step() : execute.step();
+    if (step instanceof SqlStep.Execute only) {
       try {
-        String sql = only.statement().sql();
-        Plan plan = database.plan(execute.schema(), sql);
-        if (plan.kind() == Kind.DEFINE) {
-          return define(execute.schema(), plan.definition(circumstances));
+        SchemaChanges changes = new SchemaChanges(database, state);
+        SchemaChanges.Prepared definition =
+            changes.prepare(execute.schema(), only.statement().sql(), circumstances);
+        if (definition != null) {
+          return define(changes, definition, circumstances.timestampMicros());
         }
       } catch (RefusedSql e) {
         return new SqlReply.Failed(e.failure());
@@ -359,10 +431,10 @@ public final class SqlService implements Service, AutoCloseable {
       return new SqlReply.Failed(SqlFailure.untried());
     }
     Immediate immediate =
-        new Immediate(database, speculation, counters, execute.schema(), circumstances);
+        new Immediate(database, speculation, numbers(), execute.schema(), circumstances);
     StepResult result = immediate.carryOut(execute.step());
     if (immediate.hasChanged()) {
-      state.version++;
+      changed(immediate.checksum(), circumstances.timestampMicros());
     }
     return new SqlReply.Result(result);
   }
@@ -370,22 +442,16 @@ public final class SqlService implements Service, AutoCloseable {
   /**
    * Tables change while nobody uses them: all open transactions are rolled back, on all replicas.
    */
-  private SqlReply define(String schema, String sql) throws RefusedSql {
-    if (!state.hasRoomFor(schema, sql)) {
-      return failed(
-          "54000",
-          "the group remembers all definitions, and there were too many; move to a new cluster");
-    }
-    database.plan(schema, Definitions.withoutRows(sql)); // as whoever takes up a state will
-    abandonAll();
-    speculation.abandonAll();
-    base.retireAndAwait();
-    verification.awaitReaders();
+  private SqlReply define(SchemaChanges changes, SchemaChanges.Prepared definition, long now) {
+    endAllTransactions();
     SqlReply reply = new SqlReply.Result(Immediate.NOTHING_DONE);
     try {
-      database.engine().define(schema, sql);
-      state.define(schema, Definitions.withoutRows(sql));
-      state.version++;
+      definition.make();
+      changed(0, now);
+    } catch (RefusedSql e) {
+      reply = new SqlReply.Failed(e.failure());
+    } catch (DatabaseBroken e) {
+      throw e;
     } catch (SQLException e) {
       if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
         throw new DatabaseBroken("a definition failed", e);
@@ -396,11 +462,17 @@ public final class SqlService implements Service, AutoCloseable {
     } catch (RuntimeException | StackOverflowError e) {
       reply = new SqlReply.Failed(TransactionRun.stumbled(e));
     }
-    database.refresh();
-    counters.forgetChanged();
+    changes.settle();
     base = newBase();
-    draining = false;
     return reply;
+  }
+
+  private void endAllTransactions() {
+    open.abandonAll();
+    speculation.abandonAll();
+    base.retireAndAwait();
+    verification.awaitReaders();
+    draining = false;
   }
 
   // ---- verification -------------------------------------------------------------------------
@@ -420,7 +492,10 @@ public final class SqlService implements Service, AutoCloseable {
   // ---- state --------------------------------------------------------------------------------
 
   private Base newBase() {
-    return new Base(state.encode(), database.begin("", Engine.Patience.SHORT), database.tables());
+    return new Base(
+        new Base.Head(state.encode(), database.isVersion2()),
+        database.begin("", Engine.Patience.SHORT),
+        database.tables());
   }
 
   /** Begins checkpoints anew when much has happened, at a moment without open transactions. */
@@ -432,7 +507,7 @@ public final class SqlService implements Service, AutoCloseable {
     if (!draining || !open.isEmpty() && now < drainUntilMicros) {
       return;
     }
-    abandonAll();
+    open.abandonAll();
     Base old = base;
     base = newBase();
     old.retire();
@@ -450,15 +525,14 @@ public final class SqlService implements Service, AutoCloseable {
   @Override
   public void restore(InputStream content) throws IOException {
     DataInputStream in = new DataInputStream(content);
-    abandonAll();
-    speculation.abandonAll();
-    base.retireAndAwait();
-    verification.awaitReaders();
-    draining = false;
+    endAllTransactions();
     try {
-      state = ReplicatedState.decode(Base.readState(in));
-      counters = new Counters(database, state.counters);
-      database.defineAnew(state.definitions());
+      Base.Head head = Base.readHead(in);
+      state =
+          ReplicatedState.decode(
+              head.state(),
+              head.version2() ? new Version2State(database.engine().dialect()) : null);
+      new SchemaChanges(database, state).makeAgain();
       Dump.load(database.engine(), database.tables(), in);
     } catch (RefusedException | RefusedSql | SQLException e) {
       throw new IOException("the state cannot be taken up: " + e.getMessage(), e);
@@ -468,8 +542,13 @@ public final class SqlService implements Service, AutoCloseable {
     }
     base = newBase();
     replaying = true;
-    Base.doAgain(self, Base.readLog(in), this::ordered);
-    replaying = false;
+    try {
+      Base.doAgain(self, Base.readLog(in, database.isVersion2()), this::ordered);
+    } catch (UnreproducibleException e) {
+      throw new IOException(e.getMessage(), e);
+    } finally {
+      replaying = false;
+    }
     commandsDone = state.commands;
     if (in.read() >= 0) {
       throw new IOException("something follows the state");
@@ -494,5 +573,6 @@ public final class SqlService implements Service, AutoCloseable {
   public void close() {
     speculation.close();
     verification.close();
+    outcomes.close();
   }
 }

@@ -5,6 +5,7 @@ import dev.lockstep.sql.message.Ordering;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
+import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -12,6 +13,7 @@ import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
+import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
@@ -40,6 +42,14 @@ final class TransactionRun {
     }
   }
 
+  /** Where a run stands in relation to the order. */
+  enum Role {
+    READ_ONLY,
+    /** Ahead of the order; its results are the claims of a commit. */
+    SPECULATIVE,
+    ORDERED
+  }
+
   /** Where values come from that a statement draws. */
   interface Ids {
     /**
@@ -59,6 +69,9 @@ final class TransactionRun {
   private final Plan.Circumstances circumstances;
   private final boolean readOnly;
 
+  /** Executes statements under version 2 of the SQL rules; under version 1 this class does. */
+  private final StepRunner runner;
+
   /** Those that are set, oldest first. An engine may remember others, of steps that were undone. */
   private final List<String> savepoints = new ArrayList<>();
 
@@ -73,12 +86,13 @@ final class TransactionRun {
       EngineTransaction transaction,
       String schema,
       Plan.Circumstances circumstances,
-      boolean readOnly) {
+      Role role) {
     this.database = database;
     this.transaction = transaction;
     this.schema = schema;
     this.circumstances = circumstances;
-    this.readOnly = readOnly;
+    readOnly = role == Role.READ_ONLY;
+    runner = new StepRunner(database, transaction, circumstances, role);
   }
 
   EngineTransaction transaction() {
@@ -97,7 +111,7 @@ final class TransactionRun {
 
   /** Whether a step may have changed something. */
   boolean hasChanged() {
-    return changed;
+    return changed || runner.hasChanged();
   }
 
   /**
@@ -105,7 +119,20 @@ final class TransactionRun {
    * the step may come to something else.
    */
   boolean isUnguarded() {
-    return unguarded;
+    return unguarded || runner.isUnguarded();
+  }
+
+  StepRunner runner() {
+    return runner;
+  }
+
+  String schema() {
+    return schema;
+  }
+
+  /** Counts a step that replicas have vouched for and that is not executed here. */
+  void skip() {
+    steps++;
   }
 
   /** Steps done. */
@@ -136,8 +163,11 @@ final class TransactionRun {
   StepResult next(SqlStep step, Ids ids) throws Disturbed {
     try {
       StepResult result = attempt(step, ids);
-      if (!(result instanceof StepResult.NeedsIds)) {
+      if (!result.needsValues()) {
         steps++;
+      }
+      if (result.failureOrNull() != null && database.isVersion2()) {
+        fail(result.failureOrNull());
       }
       return result;
     } catch (RefusedSql e) {
@@ -199,8 +229,12 @@ final class TransactionRun {
   }
 
   private SqlFailure failureOf(SQLException e) {
+    return failureOf(database.engine(), e);
+  }
+
+  static SqlFailure failureOf(Engine engine, SQLException e) {
     String state = e.getSQLState() == null ? "HY000" : e.getSQLState();
-    return kindOf(e) == FailureKind.CONFLICT
+    return engine.kindOf(e) == FailureKind.CONFLICT
         ? SqlFailure.conflict()
         : new SqlFailure(state, e.getErrorCode(), String.valueOf(e.getMessage()));
   }
@@ -211,13 +245,22 @@ final class TransactionRun {
     return new StepResult.Failed(failure);
   }
 
-  private StepResult attempt(SqlStep step, Ids ids) throws SQLException, RefusedSql {
+  private StepResult attempt(SqlStep step, Ids ids) throws SQLException, RefusedSql, Disturbed {
     if (step instanceof SqlStep.Savepoint savepoint) {
       return savepoint(savepoint);
     }
     if (failed) {
       return new StepResult.Failed(
           "25P02", "the transaction has failed and must be rolled back before anything else");
+    }
+    if (step instanceof SqlStep.Checked && !database.isVersion2()) {
+      throw Refusals.of("08P01", "the group follows version 1 of the SQL rules; connect again");
+    }
+    if (database.isVersion2()
+        && (step instanceof SqlStep.Checked
+            || step instanceof SqlStep.Execute
+            || step instanceof SqlStep.Batch)) {
+      return runner.run(schema, step, steps, ids);
     }
     if (step instanceof SqlStep.Execute execute) {
       return execute(execute, ids);
@@ -235,12 +278,16 @@ final class TransactionRun {
       return new StepResult.Failed("0A000", "questions are asked outside of transactions");
     }
     if (step instanceof SqlStep.Describe describe) {
-      Plan plan = database.plan(schema, describe.sql());
-      return new StepResult.Described(Descriptions.of(transaction, plan));
+      return new StepResult.Described(
+          Descriptions.of(database, transaction, schema, describe.sql()));
     }
     SqlStep.Metadata metadata = (SqlStep.Metadata) step;
+    SqlRows rows = transaction.metadata(metadata.method(), metadata.arguments());
     return new StepResult.Done(
-        SqlResult.ofRows(transaction.metadata(metadata.method(), metadata.arguments())),
+        SqlResult.ofRows(
+            database.isVersion2()
+                ? OriginalNames.ofCatalog(rows, database.engine().controlOrNull())
+                : rows),
         Ordering.NONE);
   }
 

@@ -59,6 +59,7 @@ public final class Verification implements AutoCloseable {
   private final Map<Long, String> reports = new LinkedHashMap<>();
   private volatile BiConsumer<UUID, SessionMessage.Digest> send = (client, digest) -> {};
   private final Map<UUID, Integer> reading = new HashMap<>();
+  private byte[] upgradeSignature;
 
   /**
    * @param self number of this replica
@@ -185,6 +186,23 @@ public final class Verification implements AutoCloseable {
     byte[] digest = SqlVoucher.digest(commit.transaction(), commit.claims());
     byte[] statement = SqlVoucher.statement(cluster, client, position, digest);
     return valid(statement, commit.vouchers()) > faults;
+  }
+
+  /** Says that this replica can follow version 2 of the SQL rules. Any thread. */
+  synchronized byte[] signUpgrade() {
+    if (upgradeSignature == null) {
+      upgradeSignature = signer.sign(SqlVoucher.upgrade(cluster));
+    }
+    return upgradeSignature;
+  }
+
+  /**
+   * Whether all replicas can follow version 2 of the SQL rules. A new database does not wait for
+   * replicas that are down.
+   */
+  boolean allowsUpgrade(SqlCommand.Upgrade upgrade, int replicas, boolean isNew) {
+    return valid(SqlVoucher.upgrade(cluster), upgrade.signatures())
+        >= replicas - (isNew ? faults : 0);
   }
 
   private static String difference(String own, String others) {

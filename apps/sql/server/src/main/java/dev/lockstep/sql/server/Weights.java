@@ -39,11 +39,16 @@ final class Weights {
 
   /** Whether a step is limited. */
   static boolean isLimited(Database database, String schema, SqlStep step) {
-    List<SqlStatement> statements =
-        step instanceof SqlStep.Execute execute
-            ? List.of(execute.statement())
-            : step instanceof SqlStep.Batch batch ? batch.statements() : List.of();
-    for (SqlStatement statement : statements) {
+    if (database.isVersion2()) {
+      try {
+        return !AnalyzedStep.of(database, schema, step).needsVouchers();
+      } catch (DatabaseBroken e) {
+        throw e;
+      } catch (RefusedSql | RuntimeException | StackOverflowError e) {
+        return true; // it fails before it begins
+      }
+    }
+    for (SqlStatement statement : step.statements()) {
       try {
         if (!database.plan(schema, statement.sql()).limited()) {
           return false;

@@ -31,7 +31,7 @@ class AdvisoryLeasesTest {
     assertThat(ask(ALICE, Action.TAKE, 1, 0)).isEqualTo(DONE);
     assertThat(ask(BOB, Action.GIVE_UP, 1, 0)).isEqualTo(NOT_HELD);
     assertThat(ask(ALICE, Action.KEEP, 1, 10)).isEqualTo(DONE);
-    state = ReplicatedState.decode(state.encode());
+    state = ReplicatedState.decode(state.encode(), null);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 10)).isEqualTo(NOT_HELD);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 11)).isEqualTo(DONE);
   }
@@ -68,7 +68,7 @@ class AdvisoryLeasesTest {
     byte[] then = Arrays.copyOf(now, now.length - Integer.BYTES);
     byte[] file =
         ByteBuffer.allocate(8 + then.length).putInt(1).putInt(then.length).put(then).array();
-    byte[] read = Base.readState(new DataInputStream(new ByteArrayInputStream(file)));
-    assertThat(ReplicatedState.decode(read).version).isEqualTo(9);
+    byte[] read = Base.readHead(new DataInputStream(new ByteArrayInputStream(file))).state();
+    assertThat(ReplicatedState.decode(read, null).version).isEqualTo(9);
   }
 }

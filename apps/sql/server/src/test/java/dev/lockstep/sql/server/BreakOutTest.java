@@ -66,7 +66,11 @@ class BreakOutTest {
   void aStateDefinesNothingThatAClientCouldNot(String sql) throws Exception {
     ReplicatedState forged = new ReplicatedState();
     forged.define("", sql);
-    Base base = new Base(forged.encode(), engine.begin("", Engine.Patience.SHORT), List.of());
+    Base base =
+        new Base(
+            new Base.Head(forged.encode(), false),
+            engine.begin("", Engine.Patience.SHORT),
+            List.of());
     byte[] state = bytes(base.snapshot());
     base.retire();
 

@@ -1,0 +1,170 @@
+package dev.lockstep.sql.client;
+
+import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.SqlVoucher;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out which version of the SQL rules the group follows, and switches it to version 2 once all
+ * replicas can. Safe for any number of threads.
+ */
+@NullMarked
+final class GroupRules {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupRules.class);
+
+  /** How long replicas are waited for once all but f have answered. */
+  private static final long STRAGGLERS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private final ReplicatedSqlClient client;
+  private final Executor background;
+  private final int rowBytesMax;
+  private final AtomicLong askedNanos = new AtomicLong();
+  private volatile boolean known;
+  private volatile boolean version2;
+
+  GroupRules(ReplicatedSqlClient client, Executor background, int rowBytesMax) {
+    this.client = client;
+    this.background = background;
+    this.rowBytesMax = rowBytesMax;
+  }
+
+  /** Asks the group the first time; under version 1 asks again now and then, without waiting. */
+  boolean isVersion2(long deadline) throws SQLException {
+    long asked = askedNanos.get();
+    if (!known) {
+      askFirst(deadline);
+    } else if (!version2
+        && System.nanoTime() - asked > ASK_AGAIN_NANOS
+        && askedNanos.compareAndSet(asked, System.nanoTime())) {
+      background.execute(this::askAgain);
+    }
+    return version2;
+  }
+
+  /** A statement or a batch in the form of version 2; any other step as it is. */
+  SqlStep checked(SqlStep step, long clockMicros) {
+    return step instanceof SqlStep.Execute || step instanceof SqlStep.Batch
+        ? new SqlStep.Checked(step, clockMicros, rowBytesMax, List.of())
+        : step;
+  }
+
+  private synchronized void askFirst(long deadline) throws SQLException {
+    if (!known) {
+      version2 = ask(deadline);
+      askedNanos.set(System.nanoTime());
+      known = true;
+      if (!version2) {
+        LOG.warn(
+            "the database follows version 1 of the SQL rules until all its replicas are upgraded and running");
+      }
+    }
+  }
+
+  private void askAgain() {
+    try {
+      version2 = ask(System.nanoTime() + ASK_AGAIN_NANOS);
+    } catch (SQLException e) {
+      LOG.debug("the group does not say which SQL rules it follows", e);
+    }
+  }
+
+  private boolean ask(long deadline) throws SQLException {
+    if (isDone(client.group().ask(new SqlCommand.Rules()), deadline)) {
+      return true;
+    }
+    Map<Integer, byte[]> signatures = signatures(deadline);
+    return signatures.size() >= client.all().size() - client.faults()
+        && isDone(client.group().order(new SqlCommand.Upgrade(signatures)), deadline);
+  }
+
+  private boolean isDone(CompletableFuture<byte[]> call, long deadline) throws SQLException {
+    try {
+      return client.group().awaitAnswer(call, deadline) instanceof SqlReply.Done;
+    } catch (SQLException e) {
+      if ("08P01".equals(e.getSQLState())) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * A replica of an older release ignores the request for its signature. So a step follows that
+   * every replica answers, and whose answer comes after the signature, if there is one.
+   */
+  private Map<Integer, byte[]> signatures(long deadline) throws SQLException {
+    long id = client.newTransactionId();
+    Probe probe = new Probe(id);
+    client.links().listen(id, probe);
+    try {
+      client.group().awaitAnswer(client.group().ask(new SqlCommand.BeginRead(id, "")), deadline);
+      client.all().forEach(probe::onConnected);
+      long until = deadline;
+      while (probe.heard.size() < client.all().size() && System.nanoTime() - until < 0) {
+        if (probe.heard.size() >= client.all().size() - client.faults()) {
+          until = Math.min(until, System.nanoTime() + STRAGGLERS_NANOS);
+        }
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+      return Map.copyOf(probe.signatures);
+    } finally {
+      client.links().forget(id);
+      client.links().send(client.all(), new SessionMessage.End(id));
+    }
+  }
+
+  private final class Probe implements SessionLinks.Listener {
+    private final Map<Integer, byte[]> signatures = new ConcurrentHashMap<>();
+    private final Set<Integer> heard = ConcurrentHashMap.newKeySet();
+    private final long id;
+
+    Probe(long id) {
+      this.id = id;
+    }
+
+    @Override
+    public void onVoucher(int replica, SessionMessage.Voucher voucher) {
+      signatures.put(replica, voucher.signature());
+      heard.add(replica);
+    }
+
+    @Override
+    public void onAnswer(int replica, SessionMessage.Answer answer) {
+      heard.add(replica);
+    }
+
+    @Override
+    public void onConnected(int replica) {
+      client
+          .links()
+          .send(
+              List.of(replica),
+              List.of(
+                  new SessionMessage.Vouch(id, SqlVoucher.UPGRADE_ATTEMPT, 0),
+                  new SessionMessage.Operation(id, 0, 0, true, new SqlStep.UseSchema(""))));
+    }
+
+    @Override
+    public void onDisconnected(int replica) {
+      // It is asked again when it connects.
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.server.determinism.Analysis;
+import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.determinism.StatementPolicy;
+import dev.lockstep.sql.server.determinism.Trait;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The statements of one step with their analyses, under version 2 of the SQL rules. */
+@NullMarked
+record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, boolean batch) {
+  /** Values that a step may get as parameters; clients reserve no more. */
+  private static final int IDS_MAX = 10_000;
+
+  static AnalyzedStep of(Database database, String schema, SqlStep step) throws RefusedSql {
+    List<Analysis> analyses = new ArrayList<>();
+    for (SqlStatement statement : step.statements()) {
+      analyses.add(database.analyzer().analyze(schema, statement));
+    }
+    SqlStep inner = step instanceof SqlStep.Checked checked ? checked.step() : step;
+    return new AnalyzedStep(step.statements(), analyses, inner instanceof SqlStep.Batch);
+  }
+
+  /** The worst mode of its statements. */
+  Analysis.Mode mode() {
+    Analysis.Mode worst = Analysis.Mode.DIRECT;
+    int ids = 0;
+    for (int i = 0; i < statements.size(); i++) {
+      Analysis analysis = analyses.get(i);
+      Analysis.Mode mode = analysis.modeWith(statements.get(i));
+      worst = mode.compareTo(worst) > 0 ? mode : worst;
+      Plan numbered = analysis.numbered();
+      ids += numbered == null ? 0 : numbered.ids().size();
+    }
+    return ids > IDS_MAX || (ids > 0 && worst != Analysis.Mode.DIRECT)
+        ? Analysis.Mode.RECORDED
+        : worst;
+  }
+
+  /** Whether replicas must have executed it ahead of the order, with the same result. */
+  boolean needsVouchers() {
+    return mode() != Analysis.Mode.DIRECT
+        || !analyses.stream().allMatch(each -> each.plain().limited());
+  }
+
+  boolean writes() {
+    return analyses.stream().anyMatch(Analysis::writes);
+  }
+
+  /** Whether it neither writes nor locks. */
+  boolean onlyReads() {
+    return analyses.stream().allMatch(each -> each.plain().kind() == StatementPolicy.Kind.READ);
+  }
+
+  boolean has(Trait... traits) {
+    for (Trait trait : traits) {
+      if (analyses.stream().anyMatch(each -> each.traits().contains(trait))) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

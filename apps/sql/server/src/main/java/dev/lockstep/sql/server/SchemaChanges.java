@@ -1,0 +1,217 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.SqlResult;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.server.determinism.DefinitionRules;
+import dev.lockstep.sql.server.determinism.Definitions;
+import dev.lockstep.sql.server.determinism.IdSource;
+import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.Refusals;
+import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.determinism.StatementPolicy;
+import dev.lockstep.sql.server.engine.DatabaseSchema;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.EngineControl;
+import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.SequenceState;
+import dev.lockstep.sql.server.engine.TableInfo;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the schema, switches to version 2 of the SQL rules, and makes the schema of a checkpoint
+ * again. Service thread only; where the engine is changed, no transaction is open.
+ */
+@NullMarked
+final class SchemaChanges {
+  private final Database database;
+  private final ReplicatedState state;
+
+  /** A definition that has been checked as far as its text allows. */
+  interface Prepared {
+    /** Makes it and remembers it; if it fails, nothing has changed. */
+    void make() throws SQLException, RefusedSql;
+  }
+
+  SchemaChanges(Database database, ReplicatedState state) {
+    this.database = database;
+    this.state = state;
+  }
+
+  private EngineControl control() {
+    return database.engine().controlOrNull();
+  }
+
+  /** Null if the statement is no definition. */
+  @Nullable Prepared prepare(String schema, String sql, Plan.Circumstances circumstances)
+      throws RefusedSql {
+    Plan plan =
+        database.isVersion2()
+            ? database.analyzer().analyze(schema, sql).plain()
+            : database.plan(schema, sql);
+    if (plan.kind() != StatementPolicy.Kind.DEFINE) {
+      return null;
+    }
+    String text = plan.definition(circumstances);
+    if (!state.hasRoomFor(schema, text)) {
+      throw Refusals.of(
+          "54000",
+          "the group remembers all definitions, and there were too many; move to a new cluster");
+    }
+    if (database.isVersion2()) {
+      DefinitionRules.Definition definition = database.analyzer().definitions().plan(schema, text);
+      refuseFilling(definition.filled());
+      return () -> make(schema, text, definition, circumstances);
+    }
+    database.plan(schema, Definitions.withoutRows(text)); // as whoever takes up a state will
+    return () -> {
+      database.engine().define(schema, text);
+      state.define(schema, Definitions.withoutRows(text));
+    };
+  }
+
+  private void refuseFilling(@Nullable TableInfo table) throws RefusedSql {
+    if (table == null) {
+      return;
+    }
+    EngineTransaction reader = database.begin("", Engine.Patience.SHORT);
+    try {
+      SqlResult some =
+          reader.execute(
+              "SELECT 1 FROM " + table.qualified() + " LIMIT 2",
+              List.of(),
+              0,
+              SqlStatement.Keys.NONE);
+      if (some.rowsOrNull().rows().size() > 1) {
+        throw Refusals.of(
+            "0A000",
+            "the rows of "
+                + table.name()
+                + " would get their values in another order on each replica; add a plain column, fill it with UPDATE, and then give it the default or identity with ALTER COLUMN");
+      }
+    } catch (SQLException e) {
+      throw new DatabaseBroken("a table cannot be read", e);
+    } finally {
+      reader.rollback();
+    }
+  }
+
+  private void make(
+      String schema,
+      String text,
+      DefinitionRules.Definition definition,
+      Plan.Circumstances circumstances)
+      throws SQLException, RefusedSql {
+    Map<String, SequenceState> before = database.sequences().states();
+    String original = Definitions.withoutRows(text);
+    String stored = Definitions.withoutRows(definition.sql());
+    database.analyzer().definitions().checkStored(stored);
+    boolean positioned = database.analyzer().definitions().mayDependOnPositions(text);
+    control()
+        .define(
+            new EngineControl.Change(
+                schema,
+                definition.sql(),
+                definition.probe(),
+                before,
+                circumstances.timestampMicros(),
+                circumstances.seed()));
+    try {
+      database.sequences().adopt(control().sequences(), state.commands);
+    } catch (SQLException e) {
+      throw new DatabaseBroken("the sequences cannot be read", e);
+    }
+    before
+        .entrySet()
+        .removeIf(
+            each -> !positioned || database.sequences().isStill(each.getKey(), each.getValue()));
+    state.define(schema, original);
+    state.version2OrNull.definitions.add(
+        new Version2State.EngineDefinition(stored.equals(original) ? "" : stored, before));
+  }
+
+  /** After {@link Prepared#make}, whether it has failed or not. */
+  void settle() {
+    database.refresh();
+    if (!database.isVersion2()) {
+      new Counters(database, state.counters).forgetChanged();
+    }
+  }
+
+  /** Switches the group to version 2 of the rules. */
+  void upgrade(long nowMicros) {
+    Version2State version2 = new Version2State(database.engine().dialect());
+    version2.changedMicros = nowMicros;
+    try {
+      followVersion2(version2);
+      Map<String, SequenceState> positions = control().sequences();
+      state.counters.forEach((source, counter) -> carryOver(source, counter, positions));
+      version2.sequences.adopt(positions, state.commands);
+    } catch (SQLException | RefusedSql e) {
+      throw new DatabaseBroken("the database cannot follow version 2 of the SQL rules", e);
+    }
+    state.counters.clear();
+    state.version2OrNull = version2;
+  }
+
+  private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
+    database.followVersion2(version2.sequences);
+    for (String change : database.analyzer().definitions().upgradeDefaults()) {
+      control().redefine(new EngineControl.Change("", change, null, Map.of(), 0, 0));
+    }
+    database.refresh();
+  }
+
+  /** Version 1 may have two counters for one sequence; the one that is further ahead counts. */
+  private void carryOver(
+      String source, ReplicatedState.Counter counter, Map<String, SequenceState> positions) {
+    IdSource id = IdSource.parseOrNull(source);
+    String name = DatabaseSchema.name(id.schema(), id.name());
+    String sequence =
+        id.columnOrNull() == null ? name : database.analyzer().sequenceOf(name, id.columnOrNull());
+    SequenceState now = sequence == null ? null : positions.get(sequence);
+    Long next = now == null ? null : now.next();
+    if (now != null
+        && next != null
+        && Long.compare(counter.next(), next) == Long.signum(now.increment())) {
+      Long last = now.wrap(counter.next() - counter.increment());
+      positions.put(sequence, last == null ? now.exhausted() : now.at(last, true));
+    }
+  }
+
+  /**
+   * Makes the tables of the state, without rows.
+   *
+   * @throws RefusedSql for what no client could have defined
+   */
+  void makeAgain() throws SQLException, RefusedSql {
+    List<ReplicatedState.Definition> all = state.definitions();
+    Version2State version2 = state.version2OrNull;
+    int older = all.size() - (version2 == null ? 0 : version2.definitions.size());
+    if (older < 0 || (version2 != null && control() == null)) {
+      throw Refusals.of("0A000", "its definitions do not fit this database");
+    }
+    database.defineAnew(all.subList(0, older));
+    if (version2 != null) {
+      followVersion2(version2);
+      for (int i = older; i < all.size(); i++) {
+        Version2State.EngineDefinition each = version2.definitions.get(i - older);
+        String sql = each.sql().isEmpty() ? all.get(i).sql() : each.sql();
+        database.analyzer().definitions().checkStored(sql);
+        control()
+            .redefine(
+                new EngineControl.Change(
+                    all.get(i).schema(),
+                    Definitions.withoutRows(sql),
+                    null,
+                    each.positions(),
+                    0,
+                    0));
+      }
+      database.refresh();
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package dev.lockstep.sql.server;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The commands that an operator has told a replica to leave out, because no replica can execute
+ * them. They are listed in a file in the replica's folder, one on each line.
+ */
+@NullMarked
+public final class SkippedCommands {
+  /** The name of the file. */
+  public static final String FILE = "skipped-commands";
+
+  private static final Pattern NAME = Pattern.compile("[0-9]{1,18}-[0-9a-f]{8}");
+
+  private SkippedCommands() {}
+
+  /** Whether a text has the form in which a replica's log names a command. */
+  public static boolean isName(String text) {
+    return NAME.matcher(text).matches();
+  }
+
+  /** Those of a replica. */
+  public static Set<String> read(Path replicaFolder) throws IOException {
+    Path file = replicaFolder.resolve(FILE);
+    Set<String> names = new TreeSet<>();
+    String text =
+        Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+    for (String line : text.replace("\uFEFF", "").lines().map(String::strip).toList()) {
+      if (isName(line)) {
+        names.add(line);
+      } else if (!line.isEmpty()) {
+        throw new IOException(
+            file + " must be UTF-8 text with one command on each line, such as 1234-0badf00d");
+      }
+    }
+    return names;
+  }
+
+  /** Adds one for a replica, which takes effect at its next start. */
+  public static void add(Path replicaFolder, String name) throws IOException {
+    Set<String> names = read(replicaFolder);
+    names.add(name);
+    Path next = replicaFolder.resolve(FILE + ".new");
+    Files.write(
+        next,
+        names,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.SYNC);
+    Files.move(next, replicaFolder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+  }
+}

@@ -1,0 +1,374 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.DrawnId;
+import dev.lockstep.sql.message.DrawnRange;
+import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.determinism.Analysis;
+import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.Refusals;
+import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.determinism.StatementPolicy;
+import dev.lockstep.sql.server.determinism.Trait;
+import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.RowChanges;
+import dev.lockstep.sql.server.engine.SequenceState;
+import dev.lockstep.sql.server.engine.TransactionControl;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the statements of one transaction under version 2 of the SQL rules. A direct statement
+ * is simply executed. Any other change is executed with its rows recorded, and the commit applies
+ * those rows in its place. One thread at a time.
+ */
+@NullMarked
+final class StepRunner {
+  /** No savepoint of an application has a space in its name. */
+  private static final String SAVEPOINT = "recorded step";
+
+  /** The rows travel in an answer, beside its result. */
+  private static final int ROW_BYTES_MAX = 24 << 20;
+
+  private static final long SEQUENCE_LOCK_SECONDS = 4;
+  private static final byte[] NO_ROWS = new byte[0];
+
+  private final Database database;
+  private final EngineTransaction transaction;
+  private final Plan.Circumstances circumstances;
+  private final TransactionRun.Role role;
+
+  /** Sequences that it has set. It draws from them without reserving; the commit publishes them. */
+  private final Map<String, SequenceState> ownSequences = new TreeMap<>();
+
+  private long checksum;
+  private boolean changed;
+  private boolean unguarded;
+
+  StepRunner(
+      Database database,
+      EngineTransaction transaction,
+      Plan.Circumstances circumstances,
+      TransactionRun.Role role) {
+    this.database = database;
+    this.transaction = transaction;
+    this.circumstances = circumstances;
+    this.role = role;
+  }
+
+  /** Of all rows that it has written. */
+  long checksum() {
+    return checksum;
+  }
+
+  boolean hasChanged() {
+    return changed;
+  }
+
+  boolean isUnguarded() {
+    return unguarded;
+  }
+
+  Map<String, SequenceState> ownSequences() {
+    return ownSequences;
+  }
+
+  /** Executes a statement or a batch, which is the transaction's step with this index. */
+  StepResult run(String schema, SqlStep given, int index, TransactionRun.Ids ids)
+      throws SQLException, RefusedSql, TransactionRun.Disturbed {
+    SqlStep.Checked checked = given instanceof SqlStep.Checked wrapper ? wrapper : null;
+    AnalyzedStep step = AnalyzedStep.of(database, schema, given);
+    check(step, checked != null);
+    boolean recorded =
+        step.writes()
+            && (step.mode() != Analysis.Mode.DIRECT
+                || (!ownSequences.isEmpty() && step.has(Trait.DRAWS)));
+    if (recorded && checked == null) {
+      checkForOldDriver(schema, step);
+    }
+    if (database.engine().dialect() == Dialect.H2
+        || step.has(Trait.TIME, Trait.CHANCE, Trait.CODE)) {
+      long time =
+          Math.max(
+              circumstances.timestampMicros(),
+              checked != null && role == TransactionRun.Role.READ_ONLY ? clock(checked) : 0);
+      transaction
+          .control()
+          .setContext(time, circumstances.seed() ^ (index + 1) * 0x9E3779B97F4A7C15L);
+    }
+    if (recorded && checked != null) {
+      return recorded(step, checked);
+    }
+    if (!step.writes() && step.has(Trait.READS_SEQUENCE) && role != TransactionRun.Role.ORDERED) {
+      changed |= !step.onlyReads();
+      return atSequences(
+          positions(List.of()), () -> new Execution(database, transaction, step).plain());
+    }
+    SqlStep inner = checked == null ? given : checked.step();
+    return direct(
+        step,
+        inner instanceof SqlStep.Batch batch ? batch.ids() : ((SqlStep.Execute) inner).ids(),
+        ids,
+        checked != null,
+        recorded);
+  }
+
+  /** Within the years that engines can write. */
+  private static long clock(SqlStep.Checked checked) {
+    return Math.min(checked.clockMicros(), TimeUnit.DAYS.toMicros(8000 * 365L));
+  }
+
+  private void check(AnalyzedStep step, boolean checked) throws RefusedSql {
+    for (Analysis analysis : step.analyses()) {
+      StatementPolicy.Kind kind = analysis.plain().kind();
+      if (kind == StatementPolicy.Kind.DEFINE) {
+        throw Refusals.of("25001", "a definition is a transaction of its own, outside of others");
+      }
+      if (role == TransactionRun.Role.READ_ONLY && kind != StatementPolicy.Kind.READ) {
+        throw Refusals.of("25006", "the transaction may only read");
+      }
+      if (step.batch() && kind == StatementPolicy.Kind.READ) {
+        throw Refusals.of("0A000", "a batch takes changes only; execute the query by itself");
+      }
+    }
+    if (role == TransactionRun.Role.READ_ONLY && !checked && step.has(Trait.TIME)) {
+      // With auto-commit, the driver orders the statement after this answer.
+      throw Refusals.of(
+          "25006", "with this driver a read-only transaction has no time; upgrade the driver");
+    }
+  }
+
+  /** A driver that cannot carry rows may do what version 1 of the rules allowed it. */
+  private void checkForOldDriver(String schema, AnalyzedStep step) throws RefusedSql {
+    for (int i = 0; i < step.statements().size(); i++) {
+      SqlStatement statement = step.statements().get(i);
+      Analysis analysis = step.analyses().get(i);
+      database.plan(schema, statement.sql());
+      database.checkValues(statement);
+      boolean chance = analysis.traits().contains(Trait.CHANCE) && !analysis.listed();
+      if (analysis.numbered() == null
+          || chance
+          || step.has(Trait.CODE, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE)) {
+        database.columns(schema, analysis.plain().sql());
+        throw Refusals.of(
+            "0A000",
+            "replicas must agree on the rows that this statement writes, which this driver cannot do; upgrade the driver");
+      }
+    }
+  }
+
+  /**
+   * @param watched whether rows are recorded for the checksum although the statement could return
+   *     it
+   */
+  private StepResult direct(
+      AnalyzedStep step,
+      List<DrawnId> given,
+      TransactionRun.Ids ids,
+      boolean checked,
+      boolean watched)
+      throws SQLException, RefusedSql {
+    Sequences sequences = database.sequences();
+    List<String> sources = new ArrayList<>();
+    for (Analysis analysis : step.analyses()) {
+      Objects.requireNonNull(analysis.numbered())
+          .ids()
+          .forEach(name -> sources.add(sequences.source(name)));
+      unguarded |= analysis.plain().skips();
+    }
+    List<Long> reserved = ids.valuesOrNull(sources, given);
+    if (reserved == null) {
+      return new StepResult.NeedsIds(sources);
+    }
+    List<Long> values = new ArrayList<>();
+    for (int i = 0; i < sources.size(); i++) {
+      values.add(sequences.value(sources.get(i), reserved.get(i)));
+    }
+    changed |= !step.onlyReads();
+    boolean records =
+        step.has(Trait.WRITES) && (watched || database.engine().dialect() == Dialect.H2);
+    if (records) {
+      transaction.control().startRecording();
+    }
+    Execution execution = new Execution(database, transaction, step);
+    StepResult result = execution.numbered(values);
+    if (result.failureOrNull() != null || !step.has(Trait.WRITES)) {
+      return result;
+    }
+    byte[] digest =
+        noted(
+            bytesOf(
+                records
+                    ? transaction.control().stopRecording(0).checksum()
+                    : execution.checksum()));
+    return checked
+        ? new StepResult.Wrote(result, digest, StepResult.Wrote.Carry.NEVER, NO_ROWS)
+        : result;
+  }
+
+  private static byte[] bytesOf(long number) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+  }
+
+  private byte[] noted(byte[] digest) {
+    checksum = 31 * checksum + ByteBuffer.wrap(digest).getLong();
+    return digest;
+  }
+
+  private StepResult recorded(AnalyzedStep step, SqlStep.Checked checked)
+      throws SQLException, RefusedSql, TransactionRun.Disturbed {
+    boolean sequences = step.has(Trait.DRAWS, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE);
+    boolean repeatable = step.mode() == Analysis.Mode.REPEATABLE && ownSequences.isEmpty();
+    if (role == TransactionRun.Role.ORDERED && !repeatable) {
+      throw Refusals.of("08P01", "the commit lacks the rows that a step wrote");
+    }
+    changed = true;
+    unguarded = true;
+    if (!sequences || repeatable) {
+      return record(step, checked, repeatable, Map.of());
+    }
+    Map<String, SequenceState> before = positions(checked.ranges());
+    return atSequences(before, () -> record(step, checked, false, before));
+  }
+
+  private Map<String, SequenceState> positions(List<DrawnRange> ranges) throws RefusedSql {
+    Map<String, SequenceState> positions = database.sequences().states();
+    for (DrawnRange range : ranges) {
+      SequenceState start = database.sequences().startOf(range);
+      positions.put(database.sequences().sequenceOf(range.source()), start);
+    }
+    positions.putAll(ownSequences);
+    return positions;
+  }
+
+  private interface Work {
+    StepResult run() throws SQLException;
+  }
+
+  /** Does something while the engine's sequences are this transaction's alone. */
+  private StepResult atSequences(Map<String, SequenceState> positions, Work work)
+      throws SQLException, TransactionRun.Disturbed {
+    try {
+      if (!database.sequenceLock().tryLock(SEQUENCE_LOCK_SECONDS, TimeUnit.SECONDS)) {
+        throw new TransactionRun.Disturbed(Engine.FailureKind.LOCKED, "the sequences are in use");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new TransactionRun.Disturbed(Engine.FailureKind.CANCELLED, "interrupted");
+    }
+    try {
+      transaction.control().position(positions);
+      return work.run();
+    } finally {
+      database.sequenceLock().unlock();
+    }
+  }
+
+  private StepResult record(
+      AnalyzedStep step,
+      SqlStep.Checked checked,
+      boolean repeatable,
+      Map<String, SequenceState> before)
+      throws SQLException {
+    TransactionControl control = transaction.control();
+    transaction.savepoint(SAVEPOINT);
+    control.startRecording();
+    StepResult result = new Execution(database, transaction, step).plain();
+    if (result.failureOrNull() != null && result.failureOrNull().isConflict()) {
+      return result;
+    }
+    int bytesMax = Math.max(0, Math.min(ROW_BYTES_MAX, checked.rowBytesMax()));
+    TransactionControl.Recording recording =
+        result.failureOrNull() == null ? control.stopRecording(bytesMax) : null;
+    RowChanges changes = recording == null ? null : recording.changes();
+    if (recording != null && changes == null && repeatable) {
+      transaction.release(SAVEPOINT);
+      return new StepResult.Wrote(
+          result, noted(bytesOf(recording.checksum())), StepResult.Wrote.Carry.NEVER, NO_ROWS);
+    }
+    if (changes == null) {
+      transaction.rollbackTo(SAVEPOINT);
+      changes = new RowChanges();
+      result = recording == null ? result : tooLarge(bytesMax);
+    }
+    StepResult request =
+        before.isEmpty()
+            ? null
+            : account(step, checked, before, control.positions(before), changes);
+    if (request != null) {
+      transaction.rollbackTo(SAVEPOINT);
+    }
+    transaction.release(SAVEPOINT);
+    if (request != null) {
+      return request;
+    }
+    ownSequences.putAll(changes.sequences());
+    byte[] rows = changes.encode();
+    boolean optional = repeatable && result.failureOrNull() == null;
+    return new StepResult.Wrote(
+        result,
+        noted(ResultHash.digest(rows)),
+        optional ? StepResult.Wrote.Carry.IF_ROOM : StepResult.Wrote.Carry.ALWAYS,
+        rows);
+  }
+
+  private static StepResult tooLarge(int bytesMax) {
+    return new StepResult.Failed(
+        "54000",
+        "the outcome of this statement may depend on the order of rows, so the rows that it writes are logged, and they exceed "
+            + bytesMax
+            + " bytes; do it in parts, or raise the limit on the size of a transaction");
+  }
+
+  /** Notes sequences that were set; returns a request if more was drawn than is reserved. */
+  private @Nullable StepResult account(
+      AnalyzedStep step,
+      SqlStep.Checked checked,
+      Map<String, SequenceState> before,
+      Map<String, SequenceState> after,
+      RowChanges changes) {
+    Map<String, Integer> reserved = new HashMap<>();
+    checked.ranges().forEach(range -> reserved.put(range.source(), range.count()));
+    Map<String, Integer> needed = new TreeMap<>();
+    for (Map.Entry<String, SequenceState> each : after.entrySet()) {
+      SequenceState start = Objects.requireNonNull(before.get(each.getKey()));
+      boolean own = step.has(Trait.SETS_SEQUENCE) || ownSequences.containsKey(each.getKey());
+      String source = database.sequences().source(each.getKey());
+      long drawn = start.drawnUntil(each.getValue());
+      if (own && !start.equals(each.getValue())) {
+        changes.sequences().put(each.getKey(), each.getValue());
+      } else if (!own && drawn > reserved.getOrDefault(source, 0)) {
+        needed.put(source, (int) Math.min(Integer.MAX_VALUE, drawn));
+      }
+    }
+    if (needed.isEmpty()) {
+      return null;
+    }
+    return reserved.isEmpty()
+        ? new StepResult.NeedsRanges(needed)
+        : new StepResult.Failed(
+            "40001",
+            "the statement drew more values from a sequence than at its first attempt; run it again");
+  }
+
+  /** Writes the rows that replicas have agreed on, in place of the step that wrote them. */
+  void apply(RowChanges changes, byte[] encoded) throws SQLException {
+    changed = true;
+    transaction.control().apply(changes);
+    ownSequences.putAll(changes.sequences());
+    noted(ResultHash.digest(encoded));
+  }
+}

@@ -1,0 +1,129 @@
+package dev.lockstep.sql.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.H2Engine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One replica without a network, which is given the commands of a log. */
+final class LoneReplica implements AutoCloseable {
+  private static final UUID CLIENT = new UUID(1, 2);
+
+  final Engine engine;
+  final SqlService service;
+
+  /** Why it has stopped, if it has. */
+  final List<String> stops = new ArrayList<>();
+
+  LoneReplica(Engine engine, Path data, Set<String> skipped) throws SQLException {
+    this.engine = engine;
+    Verification verification =
+        new Verification(
+            0, 1, new byte[0], bytes -> bytes, (id, bytes, signature) -> signature.length > 0);
+    service =
+        new SqlService(
+            0,
+            4,
+            engine,
+            SqlSettings.defaults(),
+            verification,
+            new SqlService.Observer() {
+              @Override
+              public void onBroken(String reason) {
+                stops.add(reason);
+              }
+
+              @Override
+              public void onDiverged(String reason) {
+                stops.add(reason);
+              }
+            },
+            new Outcomes(data, skipped));
+  }
+
+  static LoneReplica onH2(Path data, String... skipped) throws SQLException {
+    return new LoneReplica(H2Engine.inMemory("lone-" + UUID.randomUUID()), data, Set.of(skipped));
+  }
+
+  /** The same command at the same position has the same time and seed. */
+  SqlReply order(SqlCommand command) throws RefusedException {
+    long position = service.commandsDone() + 1;
+    MessageContext.BatchContext batch =
+        new MessageContext.BatchContext(
+            position, 0, 0, 1_700_000_000_000_000L + position, position);
+    return SqlReply.decode(
+        service.executeOrdered(
+            command.encode(), new MessageContext(batch, CLIENT, 1, position, 0)));
+  }
+
+  /** As a driver of the first version of the rules sends them; returns the last reply. */
+  SqlReply run(String... statements) throws RefusedException {
+    SqlReply last = null;
+    for (String sql : statements) {
+      last =
+          order(
+              new SqlCommand.ExecuteNow("", new SqlStep.Execute(SqlStatement.of(sql), List.of())));
+    }
+    return last;
+  }
+
+  String rows(String sql) throws RefusedException {
+    StepResult result = ((SqlReply.Result) run(sql)).result();
+    assertThat(result.failureOrNull()).isNull();
+    return Arrays.deepToString(((StepResult.Done) result).result().rowsOrNull().rows().toArray());
+  }
+
+  SqlReply upgrade(int signatures) throws RefusedException {
+    return order(
+        new SqlCommand.Upgrade(
+            IntStream.range(0, signatures)
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
+  }
+
+  /** Changes the database without the order. */
+  void alter(String sql) throws SQLException {
+    EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
+    transaction.execute(sql, List.of(), 0, SqlStatement.Keys.NONE);
+    transaction.commit();
+  }
+
+  byte[] checkpoint() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (Snapshot snapshot = service.snapshot()) {
+      snapshot.writeTo(bytes);
+    }
+    return bytes.toByteArray();
+  }
+
+  void restore(byte[] checkpoint) throws IOException {
+    service.restore(new ByteArrayInputStream(checkpoint));
+  }
+
+  @Override
+  public void close() {
+    service.close();
+    engine.close();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.lockstep.sql.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.sql.message.SqlReply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A replica never serves a replay that differs from what was acknowledged. */
+@Timeout(120)
+class ReplayTest {
+  private static final String UPDATE = "update t set v = v + 1";
+
+  @TempDir Path data;
+
+  private LoneReplica started(String... skipped) throws Exception {
+    LoneReplica replica = LoneReplica.onH2(data, skipped);
+    replica.upgrade(4);
+    replica.run("create table t (id int primary key, v int)", "insert into t values (1, 10)");
+    return replica;
+  }
+
+  /** The first run meets a value that no later one finds. Returns its checkpoint. */
+  private byte[] acknowledgeWhatCannotBeRepeated() throws Exception {
+    try (LoneReplica first = started()) {
+      first.alter("update t set v = 20");
+      first.run(UPDATE, "insert into t values (2, 0)");
+      return first.checkpoint();
+    }
+  }
+
+  private static String commandIn(String message) {
+    Matcher name = Pattern.compile("sql skip DIR (\\S+)'").matcher(message);
+    assertThat(name.find()).as(message).isTrue();
+    return name.group(1);
+  }
+
+  @Test
+  void theSameRowsAreReplayedWithoutComplaint() throws Exception {
+    for (int start = 0; start < 2; start++) {
+      try (LoneReplica replica = started()) {
+        replica.run(UPDATE);
+        assertThat(replica.rows("select v from t")).isEqualTo("[[11]]");
+        assertThat(replica.stops).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void otherRowsWithTheSameCountStopTheReplicaUntilTheCommandIsSkipped() throws Exception {
+    acknowledgeWhatCannotBeRepeated();
+    String command;
+    try (LoneReplica again = started()) {
+      assertThat(again.run(UPDATE)).isInstanceOf(SqlReply.Broken.class);
+      assertThat(again.run("select v from t")).isInstanceOf(SqlReply.Broken.class);
+      assertThat(again.stops)
+          .singleElement()
+          .asString()
+          .contains("does not give what was acknowledged");
+      command = commandIn(again.stops.get(0));
+    }
+
+    try (LoneReplica skipping = started(command)) {
+      skipping.run(UPDATE, "insert into t values (2, 0)");
+      assertThat(skipping.rows("select v from t order by id")).isEqualTo("[[10], [0]]");
+      assertThat(skipping.stops).isEmpty();
+    }
+  }
+
+  @Test
+  void aCheckpointWhoseCommandsGiveOtherRowsIsNotTakenUp() throws Exception {
+    byte[] checkpoint = acknowledgeWhatCannotBeRepeated();
+    List<String> messages = new ArrayList<>();
+    try (LoneReplica other = LoneReplica.onH2(null)) {
+      assertThatThrownBy(() -> other.restore(checkpoint))
+          .satisfies(e -> messages.add(e.getMessage()));
+    }
+
+    try (LoneReplica skipping = LoneReplica.onH2(null, commandIn(messages.get(0)));
+        LoneReplica unaware = LoneReplica.onH2(null)) {
+      skipping.restore(checkpoint);
+      assertThat(skipping.rows("select v from t order by id")).isEqualTo("[[10], [0]]");
+      assertThatThrownBy(() -> unaware.restore(skipping.checkpoint()))
+          .hasMessageContaining(SkippedCommands.FILE);
+    }
+  }
+
+  @Test
+  void theListOfSkippedCommandsIsReadAsEditorsSaveIt() throws IOException {
+    Files.writeString(data.resolve(SkippedCommands.FILE), "\uFEFF7-0badf00d \r\n\r\n");
+    SkippedCommands.add(data, "12-00000001");
+    assertThat(SkippedCommands.read(data)).containsExactlyInAnyOrder("7-0badf00d", "12-00000001");
+
+    Files.writeString(data.resolve(SkippedCommands.FILE), "seven");
+    assertThatThrownBy(() -> SkippedCommands.read(data))
+        .hasMessageContaining("one command on each line");
+  }
+}

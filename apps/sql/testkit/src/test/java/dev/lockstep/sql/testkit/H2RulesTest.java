@@ -1,0 +1,41 @@
+package dev.lockstep.sql.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.sql.message.SqlStatement;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+
+class H2RulesTest extends RulesContract {
+  @Override
+  LocalSqlCluster.Builder builder() {
+    return LocalSqlCluster.builder();
+  }
+
+  @Test
+  void uuidsOfBothVersionsAreTheSameEverywhere() throws SQLException {
+    run(
+        "create table event (id uuid default random_uuid(7) primary key, u uuid default random_uuid(), v int)",
+        "insert into event (v) values (1), (2)");
+
+    assertThat(rows("select cast(id as varchar) from event where v = 1").charAt(14)).isEqualTo('7');
+    assertThat(rows("select count(distinct u) from event")).isEqualTo("2");
+    assertThat(
+            session
+                .execute(SqlStatement.of("select random_uuid()"))
+                .rowsOrNull()
+                .columns()
+                .get(0)
+                .label())
+        .isEqualTo("RANDOM_UUID()");
+  }
+
+  @Test
+  void functionsThatAreNotListedAreRefused() {
+    refused(
+        "select db_object_size('TABLE', 'PUBLIC', 'T')", "compute the value in the application");
+    refused("select * from csvread('x')", "their own database");
+    refused("select @n := 1", "pass the value as a parameter");
+    refused("create trigger t before insert on x call 'X'", "application's transactions");
+  }
+}

@@ -1,0 +1,157 @@
+package dev.lockstep.sql.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class PostgresRulesTest extends RulesContract {
+  @TempDir static Path folder;
+
+  @Override
+  LocalSqlCluster.Builder builder() {
+    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    return LocalSqlCluster.builder().engine(id -> PostgresSessionTest.engine(folder, id));
+  }
+
+  @Test
+  void triggersWriteTheSameRowsEverywhere() throws SQLException {
+    run(
+        "create table account (id int primary key, v int, changed timestamptz)",
+        "create table audit (n serial primary key, u uuid default gen_random_uuid(), what text, at timestamptz default now())",
+        """
+        create function audited() returns trigger language plpgsql as $body$ begin
+          new.changed = current_timestamp;
+          begin
+            insert into audit (what) values ('undone');
+            raise exception 'no';
+          exception when raise_exception then null;
+          end;
+          insert into audit (what) values (tg_op || ' ' || new.v);
+          return new;
+        end $body$""",
+        "create trigger audited before insert or update on account for each row execute function audited()",
+        "insert into account (id, v) values (1, 1)",
+        "update account set v = 2 where id = 1");
+
+    assertThat(rows("select n, what from audit order by n")).isEqualTo("2 INSERT 1; 4 UPDATE 2");
+    assertThat(rows("select changed = (select max(at) from audit) from account")).isEqualTo("true");
+    refused("alter table account enable always trigger audited", "plain trigger");
+  }
+
+  @Test
+  void aFunctionWithDynamicSqlCanBeDefinedButNotCalled() throws SQLException {
+    run(
+        "create function twice(int) returns int language sql as 'select $1 * 2'",
+        "create function dynamic() returns void language plpgsql as $$ begin execute 'select 1'; end $$");
+
+    assertThat(rows("select twice(4)")).isEqualTo("8");
+    refused("select dynamic()", "part of its text");
+    refused("create table checked (v int check (twice(v) > 0))", "built-in functions");
+    refused("select pg_read_file('x')", "side effects");
+  }
+
+  @Test
+  void setvalMovesASequenceForAllItsUsers() throws SQLException {
+    run("create table loaded (id serial primary key)", "insert into loaded values (7)");
+    session.setAutoCommit(false);
+    run(
+        "select setval(pg_get_serial_sequence('loaded', 'id'), max(id)) from loaded",
+        "insert into loaded values (default)");
+    session.setAutoCommit(true);
+
+    assertThat(rows("select nextval('loaded_id_seq')")).isEqualTo("9");
+    assertThat(rows("select last_value from loaded_id_seq")).isEqualTo("9");
+    assertThat(rows("select generate_series(1, 2), nextval('loaded_id_seq')"))
+        .isEqualTo("1 10; 2 11");
+  }
+
+  @Test
+  void aRecordedChildIsNotCommittedAfterItsParentWasDeleted() throws SQLException {
+    run(
+        "create table p1 (id int primary key)",
+        "create table c1 (p int references p1)",
+        "insert into p1 values (1)");
+    session.setAutoCommit(false);
+    run("insert into c1 select id from p1");
+    other.execute(SqlStatement.of("delete from p1 where id = 1"));
+
+    fails("40001", session::commit);
+    assertThat(rows("select * from c1")).isEmpty();
+  }
+
+  @Test
+  void aRecordedDeleteIsNotCommittedAfterAChildWasAdded() throws SQLException {
+    run(
+        "create table p2 (id int primary key)",
+        "create table c2 (p int references p2)",
+        "insert into p2 values (1)");
+    session.setAutoCommit(false);
+    run("delete from p2 where id in (select id from p2)");
+    other.execute(SqlStatement.of("insert into c2 values (1)"));
+
+    assertThatThrownBy(session::commit).isInstanceOf(SQLException.class);
+    assertThat(rows("select * from p2")).isEqualTo("1");
+  }
+
+  @Test
+  void deferredConstraintsHoldForRecordedRows() throws SQLException {
+    run(
+        "create table p3 (id int primary key)",
+        "create table c3 (p int references p3 deferrable initially deferred, u int unique deferrable initially deferred)");
+    session.setAutoCommit(false);
+    run("insert into c3 select 1, 1", "insert into p3 values (1)");
+    session.setAutoCommit(true);
+
+    fails("23", () -> run("insert into c3 select 2, 2"));
+    fails("23", () -> run("insert into c3 select 1, 1"));
+    assertThat(rows("select * from c3")).isEqualTo("1 1");
+  }
+
+  @Test
+  void timesOfOneReplicasClockAreRefused() throws SQLException {
+    run(
+        "create table dated (d date default ('now'::text)::date, t timestamptz, note text default 'today')",
+        "insert into dated (t) values (null)");
+
+    assertThat(rows("select d = current_date, note from dated")).isEqualTo("true today");
+    assertThat(
+            rows(
+                "select column_default from information_schema.columns where table_name = 'dated' and column_name = 'd'"))
+        .doesNotContain("lockstep");
+    refused("insert into dated (t) values ('now')", "CURRENT_TIMESTAMP");
+    refused("alter table dated alter t set default 'now'", "CURRENT_TIMESTAMP");
+  }
+
+  @Test
+  void whatWouldHideRowsFromACheckpointIsRefused() throws SQLException {
+    run(
+        "create table secret (id int)",
+        "insert into secret values (1)",
+        "alter table secret enable row level security");
+
+    refused("alter table secret force row level security", "checkpoints");
+    refused("alter table secret drop column id", "no columns");
+  }
+
+  @Test
+  void rowsMoveBetweenPartitions() throws SQLException {
+    run(
+        "create table parts (k int primary key, v text) partition by range (k)",
+        "create table low partition of parts for values from (0) to (10)",
+        "create table high partition of parts for values from (10) to (20)",
+        "insert into parts values (1, 'a'), (2, 'b')",
+        "update parts set k = k + 10 where v = 'a'");
+
+    assertThat(rows("select * from high") + ", " + rows("select * from low"))
+        .isEqualTo("11 a, 2 b");
+  }
+}
