@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
       SqlVerifyCommand.class,
       DownCommand.class,
       SqlReplicaCommand.class,
+      SqlSkipCommand.class,
       SqlBenchCommand.class,
       SqlEvaluateCommand.class
     })

@@ -6,6 +6,7 @@ import dev.lockstep.cli.Shutdown;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.server.DatabaseFile;
+import dev.lockstep.sql.server.SkippedCommands;
 import dev.lockstep.sql.server.SqlReplica;
 import dev.lockstep.sql.server.Supervisor;
 import dev.lockstep.sql.server.engine.Engine;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -54,6 +56,7 @@ public final class SqlReplicaCommand implements Callable<Integer> {
       ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);
     }
     Optional<DatabaseFile> given = DatabaseFile.readIfThere(directory);
+    Set<String> skipped = SkippedCommands.read(directory);
     Supervisor supervisor =
         new Supervisor(
             opened.settings().data().orElseThrow(), // what was read from files has one
@@ -63,6 +66,7 @@ public final class SqlReplicaCommand implements Callable<Integer> {
                         opened.settings(),
                         opened.credentials(),
                         engine(sql.engine(), given))
+                    .skip(skipped)
                     .sessionPort(sql.port(opened.settings().id())));
     Thread closing = new Thread(supervisor::close, "lockstep-shutdown");
     Runtime.getRuntime().addShutdownHook(closing);
