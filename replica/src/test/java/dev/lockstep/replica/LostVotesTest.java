@@ -9,6 +9,7 @@ import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import java.io.InputStream;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,8 +54,10 @@ class LostVotesTest {
           ServiceReplica.builder(cluster, settings, keys.replicas().get(0), new DeadlyService());
       try (ServiceReplica replica = (lost ? builder : builder.firstStart()).start()) {
         URI page = URI.create("http://127.0.0.1:" + replica.adminAddress().getPort() + "/status");
-        JsonNode status = new ObjectMapper().readTree(page.toURL());
-        assertThat(status.path("needsRestore").asText()).isEqualTo(Boolean.toString(lost));
+        try (InputStream in = page.toURL().openStream()) {
+          JsonNode status = new ObjectMapper().readTree(in);
+          assertThat(status.path("needsRestore").asText()).isEqualTo(Boolean.toString(lost));
+        }
       }
     }
   }
