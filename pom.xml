@@ -641,6 +641,10 @@
       <properties>
         <lockstep.excludedTags/>
       </properties>
+      <modules>
+        <module>system-tests/spring-boot-3</module>
+        <module>system-tests/spring-boot-4</module>
+      </modules>
     </profile>
     <!-- A build with -DskipTests is one for installing, so it attaches the sources. -->
     <profile>
