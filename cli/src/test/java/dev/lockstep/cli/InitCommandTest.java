@@ -18,8 +18,13 @@ import dev.lockstep.storage.ReplicaLog;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class InitCommandTest {
@@ -52,6 +57,42 @@ class InitCommandTest {
     assertThat(three.settings().durability()).isEqualTo(Durability.DURABLE);
     assertThat(three.settings().adminPort()).isEqualTo(7032);
     ClientDirectory.open(made.firstClient());
+  }
+
+  @Test
+  void takesParametersAndTheSizeOfRequests() throws Exception {
+    Result result =
+        run(
+            "init",
+            dir(),
+            "--parameter",
+            "url=a=b,c",
+            "--parameter",
+            "empty=",
+            "--request-bytes",
+            "7MiB");
+    assertThat(result.err).isEmpty();
+    ClusterConfig cluster = ReplicaDirectory.open(Path.of(dir(), "replica-0")).cluster();
+    assertThat(cluster.parameters()).isEqualTo(Map.of("url", "a=b,c", "empty", ""));
+    assertThat(cluster.limits().requestBytes()).isEqualTo(7 << 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--parameter=fee, must be KEY=VALUE",
+    "--parameter==3, name of a parameter",
+    "--parameter=a=1 --parameter=a=2, names a twice",
+    "--request-bytes=8MiB, to 7MiB",
+    "--request-bytes=0, from 1 byte",
+    "--request-bytes=much, 'much'"
+  })
+  void refusesABadParameterOrSize(String options, String message) {
+    List<String> arguments = new ArrayList<>(List.of("init", dir()));
+    arguments.addAll(List.of(options.split(" ")));
+    Result result = run(arguments.toArray(String[]::new));
+    assertThat(result.code).isEqualTo(2);
+    assertThat(result.err).contains(message).hasLineCount(1);
+    assertThat(Path.of(dir())).doesNotExist();
   }
 
   /** One without a vote file would have lost its votes, and such replicas never form a group. */

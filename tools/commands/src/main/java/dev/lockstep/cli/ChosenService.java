@@ -2,14 +2,15 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
+import dev.lockstep.api.ServiceHost;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.replica.ServiceClass;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.Services;
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -67,7 +69,7 @@ record ChosenService(ServiceRecord named, boolean isChange) {
   void requireLoadable() throws IOException {
     if (!isBuiltIn(named.service())) {
       try (URLClassLoader loader = loader()) {
-        constructor(loader);
+        load(loader);
       } catch (IllegalArgumentException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -81,45 +83,31 @@ record ChosenService(ServiceRecord named, boolean isChange) {
    */
   ServiceReplica.Builder replica(ReplicaDirectory directory) {
     String service = named.service();
-    if (isBuiltIn(service)) {
-      return builder(directory, Services.create(service)).another(() -> Services.create(service));
-    }
-    return builder(directory, newInstance()).another(() -> (Recoverable) newInstance());
+    return isBuiltIn(service)
+        ? builder(directory, host -> Services.create(service))
+        : builder(directory, host -> loadAnew().create(host));
   }
 
-  @SuppressWarnings("unchecked") // constructor() has checked it
+  /** The command retires the folder itself, to report a failure. */
   private static <S extends Executable & Recoverable> ServiceReplica.Builder builder(
-      ReplicaDirectory directory, Object service) {
-    return ServiceReplica.builder(
-            directory.cluster(), directory.settings(), directory.credentials(), (S) service)
+      ReplicaDirectory directory, Function<ServiceHost, S> factory) {
+    return ServiceReplica.hosting(
+            directory.cluster(), directory.settings(), directory.credentials(), factory)
         .views(directory.views().chain());
   }
 
   /** Each instance gets its own loader, which stays open: it may load classes at any time. */
-  private Object newInstance() {
+  private ServiceClass loadAnew() {
     ClassLoader loader = loader();
     // The replica's threads inherit it: libraries of the service look for their parts there.
     Thread.currentThread().setContextClassLoader(loader);
-    try {
-      return constructor(loader).newInstance();
-    } catch (ReflectiveOperationException | LinkageError e) {
-      throw cannotBeMade(e);
-    }
+    return load(loader);
   }
 
-  private Constructor<?> constructor(ClassLoader loader) {
+  private ServiceClass load(ClassLoader loader) {
     String service = named.service();
     try {
-      Class<?> type = Class.forName(service, false, loader);
-      Constructor<?> constructor = type.getConstructor();
-      if (!Executable.class.isAssignableFrom(type) || !Recoverable.class.isAssignableFrom(type)) {
-        throw new IllegalArgumentException(
-            "class "
-                + service
-                + " is no service: it must implement dev.lockstep.api.Service (or Executable and"
-                + " Recoverable)");
-      }
-      return constructor;
+      return ServiceClass.of(Class.forName(service, false, loader));
     } catch (ClassNotFoundException e) {
       throw new IllegalArgumentException(
           "there is no service or class '"
@@ -128,18 +116,10 @@ record ChosenService(ServiceRecord named, boolean isChange) {
               + String.join(", ", Services.names())
               + ", and classes are looked for where --classpath says",
           e);
-    } catch (NoSuchMethodException e) {
-      throw new IllegalArgumentException(
-          "class " + service + " needs a public constructor without parameters", e);
     } catch (LinkageError e) {
-      throw cannotBeMade(e);
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw new IllegalArgumentException("class " + service + " cannot be made: " + cause, e);
     }
-  }
-
-  private IllegalArgumentException cannotBeMade(Throwable e) {
-    Throwable cause = e.getCause() == null ? e : e.getCause();
-    return new IllegalArgumentException(
-        "class " + named.service() + " cannot be made: " + cause, e);
   }
 
   private URLClassLoader loader() {

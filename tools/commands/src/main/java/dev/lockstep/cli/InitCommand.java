@@ -3,14 +3,18 @@ package dev.lockstep.cli;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.LimitsBuilder;
+import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +42,9 @@ final class InitCommand implements Callable<Integer> {
   private static final int DEFAULT_FAULTS = 1;
   private static final int MAX_REPLICAS = 64;
 
+  /** A request must fit the default {@code budgets.peer-bytes} of each replica, 8 MiB. */
+  private static final int MAX_REQUEST_BYTES = 7 << 20;
+
   @Option(
       names = "--replicas",
       paramLabel = "N",
@@ -64,6 +71,18 @@ final class InitCommand implements Callable<Integer> {
       defaultValue = "8",
       description = "Instances of consensus open at a time (default: ${DEFAULT-VALUE}).")
   private int window;
+
+  @Option(
+      names = "--parameter",
+      paramLabel = "KEY=VALUE",
+      description = "A parameter for the service, which cannot be changed later. May be repeated.")
+  private List<String> parameters = new ArrayList<>();
+
+  @Option(
+      names = "--request-bytes",
+      paramLabel = "SIZE",
+      description = "The largest command, like 2MiB, up to 7MiB (default: 100000 bytes).")
+  private String requestBytes;
 
   @Option(names = "--signed", description = "Clients sign every request.")
   private boolean signed;
@@ -147,9 +166,7 @@ final class InitCommand implements Callable<Integer> {
     builder
         .mode(mode())
         .window(window)
-        .limits(
-            Limits.defaults(
-                signed ? View.RequestAuthentication.SIGNED : View.RequestAuthentication.VOUCHED))
+        .limits(limits())
         .managers(List.of(keys.manager()), 1)
         .tls(!noTls);
     if (faults != null) {
@@ -158,6 +175,35 @@ final class InitCommand implements Callable<Integer> {
     if (open) {
       builder.open();
     }
+    Set<String> named = new HashSet<>();
+    for (String parameter : parameters) {
+      String[] pair = parameter.split("=", 2);
+      if (pair.length < 2) {
+        throw bad("--parameter is '" + Text.printable(parameter) + "' but must be KEY=VALUE");
+      }
+      if (!named.add(pair[0])) {
+        throw bad("--parameter names " + pair[0] + " twice");
+      }
+      builder.parameter(pair[0], pair[1]);
+    }
+  }
+
+  private Limits limits() {
+    LimitsBuilder limits = LimitsBuilder.defaults();
+    if (signed) {
+      limits.authentication(View.RequestAuthentication.SIGNED);
+    }
+    if (requestBytes != null) {
+      long bytes = Units.SIZE.parse(requestBytes).orElse(0L);
+      if (bytes < 1 || bytes > MAX_REQUEST_BYTES) {
+        throw bad(
+            "--request-bytes is '"
+                + Text.printable(requestBytes)
+                + "' but must be a size like 500KiB, from 1 byte to 7MiB");
+      }
+      limits.requestBytes((int) bytes);
+    }
+    return limits.build();
   }
 
   private static Map<String, Object> summary(ClusterDirectory made) {

@@ -32,6 +32,7 @@ public final class Main implements Runnable {
   private static final List<Class<?>> COMMANDS =
       List.of(
           DemoCommand.class,
+          NewCommand.class,
           InitCommand.class,
           ReplicaKeygenCommand.class,
           ReplicaTlsKeyCommand.class,
