@@ -123,6 +123,7 @@ class ReleaseFixturesTest {
   void aGroupContinuesAndItsBackupIsRestored(String release) throws Exception {
     unpack(release, "kv");
     assertThat(group.json("log @kv/replica-1 verify").path("checkpoints")).isNotEmpty();
+    assertThat(group.refused("up @kv")).contains("--service");
     group.ok("up @kv --service kv --timeout 150");
     assertKeys(40);
     group.ok("kv @kv put new 1 --timeout 120");

@@ -55,6 +55,13 @@ public final class CheckpointStore {
     return open(Disk.SYSTEM, directory, cluster);
   }
 
+  /** The newest checkpoint, or null. Changes nothing, so a replica may use the directory. */
+  public static CheckpointReader readNewest(Path directory, Digest cluster) throws IOException {
+    CheckpointStore store = new CheckpointStore(Disk.SYSTEM, directory, cluster);
+    List<Long> instances = store.instances();
+    return instances.isEmpty() ? null : store.open(instances.get(0));
+  }
+
   /**
    * Without files: all checkpoints are in memory, and gone with the process. Each takes as much of
    * it as the service writes.

@@ -57,6 +57,11 @@ public abstract class QuotaService extends CommandService implements StateSize, 
     this.name = name;
   }
 
+  /** Whether the operation byte is one that reads or sets the quota. */
+  protected static boolean isQuotaOperation(int operation) {
+    return operation == GET_QUOTA || operation == SET_QUOTA;
+  }
+
   /** What the managers sign. */
   static byte[] statement(int format, long serial, long quota) {
     return new ByteWriter().u8(format).u8(SET_QUOTA).i64(serial).i64(quota).toByteArray();

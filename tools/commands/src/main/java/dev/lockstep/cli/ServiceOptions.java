@@ -60,13 +60,22 @@ final class ServiceOptions {
     for (LocalReplica other : others) {
       isNewGroup &= other.isNew();
     }
-    if (!isNewGroup) {
+    if (!isNewGroup && !anyHoldsMap(replica, others)) {
       throw new IOException(
           replica.folder()
               + " has no record of the group's service, and a wrong one would damage the data; say"
               + " --service once, and it is recorded");
     }
     return chosen(FOR_NEW_GROUPS, "");
+  }
+
+  private static boolean anyHoldsMap(LocalReplica replica, List<LocalReplica> others)
+      throws IOException {
+    boolean found = UnrecordedService.isMap(replica.directory());
+    for (LocalReplica other : others) {
+      found = found || UnrecordedService.isMap(other.directory());
+    }
+    return found;
   }
 
   /**
