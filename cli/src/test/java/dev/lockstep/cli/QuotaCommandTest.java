@@ -142,7 +142,9 @@ class QuotaCommandTest {
       group.init("--replicas 1");
       assertThat(group.ok("up @g --service map")).contains("State quota: ");
       assertThat(group.json("map @g quota").path("quota_bytes").asLong()).isPositive();
+      assertThat(group.ok("status @g")).doesNotContain("quota");
       group.ok("map @g quota none");
+      assertThat(group.ok("status @g")).contains("no state quota", "lockstep map DIR quota");
       assertThat(group.ok("up @g")).doesNotContain("quota");
       assertThat(group.ok("map @g quota")).contains("Quota: none");
     }

@@ -57,7 +57,7 @@ final class BackupCommand implements Callable<Integer> {
     try {
       made =
           new StateCopy(data, cluster.storageDigest(), LogCommand.views(replica))
-              .to(target.resolve(Backup.STATE), replica.settings().id());
+              .backUpTo(target.resolve(Backup.STATE), replica.settings().id());
       Files.writeString(
           target.resolve(Backup.FORMAT),
           "# A backup of a Lockstep group, for 'lockstep restore'.\nversion: "

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a new group of {@code kv} or {@code map} its first quota, when {@code up} has started it.
@@ -39,12 +40,12 @@ final class DefaultQuota {
         return;
       }
     }
-    String service = status == null ? "" : status.path("service").asText();
-    boolean kv = service.equals(KeyValueService.class.getName());
-    if (!kv && !service.equals(MapListService.class.getName())) {
+    String service = status == null ? null : nameOrNull(status);
+    if (service == null) {
       return;
     }
-    String command = "'lockstep " + (kv ? "kv" : "map") + " DIR quota SIZE'";
+    boolean kv = service.equals("kv");
+    String command = command(service);
     if (replicas.size() < directory.group().size()) {
       out.println("A new group has no state quota until " + command + " sets one.");
     } else {
@@ -66,6 +67,37 @@ final class DefaultQuota {
       }
     }
     out.flush();
+  }
+
+  /** Prints a line if the replicas with these statuses could have a quota, and none of them has. */
+  static void remindIfNone(
+      ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {
+    List<? extends JsonNode> sized =
+        statuses.stream()
+            .filter(each -> each.has("quotaBytes") && each.path("healthy").asBoolean())
+            .toList();
+    String service = sized.isEmpty() ? null : nameOrNull(sized.get(0));
+    if (service != null
+        && directory.cluster().managers().needed() > 0
+        && sized.stream().allMatch(each -> each.path("quotaBytes").asLong() == 0)) {
+      out.println(
+          "The group has no state quota, so clients can fill the heap of all replicas; "
+              + command(service)
+              + " sets one.");
+    }
+  }
+
+  /** The name of the replica's service, if that has a quota. */
+  private static @Nullable String nameOrNull(JsonNode status) {
+    String service = status.path("service").asText();
+    if (service.equals(KeyValueService.class.getName())) {
+      return "kv";
+    }
+    return service.equals(MapListService.class.getName()) ? "map" : null;
+  }
+
+  private static String command(String service) {
+    return "'lockstep " + service + " DIR quota SIZE'";
   }
 
   private static void set(

@@ -46,7 +46,10 @@ final class QuotaChange {
       throws IOException, InterruptedException {
     ManagerApprovals approvals = new ManagerApprovals(directory.cluster());
     List<ManagerKey> keys = directory.managerKeys();
-    if (!approvals.areEnough(keys)) {
+    if (directory.cluster().managers().needed() == 0) {
+      throw new IOException(
+          directory.clusterFile() + " names no managers, so the group cannot have a quota");
+    } else if (!approvals.areEnough(keys)) {
       throw new IOException(
           "Only the managers in cluster.yaml may set the quota, and their key is not in "
               + directory.path().resolve("manager"));

@@ -184,11 +184,14 @@ public final class StatusCommand implements Callable<Integer> {
               row.path("replica").asText(), Text.printable(row.path(remark).asText()));
         }
       }
-      if (row.path("alsoLost").size() + 1 > Math.max(1, faults)) {
+      JsonNode alsoLost = row.path("alsoLost");
+      // Replicas of release 1e4b0723 do not report needsRestore.
+      if (row.path("needsRestore").asBoolean(alsoLost.size() + 1 > Math.max(1, faults))) {
         out.printf(
-            "Replica %s has lost its votes, and so have replicas %s: the group cannot go on by itself."
-                + " Put their data back, or restore a backup.%n",
-            row.path("replica").asText(), row.path("alsoLost"));
+            "Replica %s has lost its votes%s: the group cannot go on by itself."
+                + " Put the data back, or restore a backup.%n",
+            row.path("replica").asText(),
+            alsoLost.isEmpty() ? "" : ", and so have replicas " + alsoLost);
       }
       JsonNode transfer = row.path("transfer");
       if (transfer.isObject()) {
@@ -203,6 +206,7 @@ public final class StatusCommand implements Callable<Integer> {
             text(transfer.path("source")));
       }
     }
+    DefaultQuota.remindIfNone(directory, rows, out);
     out.flush();
   }
 
