@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,22 +27,23 @@ class RecordFileTest {
 
   @TempDir private Path folder;
 
-  private <T> List<T> read(
-      String name, byte[] content, Function<LoadOptions, RecordType<T>> type, String... flags)
+  private <T> List<T> read(String name, byte[] content, RecordType<T> type, String... flags)
       throws Exception {
     Path file = Files.write(folder.resolve(name), content);
     LoadOptions options = CommandLine.populateCommand(new LoadOptions(), flags);
     List<T> records = new ArrayList<>();
     try (RecordFile input = new RecordFile(file, options)) {
-      input.read(
-          input.check(options.format(file), type.apply(options), 100_000),
-          (line, record) -> records.add(record));
+      RecordFormat format =
+          type instanceof KvRecords
+              ? FormatGuess.forKv(input, options)
+              : FormatGuess.forMap(input, options, false);
+      input.read(input.check(format, type, 100_000), (line, record) -> records.add(record));
     }
     return records;
   }
 
   private List<String> kv(String name, byte[] content, String... flags) throws Exception {
-    return read(name, content, options -> new KvRecords(options.isFormatGiven()), flags).stream()
+    return read(name, content, new KvRecords(), flags).stream()
         .map(pair -> Text.of(pair.key()) + "=" + Text.of(pair.value()))
         .toList();
   }
@@ -53,7 +53,7 @@ class RecordFileTest {
   }
 
   private List<String> map(String name, String content) throws Exception {
-    return read(name, content.getBytes(UTF_8), options -> new MapRecords("lines")).stream()
+    return read(name, content.getBytes(UTF_8), new MapRecords("lines")).stream()
         .map(append -> append.table() + "=" + append.entries())
         .toList();
   }
@@ -101,10 +101,7 @@ class RecordFileTest {
             "f.csv", "value,key\n1,a\n", "Line 1: the columns must be in the order key, value"),
         arguments("f.csv", "a,1\nb,\"2\"x\n", "Line 2: text follows a closing quote"),
         arguments("f.csv", "a,1\nb,\"2\nc,3\n", "Line 2: a quote is never closed"),
-        arguments("f.csv", "a, 1\nb, \"2\"\n", "give --trim"),
         arguments("f.csv", "PK\3\4", "save it as CSV"),
-        arguments("f.txt", "a\t\"say \"\"hi\"\"\"\n", "give --format tsv"),
-        arguments("f.txt", "a\t\"two\nlines\tb\"\n", "give --format tsv"),
         arguments(
             "f.jsonl", json("{'key':'a','value':1}\n{'key':'b'}"), "Line 2: \"value\" is miss"),
         arguments("f.jsonl", json("{'key':'a','value':null}"), "Line 1: \"value\" is null"),

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -17,17 +18,38 @@ import org.apache.commons.csv.QuoteMode;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads CSV and TSV. Skips blank rows, the line {@code sep=X} and a header.
- *
- * @param header whether the first row is a header; null to go by its column names
- * @param trim whether to remove spaces around fields; null to refuse a file that seems to need it
- */
+/** Reads CSV and TSV. Skips blank rows, the line {@code sep=X} and a header. */
 @NullMarked
-record DelimitedReader<T>(
-    RecordType<T> type, char delimiter, @Nullable Boolean header, @Nullable Boolean trim)
-    implements RecordReader<T> {
+final class DelimitedReader<T> implements RecordReader<T> {
   private static final Pattern SEP_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t]*(?:\\R|\\z)");
+
+  private final RecordType<T> type;
+  private final char delimiter;
+  private final @Nullable Boolean header;
+  private final @Nullable Boolean trim;
+
+  /**
+   * Whether empty cells at the end of a row are padding. The first {@link #read} finds that out: a
+   * spreadsheet writes rows of one length, and other tools end every row with a delimiter.
+   */
+  private boolean padded = true;
+
+  /**
+   * @param header whether the first row is a header; null to go by its column names
+   * @param trim whether to remove spaces around fields; null to keep them, with a remark if the
+   *     file seems to need trimming
+   */
+  DelimitedReader(
+      RecordType<T> type, char delimiter, @Nullable Boolean header, @Nullable Boolean trim) {
+    this.type = type;
+    this.delimiter = delimiter;
+    this.header = header;
+    this.trim = trim;
+  }
+
+  char delimiter() {
+    return delimiter;
+  }
 
   /** The delimiter that the first line declares, as Excel understands it. */
   static @Nullable Character declaredDelimiter(String start) {
@@ -62,21 +84,23 @@ record DelimitedReader<T>(
     List<String> remarks = new ArrayList<>();
     boolean first = true;
     boolean spaced = trim == null;
-    long lastLine = 0;
+    IntSummaryStatistics widths = new IntSummaryStatistics();
+    boolean allEndEmpty = true;
     while (true) {
       long line = skippedLines + parser.getCurrentLineNumber() + 1;
       text.beginRecord(line);
       if (!hasNext(rows, line)) {
         if (spaced && !first) {
-          throw new BadRecordException(
-              lastLine,
-              "this and all other rows have a space after the "
+          remarks.add(
+              "The space after the first "
                   + delimiterName()
-                  + "; give --trim to remove spaces around fields, or --no-trim to keep them");
+                  + " of each row is kept (--trim removes it).");
         }
+        padded = allEndEmpty || widths.getMin() == widths.getMax();
         return remarks;
       }
-      List<String> cells = cells(rows.next());
+      CSVRecord row = rows.next();
+      List<String> cells = cells(row);
       for (String cell : cells) {
         text.check(line, cell);
       }
@@ -86,13 +110,15 @@ record DelimitedReader<T>(
       boolean isFirst = first;
       first = false;
       spaced &= cells.size() > 1 && cells.get(1).startsWith(" ");
-      lastLine = line;
       if (header == null && isHeader(type, cells)) {
         checkHeader(line, cells, isFirst);
         remarks.add("Line " + line + " was skipped as a header (--no-header loads it).");
-      } else if (!(isFirst && Boolean.TRUE.equals(header))
-          && !sink.accept(line, record(line, cells))) {
-        return remarks;
+      } else if (!(isFirst && Boolean.TRUE.equals(header))) {
+        widths.accept(row.size());
+        allEndEmpty &= row.get(row.size() - 1) == null;
+        if (!sink.accept(line, record(line, cells))) {
+          return remarks;
+        }
       }
     }
   }
@@ -145,10 +171,9 @@ record DelimitedReader<T>(
     }
   }
 
-  /** Spreadsheets pad short rows with empty cells up to the width of the longest row. */
-  private static List<String> cells(CSVRecord row) {
+  private List<String> cells(CSVRecord row) {
     int size = row.size();
-    while (size > 2 && row.get(size - 1) == null) {
+    while (padded && size > 2 && row.get(size - 1) == null) {
       size--;
     }
     List<String> cells = new ArrayList<>(size);

@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Invoker;
+import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.kv.Expectation;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.services.kv.KeyValueStore.Entry;
@@ -198,9 +200,10 @@ final class KvCommand extends ServiceCommand {
       name = "load",
       description = {
         "Set all keys of a file.",
-        "FILE.csv and FILE.tsv have a key and a value in each row. FILE.jsonl has objects with"
-            + " \"key\" and \"value\". Any other file has a key, a tab and a value on each line,"
-            + " without quoting. The whole file is checked before anything is written."
+        "FILE.csv has a key and a value in each row. FILE.jsonl has objects with \"key\" and"
+            + " \"value\". Any other file has a key, a tab and a value on each line; a spreadsheet's"
+            + " header and quoting are recognized. The whole file is checked before anything is"
+            + " written."
       },
       mixinStandardHelpOptions = true)
   int load(
@@ -214,9 +217,7 @@ final class KvCommand extends ServiceCommand {
             return load(
                 input,
                 input.check(
-                    options.format(file),
-                    new KvRecords(options.isFormatGiven()),
-                    maxCommandBytes(invoker)),
+                    FormatGuess.forKv(input, options), new KvRecords(), maxCommandBytes(invoker)),
                 pair -> List.of(() -> store.putAsync(pair.key(), pair.value())));
           });
     }
@@ -232,18 +233,12 @@ final class KvCommand extends ServiceCommand {
   int export(@Mixin ExportOptions options) throws IOException, InterruptedException {
     return export(
         options,
-        new KvRecords(true),
+        new KvRecords(),
         (invoker, out) -> KvRecords.export(new KeyValueStore(invoker), out));
   }
 
-  @Command(
-      name = "quota",
-      description = {
-        "Print the size of the state and its quota, or set the quota.",
-        "Writes that would take the state above the quota are refused; reads and deletes go on."
-      },
-      mixinStandardHelpOptions = true)
-  int quota(@Mixin QuotaOptions options) throws IOException, InterruptedException {
-    return quota(options, invoker -> new KeyValueStore(invoker).quota());
+  @Override
+  QuotaClient quotaClient(Invoker invoker) {
+    return new KeyValueStore(invoker).quota();
   }
 }

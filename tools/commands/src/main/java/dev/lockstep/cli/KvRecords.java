@@ -25,13 +25,6 @@ final class KvRecords implements RecordType<KvRecords.Pair> {
 
   record Pair(byte[] key, byte[] value) {}
 
-  private final boolean formatGiven;
-
-  /** Unless the user named the format, a line that a spreadsheet may have quoted is refused. */
-  KvRecords(boolean formatGiven) {
-    this.formatGiven = formatGiven;
-  }
-
   @Override
   public List<String> header() {
     return List.of("key", "value");
@@ -61,24 +54,7 @@ final class KvRecords implements RecordType<KvRecords.Pair> {
     if (line.isBlank()) {
       return Optional.empty();
     }
-    List<String> cells = List.of(line.split("\t", 2));
-    if (!formatGiven && cells.stream().anyMatch(KvRecords::looksQuoted)) {
-      throw new IllegalArgumentException(
-          "a field is quoted as spreadsheets do it; give --format tsv to remove the quotes, or"
-              + " --format lines to keep them");
-    }
-    return Optional.of(fromRow(cells, "tab"));
-  }
-
-  /** Spreadsheets quote only fields with a quote, a tab or a line break in them. */
-  private static boolean looksQuoted(String cell) {
-    if (!cell.startsWith("\"")) {
-      return false;
-    }
-    boolean closed = cell.length() > 1 && cell.endsWith("\"");
-    String inner = cell.substring(1, cell.length() - (closed ? 1 : 0));
-    return !inner.replace("\"\"", "").contains("\"")
-        && (!closed || inner.contains("\"") || inner.contains("\t"));
+    return Optional.of(fromRow(List.of(line.split("\t", 2)), "tab"));
   }
 
   @Override

@@ -3,16 +3,19 @@ package dev.lockstep.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Reads one record per line, without quoting. A line ends with LF or CRLF, or with CR in a file
  * that has no LF.
  *
+ * @param parser as {@link RecordType#fromLine}
  * @param header whether to skip the first line
  */
 @NullMarked
-record LiteralLineReader<T>(RecordType<T> type, boolean header) implements RecordReader<T> {
+record LiteralLineReader<T>(Function<String, Optional<T>> parser, boolean header)
+    implements RecordReader<T> {
   @Override
   public List<String> read(InputText text, RecordType.Sink<T> sink)
       throws IOException, InterruptedException {
@@ -51,7 +54,7 @@ record LiteralLineReader<T>(RecordType<T> type, boolean header) implements Recor
     text.check(line, content);
     Optional<T> record;
     try {
-      record = type.fromLine(content);
+      record = parser.apply(content);
     } catch (IllegalArgumentException e) {
       throw new BadRecordException(line, String.valueOf(e.getMessage()));
     }

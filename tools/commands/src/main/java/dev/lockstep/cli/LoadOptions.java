@@ -18,7 +18,7 @@ final class LoadOptions {
   @Option(
       names = "--format",
       paramLabel = "csv|tsv|jsonl|lines",
-      description = "The format of the file (default: by its extension).")
+      description = "The format of the file (default: by its extension and content).")
   private @Nullable RecordFormat format;
 
   @Option(
@@ -56,6 +56,10 @@ final class LoadOptions {
     return format != null || delimiter != null;
   }
 
+  boolean isTrimming() {
+    return Boolean.TRUE.equals(trim);
+  }
+
   RecordFormat format(Path file) {
     if (format != null) {
       return format;
@@ -67,7 +71,7 @@ final class LoadOptions {
   <T> List<RecordReader<T>> readers(RecordFormat chosen, RecordType<T> type, String start) {
     return switch (chosen) {
       case JSONL -> List.of(new JsonLinesReader<>(type));
-      case LINES -> List.of(new LiteralLineReader<>(type, Boolean.TRUE.equals(header)));
+      case LINES -> List.of(new LiteralLineReader<>(type::fromLine, Boolean.TRUE.equals(header)));
       case CSV, TSV ->
           delimiters(chosen, start).stream()
               .<RecordReader<T>>map(each -> new DelimitedReader<>(type, each, header, trim))

@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Invoker;
+import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.map.BftMapList;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -255,10 +257,10 @@ final class MapCommand extends ServiceCommand {
       name = "load",
       description = {
         "Append the lines of a file to tables.",
-        "FILE.csv and FILE.tsv have the name of a table and one or more entries in each row."
-            + " FILE.jsonl has objects with \"table\" and \"entry\" or \"entries\". Each line of any"
-            + " other file is an entry of the table that --table names. The whole file is checked"
-            + " before anything is written."
+        "FILE.csv has the name of a table and one or more entries in each row, and so has FILE.tsv"
+            + " with the header 'table', 'entry'. FILE.jsonl has objects with \"table\" and \"entry\""
+            + " or \"entries\". Each line of any other file is an entry of the table that --table"
+            + " names. The whole file is checked before anything is written."
       },
       mixinStandardHelpOptions = true)
   int load(
@@ -271,7 +273,7 @@ final class MapCommand extends ServiceCommand {
       @Mixin LoadOptions options)
       throws IOException, InterruptedException {
     try (RecordFile input = new RecordFile(file, options)) {
-      RecordFormat format = format(input, options, table != null);
+      RecordFormat format = FormatGuess.forMap(input, options, table != null);
       if (format != RecordFormat.LINES && table != null) {
         throw bad("--table is for lines; a " + format + " file names the table on each line");
       }
@@ -289,17 +291,6 @@ final class MapCommand extends ServiceCommand {
     }
   }
 
-  /** A TSV or JSON file that does not name tables is a file of lines. */
-  private static RecordFormat format(RecordFile input, LoadOptions options, boolean tableGiven)
-      throws IOException {
-    RecordFormat format = options.format(input.name());
-    if (options.isFormatGiven() || format == RecordFormat.CSV || format == RecordFormat.LINES) {
-      return format;
-    }
-    boolean namesTables = input.start().contains(format == RecordFormat.TSV ? "\t" : "\"table\"");
-    return tableGiven || !namesTables ? RecordFormat.LINES : format;
-  }
-
   @Command(
       name = "export",
       description = {
@@ -314,14 +305,8 @@ final class MapCommand extends ServiceCommand {
         (invoker, out) -> MapRecords.export(new BftMapList(invoker), out));
   }
 
-  @Command(
-      name = "quota",
-      description = {
-        "Print the size of the state and its quota, or set the quota.",
-        "Writes that would take the state above the quota are refused; reads and deletes go on."
-      },
-      mixinStandardHelpOptions = true)
-  int quota(@Mixin QuotaOptions options) throws IOException, InterruptedException {
-    return quota(options, invoker -> new BftMapList(invoker).quota());
+  @Override
+  QuotaClient quotaClient(Invoker invoker) {
+    return new BftMapList(invoker).quota();
   }
 }

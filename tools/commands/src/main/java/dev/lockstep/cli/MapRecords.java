@@ -37,8 +37,14 @@ final class MapRecords implements RecordType<MapRecords.Append> {
 
   @Override
   public boolean isHeader(List<String> cells) {
+    // In a row such as "nouns,table,entry" the words are entries.
     return cells.contains("table")
-        && cells.stream().anyMatch(cell -> cell.matches("(?:entry|entries|value)[ _]?\\d*"));
+        && cells.stream().anyMatch(MapRecords::isEntryColumn)
+        && (cells.get(0).equals("table") || isEntryColumn(cells.get(0)));
+  }
+
+  private static boolean isEntryColumn(String name) {
+    return name.matches("(?:entry|entries|value)[ _]?\\d*");
   }
 
   @Override

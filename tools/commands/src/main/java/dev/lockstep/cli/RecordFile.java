@@ -5,8 +5,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ final class RecordFile implements AutoCloseable {
   private final Path name;
   private final Path content;
   private final LoadOptions options;
+  private final List<String> assumptions = new ArrayList<>();
 
   /** Copies a pipe to a temporary file, because a pipe cannot be read twice. */
   RecordFile(Path file, LoadOptions options) throws IOException {
@@ -56,48 +59,86 @@ final class RecordFile implements AutoCloseable {
     }
   }
 
+  /** Adds to the remarks of the next {@link #check}. */
+  void remark(String sentence) {
+    assumptions.add(sentence);
+  }
+
+  /** Passes on the lines up to the first fault, which {@link #check} will report. */
+  void readLines(RecordType.Sink<String> sink) throws IOException, InterruptedException {
+    isWellFormed(new LiteralLineReader<>(Optional::of, false), sink);
+  }
+
+  /** Whether the whole file can be read as TSV with a spreadsheet's quoting. */
+  <T> boolean isTsv(RecordType<T> type) throws IOException, InterruptedException {
+    return isWellFormed(
+        options.readers(RecordFormat.TSV, type, start()).get(0), (line, record) -> true);
+  }
+
+  private <T> boolean isWellFormed(RecordReader<T> reader, RecordType.Sink<T> sink)
+      throws IOException, InterruptedException {
+    try (InputText text = open()) {
+      reader.read(text, sink);
+      return true;
+    } catch (BadRecordException e) {
+      return false;
+    }
+  }
+
   /**
-   * Finds the one way in which the whole file is well-formed.
+   * Finds the way in which the whole file is well-formed.
    *
-   * @throws IOException if there is none, or more than one
+   * @throws IOException if there is none, or it is ambiguous
    * @throws CommandFailure if a record is too large for the group
    */
   <T> Checked<T> check(RecordFormat format, RecordType<T> type, int maxCommandBytes)
       throws IOException, InterruptedException {
-    Checked<T> found = null;
-    String tooLarge = null;
+    List<Fit<T>> fits = new ArrayList<>();
     BadRecordException furthest = null;
     for (RecordReader<T> reader : options.readers(format, type, start())) {
       Counter<T> counter = new Counter<>(type, maxCommandBytes);
-      List<String> remarks;
       try (InputText text = open()) {
-        remarks = reader.read(text, counter);
+        fits.add(new Fit<>(reader, reader.read(text, counter), counter));
       } catch (BadRecordException e) {
         furthest = furthest == null || e.line() > furthest.line() ? e : furthest;
-        continue;
-      }
-      if (found == null) {
-        found = new Checked<>(reader, counter.records, remarks);
-        tooLarge = counter.firstTooLarge;
-      } else if (counter.records > 0) {
-        throw ambiguous(found.reader(), reader);
       }
     }
-    if (found == null) {
+    if (fits.isEmpty()) {
       throw refused(Objects.requireNonNull(furthest).getMessage());
-    } else if (tooLarge != null) {
-      throw new CommandFailure(name + ", " + tooLarge + ". Nothing was written.");
     }
-    return found;
+    List<Fit<T>> withRecords = fits.stream().filter(fit -> fit.counter().records > 0).toList();
+    Fit<T> found = withRecords.size() > 1 ? preferComma(withRecords) : fits.get(0);
+    if (found.counter().firstTooLarge != null) {
+      throw new CommandFailure(
+          name + ", " + found.counter().firstTooLarge + ". Nothing was written.");
+    }
+    assumptions.addAll(found.remarks());
+    return new Checked<>(found.reader(), found.counter().records, List.copyOf(assumptions));
   }
 
-  private IOException ambiguous(RecordReader<?> one, RecordReader<?> other) {
-    return refused(
-        "Both "
-            + ((DelimitedReader<?>) one).delimiterName()
-            + " and "
-            + ((DelimitedReader<?>) other).delimiterName()
-            + " could separate the fields of every row; say which with --delimiter");
+  /** A reader that reached the end of the file. */
+  private record Fit<T>(RecordReader<T> reader, List<String> remarks, Counter<T> counter) {
+    DelimitedReader<T> delimited() {
+      return (DelimitedReader<T>) reader;
+    }
+  }
+
+  /** The comma wins, unless it would leave a semicolon or a tab in the first key, as in a;1,5. */
+  private <T> Fit<T> preferComma(List<Fit<T>> fits) throws IOException {
+    String both =
+        "Both %s and %s could separate the fields of every row; "
+            .formatted(
+                fits.get(0).delimited().delimiterName(), fits.get(1).delimited().delimiterName());
+    String firstKey = start().stripLeading().split(",", 2)[0];
+    for (Fit<T> fit : fits) {
+      if (fit.delimited().delimiter() == ','
+          && !firstKey.contains(";")
+          && !firstKey.contains("\t")) {
+        remark(both + "the comma is used (--delimiter names another).");
+        return fit;
+      }
+    }
+    throw refused(both + "say which with --delimiter");
   }
 
   private IOException refused(@Nullable String reason) {

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -63,6 +63,8 @@ abstract class ServiceCommand implements Callable<Integer> {
 
   /** The same command, but with another way to the service. */
   abstract ServiceCommand with(Connector other);
+
+  abstract QuotaClient quotaClient(Invoker invoker);
 
   /** Opens the shell. */
   @Override
@@ -229,8 +231,14 @@ abstract class ServiceCommand implements Callable<Integer> {
   }
 
   /** Sets the quota if that is asked for, and prints what the group reports afterwards. */
-  final int quota(QuotaOptions options, Function<Invoker, QuotaClient> clients)
-      throws IOException, InterruptedException {
+  @Command(
+      name = "quota",
+      description = {
+        "Print the size of the state and its quota, or set the quota.",
+        "Writes that would take the state above the quota are refused; reads and deletes go on."
+      },
+      mixinStandardHelpOptions = true)
+  final int quota(@Mixin QuotaOptions options) throws IOException, InterruptedException {
     OptionalLong wanted;
     try {
       wanted = options.isChange() ? options.bytes() : OptionalLong.empty();
@@ -240,10 +248,11 @@ abstract class ServiceCommand implements Callable<Integer> {
     return calling(
         invoker -> {
           if (options.isChange()) {
-            new QuotaChange(ClusterDirectory.open(directory), (ServiceProxy) invoker, clients)
+            new QuotaChange(
+                    ClusterDirectory.open(directory), (ServiceProxy) invoker, this::quotaClient)
                 .set(wanted, options.allUpgraded(), Duration.ofSeconds(timeoutSeconds));
           }
-          Optional<QuotaClient.Usage> usage = clients.apply(invoker).usage();
+          Optional<QuotaClient.Usage> usage = quotaClient(invoker).usage();
           Long size = usage.map(QuotaClient.Usage::stateBytes).orElse(null);
           OptionalLong set = usage.map(QuotaClient.Usage::quotaBytes).orElse(OptionalLong.empty());
           Long quota = set.isPresent() ? set.getAsLong() : null;
