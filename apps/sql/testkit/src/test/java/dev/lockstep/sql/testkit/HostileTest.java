@@ -14,13 +14,16 @@ import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.message.SessionMessage.Answer;
+import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.H2Engine;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -124,7 +127,18 @@ class HostileTest {
     run(session, "CREATE TABLE n (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, a INT)");
     run(session, "CREATE TABLE m (id INT GENERATED ALWAYS AS IDENTITY (START WITH 900), a INT)");
     session.setAutoCommit(false);
-    cluster.lie(0, Lies.otherSequence("identity\u0000PUBLIC\u0000M\u0000ID"));
+    List<String> sources = new CopyOnWriteArrayList<>();
+    cluster.lie(
+        0,
+        answer -> {
+          if (answer.result() instanceof StepResult.NeedsIds needs) {
+            sources.addAll(needs.sources());
+          }
+          return answer;
+        });
+    run(session, "INSERT INTO m (a) VALUES (1)");
+    session.rollback();
+    cluster.lie(0, Lies.otherSequence(sources.get(0)));
     run(session, "INSERT INTO n (a) VALUES (1)");
     assertState("40001", session::commit);
     run(session, "INSERT INTO n (a) VALUES (1)");
@@ -193,12 +207,20 @@ class HostileTest {
                   Engine engine = H2Engine.inMemory("wrong" + id + "-" + UUID.randomUUID());
                   return id == replica && first.getAndSet(false) ? Lies.with(how, engine) : engine;
                 }));
-    run(session, "UPDATE t SET v = 0 WHERE id = 1");
-    run(session, "UPDATE t SET v = v + 9 WHERE id = 1");
-    run(session, "UPDATE t SET v = 21 WHERE id = 2");
+    if (replica == 0) {
+      updateThreeTimes();
+      assertState("40001", session::commit); // the master has not written the rows that it counted
+    }
+    updateThreeTimes();
     session.commit();
     assertTransferred();
     assertReplaced(replica);
+  }
+
+  private void updateThreeTimes() throws SQLException {
+    run(session, "UPDATE t SET v = 0 WHERE id = 1");
+    run(session, "UPDATE t SET v = v + 9 WHERE id = 1");
+    run(session, "UPDATE t SET v = 21 WHERE id = 2");
   }
 
   @Tag("slow")

@@ -7,6 +7,7 @@ import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -24,14 +25,21 @@ final class Lies {
 
   private static UnaryOperator<Answer> results(UnaryOperator<SqlResult> of) {
     return answer ->
-        answer.result() instanceof StepResult.Done done
+        answer.result().visible() instanceof StepResult.Done done
             ? new Answer(
                 answer.transaction(),
                 answer.attempt(),
                 answer.index(),
                 answer.version(),
-                new StepResult.Done(of.apply(done.result()), done.ordering()))
+                showing(
+                    answer.result(), new StepResult.Done(of.apply(done.result()), done.ordering())))
             : answer;
+  }
+
+  private static StepResult showing(StepResult original, StepResult shown) {
+    return original instanceof StepResult.Wrote wrote
+        ? new StepResult.Wrote(shown, wrote.digest(), wrote.carry(), wrote.rows())
+        : shown;
   }
 
   /** The last number of each row is another one. */
@@ -131,16 +139,23 @@ final class Lies {
 
   /** A database of which a method is not called before something else is done. */
   static Engine before(Engine engine, String name, Before before) {
-    return (Engine)
+    return before(Engine.class, engine, name, before);
+  }
+
+  private static <T> T before(Class<T> type, T target, String name, Before before) {
+    return type.cast(
         Proxy.newProxyInstance(
             Lies.class.getClassLoader(),
-            new Class<?>[] {Engine.class},
+            new Class<?>[] {type},
             (proxy, method, arguments) -> {
               if (method.getName().equals(name)) {
                 before.run();
               }
-              return invoke(engine, method, arguments);
-            });
+              Object result = invoke(target, method, arguments);
+              return result instanceof EngineControl control
+                  ? before(EngineControl.class, control, name, before)
+                  : result;
+            }));
   }
 
   private static EngineTransaction with(Updates how, EngineTransaction transaction) {
