@@ -7,4 +7,15 @@ final class DatabaseBroken extends RuntimeException {
   DatabaseBroken(String what, Throwable cause) {
     super(what + ": " + cause.getMessage(), cause);
   }
+
+  /** The same, with the command at which it happened. */
+  DatabaseBroken(DatabaseBroken failure, Outcomes.Name command) {
+    super(
+        failure.getMessage()
+            + ". That was at command "
+            + command
+            + "; if all replicas keep failing there: "
+            + Outcomes.wayOut(command),
+        failure);
+  }
 }

@@ -56,17 +56,15 @@ public final class SqlService implements Service, AutoCloseable {
 
   private final int self;
   private final int replicas;
-  private final SqlSettings settings;
   private final Database database;
   private final Speculation speculation;
   private final Verification verification;
   private final Observer observer;
   private final OpenTransactions open;
+  private final Questions questions;
+  private final Bases bases;
   private final Outcomes outcomes;
   private ReplicatedState state = new ReplicatedState();
-  private Base base;
-  private long drainUntilMicros;
-  private boolean draining;
   private boolean replaying;
 
   /** Of the command that is being executed; see {@link Outcomes}. */
@@ -106,7 +104,6 @@ public final class SqlService implements Service, AutoCloseable {
     this.outcomes = outcomes;
     this.self = self;
     this.replicas = replicas;
-    this.settings = settings;
     this.verification = verification;
     this.observer = observer;
     database = new Database(engine);
@@ -115,7 +112,8 @@ public final class SqlService implements Service, AutoCloseable {
     engine.clear();
     database.refresh();
     open = new OpenTransactions(speculation, settings);
-    base = newBase();
+    questions = new Questions(database, speculation, open);
+    bases = new Bases(database, open, settings, state);
   }
 
   Speculation speculation() {
@@ -161,13 +159,10 @@ public final class SqlService implements Service, AutoCloseable {
     Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     try {
       SqlCommand command = decode(entry.command());
-      if (command instanceof SqlCommand.BeginRead
-          || command instanceof SqlCommand.Properties
-          || command instanceof SqlCommand.Rules
-          || command instanceof SqlCommand.Upgrade && database.isVersion2()) {
-        return question(command, entry.context().client());
+      if (questions.isQuestion(command)) {
+        return questions.answer(command, entry.context().client(), state);
       }
-      Base before = base;
+      Base before = bases.current();
       state.commands++;
       long now = entry.context().timestampMicros();
       boolean changes =
@@ -182,20 +177,13 @@ public final class SqlService implements Service, AutoCloseable {
       if (remembered && expected == null) {
         outcomes.remember(name, outcome);
       }
-      renewBase(now);
+      bases.renewIfDue(state, now);
       commandsDone = state.commands;
       return reply;
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage());
     } catch (DatabaseBroken e) {
-      onBroken(
-          new DatabaseBroken(
-              "command "
-                  + name
-                  + " failed. If it fails on all replicas: "
-                  + Outcomes.wayOut(name)
-                  + ". The cause",
-              e));
+      onBroken(new DatabaseBroken(e, name));
       return broken();
     }
   }
@@ -260,7 +248,7 @@ public final class SqlService implements Service, AutoCloseable {
     } else if (command instanceof SqlCommand.Upgrade) {
       endAllTransactions();
       new SchemaChanges(database, state).upgrade(now);
-      base = newBase();
+      bases.begin(state);
       LOG.info("replica {}: the group follows version 2 of the SQL rules from now on", self);
       return new SqlReply.Done();
     } else if (command instanceof SqlCommand.Lock lock) {
@@ -289,29 +277,13 @@ public final class SqlService implements Service, AutoCloseable {
       return broken().encode();
     }
     try {
-      return question(decode(query), context.client()).encode();
+      return questions.answer(decode(query), context.client(), state).encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
     } catch (DatabaseBroken e) {
       onBroken(e);
       return broken().encode();
     }
-  }
-
-  private SqlReply question(SqlCommand command, UUID client) {
-    if (command instanceof SqlCommand.BeginRead begin) {
-      return beginRead(new TransactionKey(client, begin.transaction()), begin.schema());
-    } else if (command instanceof SqlCommand.Properties) {
-      try {
-        return new SqlReply.PropertiesAre(database.engine().properties());
-      } catch (SQLException e) {
-        throw new DatabaseBroken("the database does not describe itself", e);
-      }
-    }
-    boolean upgraded =
-        database.isVersion2()
-            && (command instanceof SqlCommand.Rules || command instanceof SqlCommand.Upgrade);
-    return upgraded ? new SqlReply.Done() : failed("0A000", "this command must be ordered");
   }
 
   // ---- transactions -------------------------------------------------------------------------
@@ -321,7 +293,7 @@ public final class SqlService implements Service, AutoCloseable {
   }
 
   private SqlReply begin(TransactionKey key, String schema, Base.Entry entry, long now) {
-    if (draining) {
+    if (bases.isDraining()) {
       return new SqlReply.Deferred();
     }
     if (open.get(key) != null) {
@@ -341,34 +313,6 @@ public final class SqlService implements Service, AutoCloseable {
         new Beginning(key, transaction, schema, circumstances, false, 0, state.commands);
     open.add(key, new OpenTransactions.Open(speculation.begin(beginning), now, state.version));
     return new SqlReply.Begun(now, mastership().master(), state.epoch);
-  }
-
-  private SqlReply beginRead(TransactionKey key, String schema) {
-    if (!database.hasSchema(schema)) {
-      return noSchema(schema);
-    }
-    if (open.get(key) != null) {
-      return failed("25001", "the transaction has begun already");
-    }
-    if (speculation.wasOver(key) || speculation.reads(key, state.version)) {
-      return new SqlReply.ReadBegun(state.version);
-    }
-    speculation.endRead(key);
-    if (!speculation.hasRoomForRead(key.client())) {
-      return failed(
-          "53300",
-          "too many transactions read at a time: at most "
-              + Speculation.READS_PER_CLIENT_MAX
-              + " of one client");
-    }
-    EngineTransaction transaction = database.begin(schema, Engine.Patience.SHORT);
-    Plan.Circumstances circumstances =
-        database.isVersion2()
-            ? new Plan.Circumstances(state.version2OrNull.changedMicros, key.number())
-            : new Plan.Circumstances(0, 0);
-    speculation.begin(
-        new Beginning(key, transaction, schema, circumstances, true, state.version, 0));
-    return new SqlReply.ReadBegun(state.version);
   }
 
   private SqlReply commit(TransactionKey key, SqlCommand.Commit command, long now) {
@@ -463,16 +407,15 @@ public final class SqlService implements Service, AutoCloseable {
       reply = new SqlReply.Failed(TransactionRun.stumbled(e));
     }
     changes.settle();
-    base = newBase();
+    bases.begin(state);
     return reply;
   }
 
   private void endAllTransactions() {
     open.abandonAll();
     speculation.abandonAll();
-    base.retireAndAwait();
+    bases.current().retireAndAwait();
     verification.awaitReaders();
-    draining = false;
   }
 
   // ---- verification -------------------------------------------------------------------------
@@ -491,35 +434,12 @@ public final class SqlService implements Service, AutoCloseable {
 
   // ---- state --------------------------------------------------------------------------------
 
-  private Base newBase() {
-    return new Base(
-        new Base.Head(state.encode(), database.isVersion2()),
-        database.begin("", Engine.Patience.SHORT),
-        database.tables());
-  }
-
-  /** Begins checkpoints anew when much has happened, at a moment without open transactions. */
-  private void renewBase(long now) {
-    if (!draining && base.logBytes() > settings.baseBytesMax()) {
-      draining = true;
-      drainUntilMicros = now + settings.drainMicros();
-    }
-    if (!draining || !open.isEmpty() && now < drainUntilMicros) {
-      return;
-    }
-    open.abandonAll();
-    Base old = base;
-    base = newBase();
-    old.retire();
-    draining = false;
-  }
-
   @Override
   public Snapshot snapshot() {
     if (broken) {
       throw new IllegalStateException("the database does not work, so there is no state");
     }
-    return base.snapshot();
+    return bases.current().snapshot();
   }
 
   @Override
@@ -540,7 +460,7 @@ public final class SqlService implements Service, AutoCloseable {
       onBroken(e);
       throw new IOException(e.getMessage(), e);
     }
-    base = newBase();
+    bases.begin(state);
     replaying = true;
     try {
       Base.doAgain(self, Base.readLog(in, database.isVersion2()), this::ordered);

@@ -31,6 +31,14 @@ class H2RulesTest extends RulesContract {
   }
 
   @Test
+  void aRenameThatWouldBreakAViewIsRefused() throws SQLException {
+    run("create table seen (id int)", "create view sees as select id from seen");
+
+    refused("alter table seen rename to unseen", "drop the view first");
+    assertThat(rows("select count(*) from sees")).isEqualTo("0");
+  }
+
+  @Test
   void functionsThatAreNotListedAreRefused() {
     refused(
         "select db_object_size('TABLE', 'PUBLIC', 'T')", "compute the value in the application");

@@ -1,9 +1,9 @@
 package dev.lockstep.sql.server.engine;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +29,9 @@ final class Catalog {
       Connection connection, String columns, String keys, ColumnReader reader) throws SQLException {
     Map<Name, List<TableInfo.Column>> columnsOf = new LinkedHashMap<>();
     Map<Name, List<String>> keyOf = new LinkedHashMap<>();
-    try (Statement statement = connection.createStatement()) {
-      try (ResultSet row = statement.executeQuery(columns)) {
+    try (PreparedStatement ofColumns = connection.prepareStatement(columns);
+        PreparedStatement ofKeys = connection.prepareStatement(keys)) {
+      try (ResultSet row = ofColumns.executeQuery()) {
         while (row.next()) {
           columnsOf
               .computeIfAbsent(
@@ -38,7 +39,7 @@ final class Catalog {
               .add(reader.read(row));
         }
       }
-      try (ResultSet row = statement.executeQuery(keys)) {
+      try (ResultSet row = ofKeys.executeQuery()) {
         while (row.next()) {
           keyOf
               .computeIfAbsent(

@@ -2,9 +2,13 @@ package dev.lockstep.sql.server.engine;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintActionType;
 import org.h2.constraint.ConstraintReferential;
@@ -14,6 +18,7 @@ import org.h2.expression.Expression;
 import org.h2.expression.SequenceValue;
 import org.h2.index.Index;
 import org.h2.index.IndexType;
+import org.h2.message.DbException;
 import org.h2.mvstore.db.MVTable;
 import org.h2.schema.Schema;
 import org.h2.schema.Sequence;
@@ -22,6 +27,8 @@ import org.h2.table.IndexColumn;
 import org.h2.table.Table;
 import org.h2.table.TableView;
 import org.h2.util.HasSQL;
+import org.h2.value.TypeInfo;
+import org.h2.value.Value;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -67,6 +74,52 @@ final class H2Catalog {
 
   private static String identity(Table table, Column column) {
     return name(table) + "." + Dialect.quoted(column.getName());
+  }
+
+  /** Whether a column or a domain may take values beyond {@link BoundedTexts#LENGTH_MAX}. */
+  static boolean hasLongValues(Database database) {
+    Stream<TypeInfo> domains =
+        database.getAllSchemasNoMeta().stream()
+            .flatMap(schema -> schema.getAllDomains().stream())
+            .map(domain -> domain.getDataType());
+    Stream<TypeInfo> columns =
+        relations(database).stream()
+            .filter(MVTable.class::isInstance)
+            .flatMap(table -> Arrays.stream(table.getColumns()))
+            .filter(column -> !column.isGenerated())
+            .map(Column::getType);
+    return Stream.concat(domains, columns)
+        .anyMatch(
+            type ->
+                type.getValueType() != Value.ROW && type.getPrecision() > BoundedTexts.LENGTH_MAX);
+  }
+
+  /** The names of the views whose query H2 can compile as the tables are now. */
+  static Set<String> workingViews(SessionLocal session) {
+    Set<String> working = new TreeSet<>();
+    for (Table table : relations(session.getDatabase())) {
+      if (table instanceof TableView view && compiles(session, view.getQuerySQL())) {
+        working.add(name(view));
+      }
+    }
+    return working;
+  }
+
+  private static boolean compiles(SessionLocal session, String query) {
+    try {
+      session.prepare(query);
+      return true;
+    } catch (DbException e) {
+      return false;
+    }
+  }
+
+  /** The objects that a failed definition can leave behind or take away. */
+  static Set<String> outline(SessionLocal session) {
+    Set<String> outline = new HashSet<>(drops(session));
+    relations(session.getDatabase()).forEach(table -> outline.add(name(table)));
+    outline.addAll(sequences(session.getDatabase()).keySet());
+    return outline;
   }
 
   static SequenceState state(Sequence sequence) {

@@ -11,8 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.h2.engine.SessionLocal;
 import org.h2.mvstore.db.MVTable;
 import org.h2.schema.Sequence;
@@ -91,13 +93,17 @@ final class H2Control implements EngineControl {
   @Override
   public void define(Change change) throws SQLException {
     H2Engine copy = rehearsal();
-    long before = schemaVersion(copy);
+    boolean rehearsed = false;
     try {
+      Set<String> views = inspect(copy, H2Catalog::workingViews);
       execute(copy, change);
+      rehearsed = true;
+      checkViews(copy, views);
       checkDump(copy);
       executeWhole(change);
     } catch (SQLException | RuntimeException e) {
-      if (schemaVersion(copy) != before) {
+      if (rehearsed
+          || !inspect(copy, H2Catalog::outline).equals(inspect(engine, H2Catalog::outline))) {
         dropRehearsal();
       }
       throw e;
@@ -130,9 +136,26 @@ final class H2Control implements EngineControl {
     return rehearsal;
   }
 
-  private static long schemaVersion(H2Engine of) throws SQLException {
+  private static Set<String> inspect(H2Engine of, Function<SessionLocal, Set<String>> question)
+      throws SQLException {
     try (Connection connection = of.connect()) {
-      return sessionOf(connection).getDatabase().getModificationMetaId();
+      return new TreeSet<>(question.apply(sessionOf(connection)));
+    }
+  }
+
+  /** H2 keeps the old names in a view, which works only as long as a session has it compiled. */
+  private static void checkViews(H2Engine copy, Set<String> worked) throws SQLException {
+    if (worked.isEmpty()) {
+      return;
+    }
+    worked.retainAll(inspect(copy, H2Catalog::outline));
+    worked.removeAll(inspect(copy, H2Catalog::workingViews));
+    if (!worked.isEmpty()) {
+      throw new SQLException(
+          "this change would break the view "
+              + worked.iterator().next()
+              + "; drop the view first, and create it again afterwards",
+          "0A000");
     }
   }
 

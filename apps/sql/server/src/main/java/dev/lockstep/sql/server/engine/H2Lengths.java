@@ -32,6 +32,9 @@ final class H2Lengths {
    * memory for them; so columns get an end.
    */
   static void limit(Connection connection) throws SQLException {
+    if (!H2Catalog.hasLongValues(H2Control.sessionOf(connection).getDatabase())) {
+      return;
+    }
     List<String> changes = new ArrayList<>();
     try (Statement statement = connection.createStatement()) {
       try (ResultSet row = statement.executeQuery(LONG_DOMAINS + " " + BoundedTexts.LENGTH_MAX)) {

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** What engines that are reached by JDBC have in common: connections, and their reuse. */
 abstract class JdbcEngine implements Engine {
@@ -74,6 +75,11 @@ abstract class JdbcEngine implements Engine {
       idle.clear();
     }
     dropped.forEach(JdbcConnection::discard);
+  }
+
+  /** Does something with each idle connection, while no other is in use. */
+  final synchronized void forEachIdle(Consumer<JdbcConnection> action) {
+    idle.forEach(action);
   }
 
   @Override

@@ -156,8 +156,8 @@ final class PostgresCatalog {
   }
 
   static void each(Connection connection, String query, RowReader reader) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(query)) {
+    try (PreparedStatement statement = connection.prepareStatement(query);
+        ResultSet row = statement.executeQuery()) {
       while (row.next()) {
         reader.read(row);
       }

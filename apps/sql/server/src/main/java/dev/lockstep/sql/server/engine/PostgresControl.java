@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Version 2 of the SQL rules on PostgreSQL. Time and random numbers come from functions that read
@@ -81,6 +82,7 @@ final class PostgresControl implements EngineControl {
   record Layout(Map<String, TableInfo> tables, DatabaseSchema schema, Set<String> partitioned) {}
 
   private final PostgresEngine engine;
+  private @Nullable JdbcConnection kept;
   private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
   private final Set<String> catalog = ConcurrentHashMap.newKeySet();
   private volatile Layout layout = new Layout(Map.of(), DatabaseSchema.empty(), Set.of());
@@ -93,20 +95,38 @@ final class PostgresControl implements EngineControl {
     return layout;
   }
 
-  private interface Work<T> {
+  interface Work<T> {
     T on(JdbcConnection connection) throws SQLException;
   }
 
   /** In one transaction, with only the catalogue in the search path. */
   private <T> T transaction(Work<T> work) throws SQLException {
-    JdbcConnection connection = engine.take();
+    return transactionInDefaultSchema(
+        connection -> {
+          connection.runPrepared("SET LOCAL search_path = pg_catalog");
+          return work.on(connection);
+        });
+  }
+
+  /** The connection stays open, because planning a catalogue query costs more than running it. */
+  synchronized <T> T transactionInDefaultSchema(Work<T> work) throws SQLException {
+    JdbcConnection connection = kept == null ? new JdbcConnection(engine, engine.connect()) : kept;
+    kept = connection;
     try {
-      connection.run("SET LOCAL search_path = pg_catalog; SET LOCAL jit = off");
       T result = work.on(connection);
       connection.jdbc().commit();
       return result;
     } finally {
-      engine.giveBack(connection, connection.rollbackQuietly());
+      if (!connection.rollbackQuietly()) {
+        close();
+      }
+    }
+  }
+
+  synchronized void close() {
+    if (kept != null) {
+      kept.discard();
+      kept = null;
     }
   }
 
@@ -166,7 +186,11 @@ final class PostgresControl implements EngineControl {
           }
           return change;
         });
-    engine.dropIdle();
+    if (layout.schema().routines().size() > layout.schema().views().size()) {
+      engine.dropIdle(); // PL/pgSQL remembers the types of columns for as long as a session lasts
+    } else {
+      engine.forEachIdle(connection -> connection.forgetPrepared("DEALLOCATE ALL"));
+    }
   }
 
   /** A dump defines functions before the tables that their bodies use. */

@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -62,7 +63,7 @@ public final class PostgresEngine extends JdbcEngine {
         "-c TimeZone=UTC -c DateStyle=ISO -c IntervalStyle=postgres"
             + " -c max_parallel_workers_per_gather=0 -c extra_float_digits=1"
             + " -c statement_timeout=0 -c idle_in_transaction_session_timeout=0"
-            + " -c synchronous_commit=off -c bytea_output=hex");
+            + " -c jit=off -c synchronous_commit=off -c bytea_output=hex");
   }
 
   @Override
@@ -170,6 +171,7 @@ public final class PostgresEngine extends JdbcEngine {
   @Override
   public void clear() throws SQLException {
     dropIdle();
+    control.close();
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       List<String> schemas = new ArrayList<>();
@@ -240,31 +242,39 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public List<TableInfo> tables() throws SQLException {
-    try (Connection connection = connect()) {
-      return Catalog.tables(
-          connection,
-          COLUMNS,
-          KEYS,
-          row -> {
-            String identity = row.getString(6);
-            boolean computed = !row.getString(7).isEmpty();
-            String expression = computed ? null : row.getString(5);
-            boolean serial = expression != null && expression.startsWith("nextval(");
-            return new TableInfo.Column(
-                row.getString(3),
-                row.getString(4),
-                serial ? null : expression,
-                !identity.isEmpty() || serial,
-                identity.equals("a"),
-                computed,
-                !row.getBoolean(8));
-          });
-    }
+    return control.transactionInDefaultSchema(
+        connection ->
+            Catalog.tables(
+                connection.jdbc(),
+                COLUMNS,
+                KEYS,
+                row -> {
+                  String identity = row.getString(6);
+                  boolean computed = !row.getString(7).isEmpty();
+                  String expression = computed ? null : row.getString(5);
+                  boolean serial = expression != null && expression.startsWith("nextval(");
+                  return new TableInfo.Column(
+                      row.getString(3),
+                      row.getString(4),
+                      serial ? null : expression,
+                      !identity.isEmpty() || serial,
+                      identity.equals("a"),
+                      computed,
+                      !row.getBoolean(8));
+                }));
   }
 
   @Override
   public Set<String> schemas() throws SQLException {
-    return texts("SELECT n.nspname FROM pg_namespace n WHERE" + OURS);
+    return control.transactionInDefaultSchema(
+        connection -> {
+          Set<String> names = new HashSet<>();
+          PostgresCatalog.each(
+              connection.jdbc(),
+              "SELECT n.nspname FROM pg_namespace n WHERE" + OURS,
+              row -> names.add(row.getString(1)));
+          return names;
+        });
   }
 
   private static final String SEQUENCE =
@@ -322,6 +332,7 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public void close() {
+    control.close();
     super.close();
     if (serverOrNull != null) {
       serverOrNull.close();

@@ -1,0 +1,79 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.Refusals;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.EngineTransaction;
+import java.sql.SQLException;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Answers the commands that change no state, whether they are ordered or not. Service thread only.
+ */
+@NullMarked
+final class Questions {
+  private final Database database;
+  private final Speculation speculation;
+  private final OpenTransactions open;
+
+  Questions(Database database, Speculation speculation, OpenTransactions open) {
+    this.database = database;
+    this.speculation = speculation;
+    this.open = open;
+  }
+
+  /** A second upgrade only asks whether there was a first. */
+  boolean isQuestion(SqlCommand command) {
+    return command instanceof SqlCommand.BeginRead
+        || command instanceof SqlCommand.Properties
+        || command instanceof SqlCommand.Rules
+        || (command instanceof SqlCommand.Upgrade && database.isVersion2());
+  }
+
+  SqlReply answer(SqlCommand command, UUID client, ReplicatedState state) {
+    if (command instanceof SqlCommand.BeginRead begin) {
+      return beginRead(new TransactionKey(client, begin.transaction()), begin.schema(), state);
+    } else if (command instanceof SqlCommand.Properties) {
+      try {
+        return new SqlReply.PropertiesAre(database.engine().properties());
+      } catch (SQLException e) {
+        throw new DatabaseBroken("the database does not describe itself", e);
+      }
+    }
+    return isQuestion(command)
+        ? new SqlReply.Done()
+        : SqlReply.Failed.of("0A000", "this command must be ordered");
+  }
+
+  private SqlReply beginRead(TransactionKey key, String schema, ReplicatedState state) {
+    if (!database.hasSchema(schema)) {
+      return new SqlReply.Failed(Refusals.noSchema(schema).failure());
+    }
+    if (open.get(key) != null) {
+      return SqlReply.Failed.of("25001", "the transaction has begun already");
+    }
+    if (speculation.wasOver(key) || speculation.reads(key, state.version)) {
+      return new SqlReply.ReadBegun(state.version);
+    }
+    speculation.endRead(key);
+    if (!speculation.hasRoomForRead(key.client())) {
+      return SqlReply.Failed.of(
+          "53300",
+          "too many transactions read at a time: at most "
+              + Speculation.READS_PER_CLIENT_MAX
+              + " of one client");
+    }
+    EngineTransaction transaction = database.begin(schema, Engine.Patience.SHORT);
+    Plan.Circumstances circumstances =
+        database.isVersion2()
+            ? new Plan.Circumstances(state.version2OrNull.changedMicros, key.number())
+            : new Plan.Circumstances(0, 0);
+    speculation.begin(
+        new SpeculativeTransaction.Beginning(
+            key, transaction, schema, circumstances, true, state.version, 0));
+    return new SqlReply.ReadBegun(state.version);
+  }
+}
