@@ -11,6 +11,7 @@ import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -37,6 +38,8 @@ final class WriteTransaction implements SessionLinks.Listener {
   private static final int HELD_STEPS = 16;
 
   private static final long HELD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final Set<String> EXHAUSTED_SEQUENCE = Set.of("2200H", "90006");
 
   private final ReplicatedSqlClient client;
   private final String schema;
@@ -197,7 +200,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       return result;
     } catch (SQLException e) {
       failure = new SqlFailure(String.valueOf(e.getSQLState()), 0, e.getMessage());
-      mendable = false;
+      mendable = EXHAUSTED_SEQUENCE.contains(failure.sqlState()); // the step has not begun
       throw e;
     }
   }

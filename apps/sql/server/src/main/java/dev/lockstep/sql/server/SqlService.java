@@ -400,9 +400,7 @@ public final class SqlService implements Service, AutoCloseable {
       if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
         throw new DatabaseBroken("a definition failed", e);
       }
-      reply =
-          failed(
-              e.getSQLState() == null ? "42000" : e.getSQLState(), String.valueOf(e.getMessage()));
+      reply = failed(e.getSQLState() == null ? "42000" : e.getSQLState(), OriginalNames.message(e));
     } catch (RuntimeException | StackOverflowError e) {
       reply = new SqlReply.Failed(TransactionRun.stumbled(e));
     }

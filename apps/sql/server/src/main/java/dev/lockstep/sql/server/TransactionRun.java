@@ -236,7 +236,7 @@ final class TransactionRun {
     String state = e.getSQLState() == null ? "HY000" : e.getSQLState();
     return engine.kindOf(e) == FailureKind.CONFLICT
         ? SqlFailure.conflict()
-        : new SqlFailure(state, e.getErrorCode(), String.valueOf(e.getMessage()));
+        : new SqlFailure(state, e.getErrorCode(), OriginalNames.message(e));
   }
 
   private StepResult fail(SqlFailure failure) {

@@ -79,6 +79,18 @@ abstract class RulesContract extends SharedDatabase {
   }
 
   @Test
+  void aTransactionGoesOnAfterASequenceHasEnded() throws SQLException {
+    run("create sequence short maxvalue 2", "select nextval('short')", "select nextval('short')");
+    session.setAutoCommit(false);
+    session.setSavepoint("before");
+    assertThatThrownBy(() -> run("select nextval('short')")).hasMessageContaining("run out");
+    session.rollbackTo("before");
+
+    assertThat(rows("select 1")).isEqualTo("1");
+    session.commit();
+  }
+
+  @Test
   void recordedRowsOfATableWithoutAKeyAreApplied() throws SQLException {
     run(
         "create table bag (a int, b varchar(20))",

@@ -280,7 +280,10 @@ public final class Analyzer {
     }
     boolean involved =
         mayFailByPlan(tokens, scan)
-            || (write != null && (write.hasQuery() || write.cascadesFromManyRows()));
+            || (write != null
+                && (write.hasQuery()
+                    || write.cascadesFromManyRows()
+                    || (write.returnsRows() && !listed)));
     Analysis.Mode mode = Analysis.Mode.DIRECT;
     if (!trouble.isEmpty() || (write != null && write.dependsOnOrder()) || (involved && draws)) {
       mode = Analysis.Mode.RECORDED;
