@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     name = "tpcc",
     description = {
       "Run the transactions of TPC-C: throughput, latency of each kind, retries, processor time.",
-      "Its tables are made anew with --load. The figures are not those of TPC-C itself: docs/sql.md"
+      "Its tables are made anew with --load. The figures are not those of TPC-C itself: docs/sql-benchmarks.md"
           + " says where the workload differs."
     },
     sortOptions = false,

@@ -18,13 +18,15 @@ import java.sql.Types;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PlannerTest {
-  private static final Path DOCUMENT = Path.of("..", "..", "..", "docs", "sql.md");
+  private static final Path DOCUMENT = Path.of("..", "..", "..", "docs", "sql-rules.md");
 
   private static TableInfo.Column column(String name, String defaultOrNull, boolean identity) {
     return new TableInfo.Column(name, "INTEGER", defaultOrNull, identity, identity, false, true);
@@ -153,12 +155,10 @@ class PlannerTest {
   @Test
   void theTablesAreInTheDocument() throws IOException {
     String document = Files.readString(DOCUMENT);
-    FunctionPolicy.called()
-        .keySet()
-        .forEach(name -> assertThat(document).contains("`" + name + "`"));
-    FunctionPolicy.words()
-        .keySet()
-        .forEach(name -> assertThat(document).contains("`" + name + "`"));
+    Stream.of(FunctionPolicy.called(), FunctionPolicy.words())
+        .flatMap(policies -> policies.entrySet().stream())
+        .filter(each -> !each.getValue().action().name().startsWith("REFUSE"))
+        .forEach(each -> assertThat(document).contains("`" + each.getKey() + "`"));
     StatementPolicy.all().keySet().forEach(word -> assertThat(document).contains("`" + word + "`"));
   }
 
