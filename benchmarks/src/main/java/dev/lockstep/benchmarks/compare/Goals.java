@@ -4,7 +4,6 @@ import dev.lockstep.report.Spread;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.ToDoubleFunction;
@@ -13,53 +12,29 @@ import java.util.stream.IntStream;
 
 /**
  * What Lockstep is meant to reach, and how far a run came. Each ratio is of figures of one round;
- * goals for which the run has no figures are left out.
+ * goals for which the run has no figures are left out. Only the key "goals" of {@code compare
+ * --json} shows them, for scripts that read it.
  */
 final class Goals {
-  static final List<String> COLUMNS =
-      List.of("goal", "wanted", "measured", "lowest to highest", "Lockstep", "against", "met");
-
   private static final Side BYZANTINE = Sides.lockstep(1, false);
   private static final Side FLOOR = Sides.floor(1);
   private static final Load ONE = Load.of(0, 1, 1);
   private static final Load CLIENTS = Load.of(0, 200, 1);
   private static final Load MANY = Load.of(0, 200, 20);
 
-  /**
-   * @param format of a value, with its unit
-   */
-  record Bound(double value, boolean upper, String format) {
-    static Bound least(double ratio) {
-      return new Bound(ratio, false, "%.2f x");
+  record Bound(double value, boolean upper) {
+    static Bound least(double value) {
+      return new Bound(value, false);
     }
 
-    static Bound most(double ratio) {
-      return new Bound(ratio, true, "%.2f x");
-    }
-
-    String show(double some) {
-      return String.format(Locale.ROOT, format, some);
+    static Bound most(double value) {
+      return new Bound(value, true);
     }
   }
 
-  /**
-   * @param own the median of Lockstep's figures, if the goal is a ratio; else empty
-   * @param against that of what they are divided by
-   */
-  record Row(String what, Bound wanted, Spread measured, String own, String against) {
+  record Row(String what, Bound wanted, Spread measured) {
     boolean isMet() {
       return wanted.upper ? measured.median() <= wanted.value : measured.median() >= wanted.value;
-    }
-
-    List<String> cells() {
-      return List.of(
-          what,
-          (wanted.upper ? "at most " : "at least ") + wanted.show(wanted.value),
-          wanted.show(measured.median()),
-          wanted.show(measured.least()) + " to " + wanted.show(measured.most()),
-          own,
-          against,
-          isMet() ? "yes" : "no");
     }
 
     Map<String, Object> toMap() {
@@ -142,19 +117,19 @@ final class Goals {
   private void absolute() {
     value(
         "leader's crash to the next answer",
-        new Bound(1000, true, "%,.0f ms"),
+        Bound.most(1000),
         round -> results.vital(round, BYZANTINE, Vital.FAILOVER));
     value(
         "the same, request timeout " + LockstepGroup.LOCAL_TIMEOUT_MILLIS + " ms",
-        new Bound(300, true, "%,.0f ms"),
+        Bound.most(300),
         round -> results.vital(round, Sides.lockstepLocal(), Vital.FAILOVER));
     value(
         "memory of the largest replica, 200 clients",
-        new Bound(256, true, "%,.0f MB"),
+        Bound.most(256),
         round -> results.figure(round, BYZANTINE, CLIENTS, Figure::residentMegabytes));
     value(
         "an idle replica, of a processor",
-        new Bound(1, true, "%.1f %%"),
+        Bound.most(1),
         round -> 100 * results.vital(round, BYZANTINE, Vital.IDLE));
   }
 
@@ -187,20 +162,15 @@ final class Goals {
       String what, Bound wanted, IntToDoubleFunction own, IntToDoubleFunction against) {
     List<Double> ratios = rounds(round -> own.applyAsDouble(round) / against.applyAsDouble(round));
     if (!ratios.isEmpty()) {
-      rows.add(new Row(what, wanted, Spread.of(ratios), median(own), median(against)));
+      rows.add(new Row(what, wanted, Spread.of(ratios)));
     }
   }
 
   private void value(String what, Bound wanted, IntToDoubleFunction own) {
     List<Double> values = rounds(own);
     if (!values.isEmpty()) {
-      rows.add(new Row(what, wanted, Spread.of(values), "", ""));
+      rows.add(new Row(what, wanted, Spread.of(values)));
     }
-  }
-
-  private String median(IntToDoubleFunction of) {
-    double median = Spread.of(rounds(of)).median();
-    return String.format(Locale.ROOT, median < 100 ? "%.2f" : "%,.0f", median);
   }
 
   private List<Double> rounds(IntToDoubleFunction of) {

@@ -32,6 +32,8 @@ public final class Report {
           "CPU us per op",
           "MB per replica");
 
+  private static final List<String> VITAL_COLUMNS = List.of("Byzantine, 4 replicas", "measured");
+
   private final Results results;
 
   /** Of a run that is over. */
@@ -74,16 +76,15 @@ public final class Report {
     Map<Integer, Spread> verifies = results.signatureSpeeds(SignatureSpeed::verifies);
     return String.format(
         Locale.ROOT,
-        "This machine, meanwhile: 64 bytes over TLS and back %.0f us, 4 KB forced to the disk %.0f"
-            + " us, P-256 signatures checked by one thread %,.0f/s. Its host took up to %.0f"
-            + " %% of the processors in a round.",
+        "This machine: TLS round trip of 64 bytes %.0f us, fsync of 4 KB %.0f us, %,.0f P-256"
+            + " verifications/s on one thread, CPU steal up to %.0f%% in a round.",
         results.machine(MachineSpeed::echoMicros).median(),
         results.machine(MachineSpeed::syncMicros).median(),
         verifies.get(1).median(),
         100 * results.machine(MachineSpeed::stolen).most());
   }
 
-  /** By title, each with the names of its columns first: one for each load, then the goals. */
+  /** By title, each with the names of its columns first: one for each load, then the vitals. */
   private Map<String, List<List<String>>> tables() {
     Map<String, List<List<String>>> tables = new LinkedHashMap<>();
     for (Results.Cell cell : results.cells()) {
@@ -91,10 +92,10 @@ public final class Report {
           .computeIfAbsent(cell.load().describe(), any -> new ArrayList<>(List.of(COLUMNS)))
           .add(row(cell));
     }
-    for (Goals.Row goal : Goals.of(results)) {
+    for (Vitals.Row vital : Vitals.of(results)) {
       tables
-          .computeIfAbsent("Goals", any -> new ArrayList<>(List.of(Goals.COLUMNS)))
-          .add(goal.cells());
+          .computeIfAbsent(Vitals.TITLE, any -> new ArrayList<>(List.of(VITAL_COLUMNS)))
+          .add(List.of(vital.what(), vital.show()));
     }
     return tables;
   }
@@ -153,11 +154,11 @@ public final class Report {
             + toMarkdown(plots.keySet())
             + "\n"
             + text.substring(end));
+    Map<String, Object> baseline = results.toMap();
+    baseline.remove("goals");
     Files.writeString(
         folder.resolve("performance-baseline.json"),
-        new ObjectMapper()
-                .enable(SerializationFeature.INDENT_OUTPUT)
-                .writeValueAsString(results.toMap())
+        new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValueAsString(baseline)
             + "\n");
   }
 
@@ -166,40 +167,14 @@ public final class Report {
     text.append(
         String.format(
             Locale.ROOT,
-            "Measured with %d processors and Java %s, replicas and clients together; medians of %d"
-                + " rounds of %d s, after up to %d s of load.%n%n",
+            "Replicas and clients share %d cores, on Java %s. Figures are medians (lowest-highest)"
+                + " of %d rounds of %d s, after up to %d s of warm-up.%n%n",
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("java.version"),
             results.plan().rounds(),
             results.plan().seconds(),
             results.plan().warmupSeconds()));
-    text.append(machine()).append("\n\n");
-    text.append("| system | authenticated | persisted |\n| --- | --- | --- |\n");
-    Set<String> sides = new LinkedHashSet<>();
-    for (Results.Cell cell : results.cells()) {
-      Side side = cell.side();
-      sides.add(
-          "| "
-              + side.title()
-              + (side.synced() ? ", fsync" : "")
-              + " | "
-              + side.authenticates()
-              + " | "
-              + side.persists()
-              + " |\n");
-    }
-    sides.forEach(text::append);
-    tables()
-        .forEach(
-            (title, rows) -> {
-              List<String> columns = rows.remove(0);
-              text.append("\n### ").append(title).append("\n\n");
-              text.append("| ").append(String.join(" | ", columns)).append(" |\n");
-              text.append("| --- ".repeat(columns.size())).append("|\n");
-              for (List<String> row : rows) {
-                text.append("| ").append(String.join(" | ", row)).append(" |\n");
-              }
-            });
+    text.append(machine()).append('\n').append(new PageTables(results).toMarkdown());
     text.append("\n### Plots\n\n");
     for (String plot : plots) {
       text.append("![")

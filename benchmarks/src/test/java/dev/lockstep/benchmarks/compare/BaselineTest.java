@@ -66,6 +66,23 @@ class BaselineTest {
   }
 
   @Test
+  void goalsAreOnlyInTheJsonOutput() throws IOException {
+    Results results = results(900_000, 0.10, 0.11, 0.12);
+    results.add(0, Sides.lockstep(1, false), Vital.FAILOVER, 700);
+    results.add(0, Sides.lockstep(1, true), LOAD, figure(1234));
+    Report report = new Report(results);
+    report.write(folder);
+    assertThat(folder.resolve("performance.md"))
+        .content()
+        .doesNotContainIgnoringCase("goal")
+        .contains("| leader crash to next reply, ms | 700 (700-700) |")
+        .contains("| Lockstep, Byzantine, fsync | 4 | 0 B, 200 clients | 1,234 ");
+    assertThat(folder.resolve("performance-baseline.json")).content().doesNotContain("goal");
+    assertThat(report.toText()).doesNotContainIgnoringCase("goal").contains("leader crash");
+    assertThat(results.toMap()).containsKey("goals");
+  }
+
+  @Test
   void onlyTheMarkedPartOfThePageIsWritten() throws IOException {
     baseline();
     Path page = folder.resolve("performance.md");
@@ -75,7 +92,7 @@ class BaselineTest {
     assertThat(Files.readString(page))
         .startsWith("# Kept")
         .endsWith("also kept")
-        .contains("| 50.0 % |")
+        .contains("| 0 B, 200 clients | 100,000 (100,000-100,000) | 50,000 (50,000-50,000) |")
         .doesNotContain("900,000");
     assertThat(folder.resolve("results/compare-latency-0.svg")).exists();
   }

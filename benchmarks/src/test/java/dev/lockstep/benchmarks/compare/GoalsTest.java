@@ -1,6 +1,7 @@
 package dev.lockstep.benchmarks.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,11 +25,17 @@ class GoalsTest {
     add(Sides.peer("jraft", false), 100, 800);
     results.add(1, LOCKSTEP, Vital.FAILOVER, 700);
 
-    assertThat(Goals.of(results).stream().map(row -> String.join("|", row.cells().subList(1, 7))))
+    assertThat(Goals.of(results))
+        .extracting(
+            row -> row.wanted().value(),
+            row -> row.measured().median(),
+            row -> row.measured().least(),
+            row -> row.measured().most(),
+            Goals.Row::isMet)
         .containsExactly(
-            "at least 0.20 x|0.25 x|0.10 x to 0.30 x|250|1,000|yes",
-            "at least 2.50 x|0.50 x|0.25 x to 0.75 x|250|600|no",
-            "at most 1,000 ms|700 ms|700 ms to 700 ms|||yes",
-            "at most 256 MB|300 MB|300 MB to 300 MB|||no");
+            tuple(0.2, 0.25, 0.1, 0.3, true),
+            tuple(2.5, 0.5, 0.25, 0.75, false),
+            tuple(1000.0, 700.0, 700.0, 700.0, true),
+            tuple(256.0, 300.0, 300.0, 300.0, false));
   }
 }
