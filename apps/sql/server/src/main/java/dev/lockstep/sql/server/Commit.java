@@ -203,6 +203,11 @@ final class Commit {
     if (failure != null && failure.sqlState().equals("40001")) {
       return Verdict.CONFLICT;
     }
+    LOG.info(
+        "step {} of {} does not give the result that the client was shown{}",
+        run.steps(),
+        transaction.key(),
+        failure == null ? "" : "; it fails here with " + failure.sqlState());
     return Verdict.FALSE;
   }
 

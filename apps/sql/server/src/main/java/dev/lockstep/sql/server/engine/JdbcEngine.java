@@ -28,6 +28,10 @@ abstract class JdbcEngine implements Engine {
   // Guarded by this.
   private final Deque<JdbcConnection> idle = new ArrayDeque<>();
   private final Set<JdbcConnection> inUse = new HashSet<>();
+
+  /** In use while tables changed: a read that has ended may give its connection back later. */
+  private final Set<JdbcConnection> outdated = new HashSet<>();
+
   private boolean closed;
 
   /** Makes a connection that does not commit by itself. */
@@ -59,7 +63,7 @@ abstract class JdbcEngine implements Engine {
   final void giveBack(JdbcConnection connection, boolean reusable) {
     synchronized (this) {
       inUse.remove(connection);
-      if (reusable && !closed && idle.size() < IDLE_MAX) {
+      if (!outdated.remove(connection) && reusable && !closed && idle.size() < IDLE_MAX) {
         idle.push(connection);
         return;
       }
@@ -71,14 +75,16 @@ abstract class JdbcEngine implements Engine {
   final void dropIdle() {
     Deque<JdbcConnection> dropped;
     synchronized (this) {
+      outdated.addAll(inUse);
       dropped = new ArrayDeque<>(idle);
       idle.clear();
     }
     dropped.forEach(JdbcConnection::discard);
   }
 
-  /** Does something with each idle connection, while no other is in use. */
+  /** Tables have changed: does something with each idle connection, and drops the others later. */
   final synchronized void forEachIdle(Consumer<JdbcConnection> action) {
+    outdated.addAll(inUse);
     idle.forEach(action);
   }
 

@@ -310,4 +310,26 @@ abstract class EngineContract {
     }
     transaction.rollback();
   }
+
+  @Test
+  void aConnectionThatWasInUseDuringADefinitionIsNotUsedAgain() throws SQLException {
+    engine.define("", "CREATE TABLE grows (a INT)");
+    EngineTransaction early = engine.begin("", Engine.Patience.SHORT);
+    early.execute("SELECT * FROM grows", List.of(), 0, SqlStatement.Keys.NONE);
+    early.rollback();
+    EngineTransaction lingering = engine.begin("", Engine.Patience.SHORT);
+    engine.define("", "ALTER TABLE grows ADD COLUMN b INT");
+    lingering.rollback();
+
+    EngineTransaction late = engine.begin("", Engine.Patience.SHORT);
+    try {
+      assertThat(
+              late.execute("SELECT * FROM grows", List.of(), 0, SqlStatement.Keys.NONE)
+                  .rowsOrNull()
+                  .columns())
+          .hasSize(2);
+    } finally {
+      late.rollback();
+    }
+  }
 }
