@@ -39,6 +39,16 @@ class H2RulesTest extends RulesContract {
   }
 
   @Test
+  void aDescendingSequenceDoesNotStopOtherStatements() throws SQLException {
+    run(
+        "create sequence down increment by -1",
+        "create table downwards (k int default next value for down, v int)",
+        "insert into downwards (v) select 1");
+
+    assertThat(rows("select k, next value for down from downwards")).isEqualTo("-1 -2");
+  }
+
+  @Test
   void functionsThatAreNotListedAreRefused() {
     refused(
         "select db_object_size('TABLE', 'PUBLIC', 'T')", "compute the value in the application");

@@ -139,9 +139,7 @@ final class H2Catalog {
         (name, state) -> {
           Sequence sequence = sequences.get(name);
           if (sequence != null) {
-            Long next = state.next();
-            sequence.modify(
-                next, null, null, null, null, next == null ? Sequence.Cycle.EXHAUSTED : null, null);
+            H2Internals.move(sequence, state.next());
           }
         });
   }

@@ -166,7 +166,7 @@ final class H2Control implements EngineControl {
       connection.setSchema(
           change.schema().isEmpty() ? Dialect.H2.defaultSchema() : change.schema());
       H2Catalog.position(H2Catalog.sequences(session.getDatabase()), change.positions());
-      H2TransactionControl.executeFrozen(statement, change);
+      H2Internals.executeFrozen(statement, change);
       connection.commit();
       H2Lengths.limit(connection);
     } finally {

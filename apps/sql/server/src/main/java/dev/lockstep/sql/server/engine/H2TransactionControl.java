@@ -1,15 +1,10 @@
 package dev.lockstep.sql.server.engine;
 
 import dev.lockstep.sql.message.ResultHash;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -17,26 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.h2.api.DatabaseEventListener;
 import org.h2.engine.SessionLocal;
 import org.h2.mvstore.tx.Transaction;
 import org.h2.mvstore.tx.TransactionStore;
 import org.h2.result.Row;
 import org.h2.schema.Sequence;
-import org.h2.util.DateTimeUtils;
-import org.h2.value.ValueTimestampTimeZone;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction's part of {@link H2Control}. Written rows are read from H2's undo log. */
 @NullMarked
 final class H2TransactionControl extends RowWriter implements TransactionControl {
-  /** H2 has no setter for the time of a transaction. */
-  private static final VarHandle TIME = field("currentTimestamp", ValueTimestampTimeZone.class);
-
-  /** From which H2 takes the time again after a commit. */
-  private static final VarHandle COMMAND_START = field("commandStartOrEnd", Instant.class);
-
   private final H2Control control;
   private final SessionLocal session;
   private final H2Values values;
@@ -49,47 +35,9 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
     values = new H2Values(connection.jdbc());
   }
 
-  private static VarHandle field(String name, Class<?> type) {
-    try {
-      return MethodHandles.privateLookupIn(SessionLocal.class, MethodHandles.lookup())
-          .findVarHandle(SessionLocal.class, name, type);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "this is not the version of H2 that Lockstep was built with", e);
-    }
-  }
-
-  /** Sets a session's time until its next commit, and seeds its random numbers. */
-  static void freeze(SessionLocal session, long timeMicros, long seed) {
-    Instant time = Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS);
-    TIME.set(session, DateTimeUtils.currentTimestamp(session.currentTimeZone(), time));
-    session.getRandom().setSeed(seed);
-  }
-
-  /** The same for a definition, within which H2 commits. Nothing else may run meanwhile. */
-  static void executeFrozen(Statement statement, EngineControl.Change change) throws SQLException {
-    SessionLocal session = H2Control.sessionOf(statement.getConnection());
-    freeze(session, change.timeMicros(), change.seed());
-    session
-        .getDatabase()
-        .setEventListener(
-            new DatabaseEventListener() {
-              @Override
-              public void setProgress(int state, String name, long done, long total) {
-                COMMAND_START.set(
-                    session, Instant.EPOCH.plus(change.timeMicros(), ChronoUnit.MICROS));
-              }
-            });
-    try {
-      statement.execute(change.sql());
-    } finally {
-      session.getDatabase().setEventListener(null);
-    }
-  }
-
   @Override
   public void setContext(long timeMicros, long seed) {
-    freeze(session, timeMicros, seed);
+    H2Internals.freeze(session, timeMicros, seed);
   }
 
   @Override

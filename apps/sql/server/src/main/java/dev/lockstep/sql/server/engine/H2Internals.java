@@ -1,0 +1,83 @@
+package dev.lockstep.sql.server.engine;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.h2.api.DatabaseEventListener;
+import org.h2.engine.SessionLocal;
+import org.h2.schema.Sequence;
+import org.h2.util.DateTimeUtils;
+import org.h2.value.ValueTimestampTimeZone;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The private fields of H2 that Lockstep sets. Check them when H2's version changes. */
+@NullMarked
+final class H2Internals {
+  private static final VarHandle TIME =
+      field(SessionLocal.class, "currentTimestamp", ValueTimestampTimeZone.class);
+
+  /** From which H2 takes the time again after a commit. */
+  private static final VarHandle COMMAND_START =
+      field(SessionLocal.class, "commandStartOrEnd", Instant.class);
+
+  // Sequence.modify would check the cache size, which overflows for INCREMENT BY -1.
+  private static final VarHandle BASE = field(Sequence.class, "baseValue", long.class);
+  private static final VarHandle MARGIN = field(Sequence.class, "margin", long.class);
+  private static final VarHandle CYCLE = field(Sequence.class, "cycle", Sequence.Cycle.class);
+
+  private H2Internals() {}
+
+  private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+    try {
+      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+          .findVarHandle(owner, name, type);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "this is not the version of H2 that Lockstep was built with", e);
+    }
+  }
+
+  /** Makes a sequence give a value next, or none. */
+  static void move(Sequence sequence, @Nullable Long next) {
+    long base = next == null ? sequence.getStartValue() : next;
+    synchronized (sequence) {
+      BASE.set(sequence, base);
+      MARGIN.set(sequence, base);
+      if (sequence.getCycle() != Sequence.Cycle.CYCLE) {
+        CYCLE.set(sequence, next == null ? Sequence.Cycle.EXHAUSTED : Sequence.Cycle.NO_CYCLE);
+      }
+    }
+  }
+
+  /** Sets a session's time until its next commit, and seeds its random numbers. */
+  static void freeze(SessionLocal session, long timeMicros, long seed) {
+    Instant time = Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS);
+    TIME.set(session, DateTimeUtils.currentTimestamp(session.currentTimeZone(), time));
+    session.getRandom().setSeed(seed);
+  }
+
+  /** The same for a definition, within which H2 commits. Nothing else may run meanwhile. */
+  static void executeFrozen(Statement statement, EngineControl.Change change) throws SQLException {
+    SessionLocal session = H2Control.sessionOf(statement.getConnection());
+    freeze(session, change.timeMicros(), change.seed());
+    session
+        .getDatabase()
+        .setEventListener(
+            new DatabaseEventListener() {
+              @Override
+              public void setProgress(int state, String name, long done, long total) {
+                COMMAND_START.set(
+                    session, Instant.EPOCH.plus(change.timeMicros(), ChronoUnit.MICROS));
+              }
+            });
+    try {
+      statement.execute(change.sql());
+    } finally {
+      session.getDatabase().setEventListener(null);
+    }
+  }
+}
