@@ -59,11 +59,10 @@
                     <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>
-                <!-- Each module has these two. They are added once, below. -->
+                <!-- Each module has this one. It is added once, below. -->
                 <filter>
                   <artifact>dev.lockstep:*</artifact>
                   <excludes>
-                    <exclude>META-INF/LICENSE</exclude>
                     <exclude>META-INF/NOTICE</exclude>
                   </excludes>
                 </filter>
@@ -96,10 +95,6 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/NOTICE.txt</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/LICENSE</resource>
-                  <file>${project.basedir}/../LICENSE</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/NOTICE-lockstep</resource>
