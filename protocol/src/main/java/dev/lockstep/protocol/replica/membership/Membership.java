@@ -96,7 +96,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
       return "too many ask for another view at once: try again";
     }
     if (asked == null) {
-      stopIfLater(ViewChange.Later.decodeOrNull(request.operation()), base);
+      stopIfLater(ViewChange.Later.decodeOrNull(request.operation()), base, now);
       return "it is no change of a view";
     }
     return rule.refusalOrNull(
@@ -104,15 +104,16 @@ public final class Membership implements SystemOperation, DeliveryListener, View
         new ViewChangeRule.Case(
             base,
             now,
-            approvals(asked.change().hash(), asked.approvals(), base),
-            replica -> isReady(asked, base, replica),
+            approvals(asked.change().hash(), asked.approvals(), base, now),
+            replica -> isReady(asked, base, replica, now),
             views::hasHad));
   }
 
   /** Others may know what it means: whoever refused it would have another view than they have. */
-  private void stopIfLater(ViewChange.Later later, View base) {
+  private void stopIfLater(ViewChange.Later later, View base, long now) {
     if (later != null
-        && rule.isApproved(approvals(later.hash(), later.approvals(), base), base.managers())) {
+        && rule.isApproved(
+            approvals(later.hash(), later.approvals(), base, now), base.managers())) {
       voice.halt(
           "the managers changed the group in version "
               + later.version()
@@ -121,10 +122,13 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     }
   }
 
-  /** How many managers signed the change with this hash. */
-  private int approvals(Digest change, List<Signed> approvals, View base) {
+  /**
+   * How many managers signed the change with this hash. A restored group replays changes that were
+   * signed under its earlier name.
+   */
+  private int approvals(Digest change, List<Signed> approvals, View base, long instance) {
     List<Bytes> managers = base.managers().keys();
-    byte[] statement = Statements.viewChange(genesis.cluster(), change);
+    byte[] statement = Statements.viewChange(genesis.domains().at(instance), change);
     Set<Integer> signers = new HashSet<>();
     for (Signed approval : approvals) {
       int manager = approval.by();
@@ -139,8 +143,8 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   }
 
   /** Whether the learner says that it has the state of an instance of the view. */
-  private boolean isReady(ViewChange.Request asked, View base, int replica) {
-    byte[] statement = Statements.ready(genesis.cluster(), replica, base.id());
+  private boolean isReady(ViewChange.Request asked, View base, int replica, long instance) {
+    byte[] statement = Statements.ready(genesis.domains().at(instance), replica, base.id());
     return asked.ready().stream()
         .anyMatch(
             each ->

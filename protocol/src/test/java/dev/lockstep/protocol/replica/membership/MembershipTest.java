@@ -14,6 +14,7 @@ import dev.lockstep.protocol.replica.TestCrypto;
 import dev.lockstep.protocol.replica.kernel.ViewListener;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Managers;
@@ -34,7 +35,7 @@ class MembershipTest implements ViewListener {
   private final View first =
       Views.byzantine(4, 1, PartFixture.W).managedBy(new Managers(List.of(ANN, BOB, CAT), 2));
   private final PartFixture facts = new PartFixture(0, first);
-  private final Membership membership =
+  private Membership membership =
       new Membership(
           facts.genesis,
           facts.views,
@@ -103,6 +104,29 @@ class MembershipTest implements ViewListener {
     deliver(11);
     deliver(12);
     assertThat(told).containsExactly("known 1", "entered 1");
+  }
+
+  /** The log of a backup was signed before the restore gave the group another name. */
+  @Test
+  void aChangeInARestoredLogHappensAgain() {
+    Genesis old = facts.genesis;
+    Genesis restored =
+        new Genesis(old.domains().restoredAfter(20, Digest.ZERO), old.mode(), old.window());
+    membership =
+        new Membership(
+            restored,
+            facts.views,
+            facts.out,
+            facts.voice,
+            facts.crypto,
+            ViewChangeRule.STANDARD,
+            this);
+
+    assertThat(execute(10, approved(addFour)).isDone()).isTrue();
+    deliver(12);
+    ViewChange join = ViewChange.of(facts.views.newest()).withMember(new Member(4, 1));
+    assertThat(execute(21, approved(join, ready(4, 1))).refusal()).contains("signatures");
+    assertThat(execute(20, approved(join, ready(4, 1))).isDone()).isTrue();
   }
 
   @Test
