@@ -78,14 +78,13 @@ public final class SqlReplica implements AutoCloseable {
     ClusterConfig cluster = builder.cluster;
     int id = builder.settings.id();
     engine = builder.engine;
-    byte[] clusterBytes = cluster.domains().now().toString().getBytes(StandardCharsets.UTF_8);
     ReplicaSigner signer = new ReplicaSigner(builder.credentials);
     ClusterVerifier verifier = cluster.verifier();
     Verification verification =
         new Verification(
             id,
             cluster.view().faults(),
-            clusterBytes,
+            instance -> cluster.domains().at(instance).toString().getBytes(StandardCharsets.UTF_8),
             statement -> signer.sign(statement).array(),
             (replica, statement, signature) ->
                 cluster.view().contains(replica)

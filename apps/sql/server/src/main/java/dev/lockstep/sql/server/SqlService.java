@@ -4,7 +4,6 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
-import dev.lockstep.services.command.Status;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
@@ -61,6 +60,7 @@ public final class SqlService implements Service, AutoCloseable {
   private final Verification verification;
   private final Observer observer;
   private final OpenTransactions open;
+  private final CommandDecoder decoder;
   private final Questions questions;
   private final Bases bases;
   private final Outcomes outcomes;
@@ -112,6 +112,7 @@ public final class SqlService implements Service, AutoCloseable {
     engine.clear();
     database.refresh();
     open = new OpenTransactions(speculation, settings);
+    decoder = new CommandDecoder(verification, replicas);
     questions = new Questions(database, speculation, open);
     bases = new Bases(database, open, settings, state);
   }
@@ -158,7 +159,7 @@ public final class SqlService implements Service, AutoCloseable {
     Base.Entry entry = earlier.entry();
     Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     try {
-      SqlCommand command = decode(entry.command());
+      SqlCommand command = decoder.decode(entry.command(), entry.context().instance(), state);
       if (questions.isQuestion(command)) {
         return questions.answer(command, entry.context().client(), state);
       }
@@ -186,18 +187,6 @@ public final class SqlService implements Service, AutoCloseable {
       onBroken(new DatabaseBroken(e, name));
       return broken();
     }
-  }
-
-  /** Until the upgrade, this replica knows no more commands than one of an older release. */
-  private SqlCommand decode(byte[] bytes) throws RefusedException {
-    SqlCommand command = SqlCommand.decode(bytes);
-    if (!database.isVersion2()
-        && command.needsVersion2()
-        && !(command instanceof SqlCommand.Upgrade upgrade
-            && verification.allowsUpgrade(upgrade, replicas, state.definitions().isEmpty()))) {
-      throw new RefusedException(Status.MALFORMED, "The group follows version 1 of the SQL rules.");
-    }
-    return command;
   }
 
   private SqlReply skip(SqlCommand command, Base.Entry entry) {
@@ -237,7 +226,7 @@ public final class SqlService implements Service, AutoCloseable {
     if (command instanceof SqlCommand.Begin begin) {
       return begin(new TransactionKey(client, begin.transaction()), begin.schema(), entry, now);
     } else if (command instanceof SqlCommand.Commit commit) {
-      return commit(new TransactionKey(client, commit.transaction()), commit, now);
+      return commit(new TransactionKey(client, commit.transaction()), commit, entry.context());
     } else if (command instanceof SqlCommand.Rollback rollback) {
       open.abandon(new TransactionKey(client, rollback.transaction()));
       return new SqlReply.Done();
@@ -277,7 +266,9 @@ public final class SqlService implements Service, AutoCloseable {
       return broken().encode();
     }
     try {
-      return questions.answer(decode(query), context.client(), state).encode();
+      return questions
+          .answer(decoder.decode(query, Long.MAX_VALUE, state), context.client(), state)
+          .encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
     } catch (DatabaseBroken e) {
@@ -315,7 +306,8 @@ public final class SqlService implements Service, AutoCloseable {
     return new SqlReply.Begun(now, mastership().master(), state.epoch);
   }
 
-  private SqlReply commit(TransactionKey key, SqlCommand.Commit command, long now) {
+  private SqlReply commit(TransactionKey key, SqlCommand.Commit command, MessageContext context) {
+    long now = context.timestampMicros();
     OpenTransactions.Open ending = open.get(key);
     if (ending == null) {
       return new SqlReply.Failed(SpeculativeTransaction.ENDED.failure());
@@ -324,7 +316,9 @@ public final class SqlService implements Service, AutoCloseable {
     boolean vouched =
         !command.written().isEmpty()
             || !Weights.areLimited(database, beginning.schema(), command.claims());
-    if (vouched && !verification.isVouchedFor(key.client(), beginning.position(), command)) {
+    if (vouched
+        && !verification.isVouchedFor(
+            key.client(), beginning.position(), command, context.instance())) {
       return new SqlReply.Failed(SqlFailure.untried());
     }
     open.seize(ending);

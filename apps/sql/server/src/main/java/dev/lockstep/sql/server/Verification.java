@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * Compares the databases of the replicas: each digests its own as it was at one position of the
@@ -52,6 +53,7 @@ public final class Verification implements AutoCloseable {
 
   private final int self;
   private final int faults;
+  private final LongFunction<byte[]> clusterAt;
   private final byte[] cluster;
   private final Signer signer;
   private final Checker checker;
@@ -67,9 +69,23 @@ public final class Verification implements AutoCloseable {
    * @param cluster digest of the cluster
    */
   public Verification(int self, int faults, byte[] cluster, Signer signer, Checker checker) {
+    this(self, faults, constant(cluster.clone()), signer, checker);
+  }
+
+  private static LongFunction<byte[]> constant(byte[] cluster) {
+    return instance -> cluster;
+  }
+
+  /**
+   * @param clusterAt the group's name at an instance. A restore changes it, and the restored log
+   *     holds signatures under the earlier name
+   */
+  Verification(
+      int self, int faults, LongFunction<byte[]> clusterAt, Signer signer, Checker checker) {
+    this.clusterAt = clusterAt;
     this.self = self;
     this.faults = faults;
-    this.cluster = cluster.clone();
+    cluster = clusterAt.apply(Long.MAX_VALUE);
     this.signer = signer;
     this.checker = checker;
     thread =
@@ -182,9 +198,9 @@ public final class Verification implements AutoCloseable {
   }
 
   /** Whether a correct replica vouches for the steps of a transaction that began there. */
-  boolean isVouchedFor(UUID client, long position, SqlCommand.Commit commit) {
+  boolean isVouchedFor(UUID client, long position, SqlCommand.Commit commit, long instance) {
     byte[] digest = SqlVoucher.digest(commit.transaction(), commit.claims());
-    byte[] statement = SqlVoucher.statement(cluster, client, position, digest);
+    byte[] statement = SqlVoucher.statement(clusterAt.apply(instance), client, position, digest);
     return valid(statement, commit.vouchers()) > faults;
   }
 
@@ -200,8 +216,8 @@ public final class Verification implements AutoCloseable {
    * Whether all replicas can follow version 2 of the SQL rules. A new database does not wait for
    * replicas that are down.
    */
-  boolean allowsUpgrade(SqlCommand.Upgrade upgrade, int replicas, boolean isNew) {
-    return valid(SqlVoucher.upgrade(cluster), upgrade.signatures())
+  boolean allowsUpgrade(SqlCommand.Upgrade upgrade, int replicas, boolean isNew, long instance) {
+    return valid(SqlVoucher.upgrade(clusterAt.apply(instance)), upgrade.signatures())
         >= replicas - (isNew ? faults : 0);
   }
 
