@@ -143,6 +143,24 @@ class PostgresRulesTest extends RulesContract {
   }
 
   @Test
+  void resultsShowTheNewNameOfARenamedType() throws SQLException {
+    run(
+        "create type mood as enum ('glad')",
+        "create table face (m mood)",
+        "select m from face",
+        "alter type mood rename to temper");
+
+    assertThat(
+            session
+                .execute(SqlStatement.of("select m from face"))
+                .rowsOrNull()
+                .columns()
+                .get(0)
+                .typeName())
+        .isEqualTo("temper");
+  }
+
+  @Test
   void rowsMoveBetweenPartitions() throws SQLException {
     run(
         "create table parts (k int primary key, v text) partition by range (k)",

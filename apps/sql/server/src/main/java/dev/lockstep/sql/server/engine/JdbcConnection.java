@@ -39,7 +39,6 @@ final class JdbcConnection {
   private final Connection jdbc;
   private final Map<Key, Prepared> prepared = new LinkedHashMap<>(16, 0.75f, true);
   private String schema = "";
-  private String pendingOrNull;
   private volatile Statement running;
 
   JdbcConnection(JdbcEngine engine, Connection jdbc) {
@@ -58,21 +57,6 @@ final class JdbcConnection {
       closeStatements();
       jdbc.setSchema(effective);
       schema = effective;
-    }
-  }
-
-  /** Tables have changed; the statement drops what the server has prepared, at the next use. */
-  void forgetPrepared(String sql) {
-    closeStatements();
-    pendingOrNull = sql;
-  }
-
-  /** Before a transaction. */
-  void catchUp() throws SQLException {
-    if (pendingOrNull != null) {
-      run(pendingOrNull);
-      jdbc.commit();
-      pendingOrNull = null;
     }
   }
 

@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /** What engines that are reached by JDBC have in common: connections, and their reuse. */
 abstract class JdbcEngine implements Engine {
@@ -80,12 +79,6 @@ abstract class JdbcEngine implements Engine {
       idle.clear();
     }
     dropped.forEach(JdbcConnection::discard);
-  }
-
-  /** Tables have changed: does something with each idle connection, and drops the others later. */
-  final synchronized void forEachIdle(Consumer<JdbcConnection> action) {
-    outdated.addAll(inUse);
-    idle.forEach(action);
   }
 
   @Override

@@ -186,11 +186,8 @@ final class PostgresControl implements EngineControl {
           }
           return change;
         });
-    if (layout.schema().routines().size() > layout.schema().views().size()) {
-      engine.dropIdle(); // PL/pgSQL remembers the types of columns for as long as a session lasts
-    } else {
-      engine.forEachIdle(connection -> connection.forgetPrepared("DEALLOCATE ALL"));
-    }
+    // The driver caches names of types and columns, and PL/pgSQL their types, for each connection.
+    engine.dropIdle();
   }
 
   /** A dump defines functions before the tables that their bodies use. */

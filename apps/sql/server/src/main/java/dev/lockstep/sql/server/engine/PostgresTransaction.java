@@ -54,7 +54,6 @@ final class PostgresTransaction extends JdbcTransaction {
   }
 
   void start(String schema, Patience patience) throws SQLException {
-    connection().catchUp();
     startIn(schema);
     // Settings are undone with the transaction in which they were made.
     connection().jdbc().commit();
