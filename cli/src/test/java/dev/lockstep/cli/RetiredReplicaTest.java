@@ -53,7 +53,7 @@ class RetiredReplicaTest {
     Commands.Output again = group.run("replica @other/replica-1");
     assertThat(again.err()).contains("replica 1 was removed from the group").hasLineCount(1);
     assertThat(key).doesNotExist();
-    assertThat(Files.readString(Path.of("..", "docs", "operating.md")))
+    assertThat(Files.readString(Path.of("..", "deploy", "systemd", "lockstep@.service")))
         .contains("\nRestartPreventExitStatus=" + again.code() + "\n");
   }
 

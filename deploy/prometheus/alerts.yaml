@@ -1,0 +1,73 @@
+# Scrape each group as one job whose name begins with "lockstep". Test: promtool test rules alerts-test.yaml
+groups:
+  - name: lockstep
+    rules:
+      - alert: LockstepReplicaDown
+        expr: up{job=~"lockstep.*"} == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replica {{ $labels.instance }} does not answer."
+      # For Byzantine mode with equal weights and no learners in the job. In crash mode, replace 3 by 2.
+      - alert: LockstepTooManyReplicasDown
+        expr: 3 * count by (job) (up{job=~"lockstep.*"} == 0) >= count by (job) (up{job=~"lockstep.*"})
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "More replicas of {{ $labels.job }} are down than it tolerates."
+      - alert: LockstepOrderingStalled
+        expr: lockstep_pending_requests > 0 and changes(lockstep_last_delivered[2m]) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Replica {{ $labels.instance }} holds requests and delivers nothing."
+      - alert: LockstepReplicaLagging
+        expr: lockstep_lag_instances > 100
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replica {{ $labels.instance }} stays behind the others."
+      - alert: LockstepFrequentLeaderChanges
+        expr: changes(lockstep_regency[15m]) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replica {{ $labels.instance }} saw more than 5 leader changes in 15 minutes."
+      - alert: LockstepReplicaDiverged
+        expr: lockstep_protocol_events_total{event="diverged"} > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The service gives other results on {{ $labels.instance }} than on other replicas."
+      - alert: LockstepClockWrong
+        expr: lockstep_clock_right == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the others, so it counts as faulty."
+      - alert: LockstepDiskLow
+        expr: lockstep_disk_free_bytes < 1024 * 1024 * 1024
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replica {{ $labels.instance }} has less than 1 GiB of disk space left."
+      - alert: LockstepStateNearQuota
+        expr: lockstep_state_bytes / (lockstep_state_quota_bytes > 0) > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The state on {{ $labels.instance }} uses more than 90% of its quota."
+      - alert: LockstepHeapNearLimit
+        expr: min_over_time(lockstep_heap_used_bytes[10m]) / lockstep_heap_max_bytes > 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "More than 90% of the heap of {{ $labels.instance }} stays in use."
