@@ -70,12 +70,14 @@ class FabricCommandsTest {
 
   @Test
   void aQuorumPolicyIsNotWarnedOf() {
-    assertThat(init("genesis/raftsig10.block", 4).out).doesNotContain("WARNING");
+    assertThat(init("genesis/raftsig10.block", 4, "--base-port", "7046").out)
+        .doesNotContain("WARNING");
   }
 
   @Test
   void theConsentersOfABftChannelAreTheNodes() {
-    assertThat(init("genesis/bft10.block", 4, "--json").out).contains("\"warnings\" : [ ]");
+    assertThat(init("genesis/bft10.block", 4, "--base-port", "7046", "--json").out)
+        .contains("\"warnings\" : [ ]");
   }
 
   @Test

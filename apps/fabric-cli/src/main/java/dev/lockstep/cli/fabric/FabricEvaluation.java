@@ -111,7 +111,7 @@ record FabricEvaluation(
     int count = network.orderers().size();
     new FabricInit(
             network.orderers(),
-            SampleNetwork.ORDERERS,
+            List.of(SampleNetwork.ORDERERS),
             network.genesis(),
             Collections.nCopies(count, "127.0.0.1"),
             basePort,

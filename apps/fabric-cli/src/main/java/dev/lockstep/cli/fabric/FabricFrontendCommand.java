@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Main;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.fabric.folder.Processes;
 import dev.lockstep.fabric.frontend.Frontend;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,12 +41,14 @@ final class FabricFrontendCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Running.logAsServer();
-    Frontend frontend = FabricFolder.openFrontend(directory);
+    FabricFolder.RunningFrontend running =
+        Processes.startFrontend(directory, Running.environment());
+    Frontend frontend = running.frontend();
     CompletableFuture<String> failed = new CompletableFuture<>();
     frontend.whenFailed().thenAccept(failed::complete);
     serveWhenCaughtUp(frontend, failed, spec.commandLine().getOut());
     return Running.untilTheEnd(
-        directory.getFileName().toString(), frontend::close, failed, spec.commandLine().getErr());
+        directory.getFileName().toString(), running::close, failed, spec.commandLine().getErr());
   }
 
   /** The group may not be there yet: then it is asked again. */

@@ -5,9 +5,12 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PlacementOptions;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.FabricInit;
+import dev.lockstep.fabric.folder.NodeCard;
+import dev.lockstep.fabric.folder.PublicFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,42 +30,53 @@ import picocli.CommandLine.Spec;
       "Takes what cryptogen and configtxgen made: the folder of each orderer with its msp/ and"
           + " tls/, and the genesis block of each channel. Keys stay where they are; the new folder"
           + " names them. Each node gets a frontend, which runs in its process unless told"
-          + " otherwise."
+          + " otherwise.",
+      "With --join it reads no key, and writes only the public files for 'fabric install'."
     },
-    footer =
-        "%nThe ports of a node are, in this order, for other nodes, frontends, status, blocks, and peers and clients of Fabric.",
+    footer = FabricInitCommand.PORTS,
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class FabricInitCommand implements Callable<Integer> {
+  static final String PORTS =
+      "%nA node's ports, from its base port on: +0 other nodes, +1 frontends, +2 replica status, +3"
+          + " blocks, +4 PEERS AND CLIENTS (the orderer endpoint in configtx.yaml), +7 osnadmin, +8"
+          + " operations, +9 operations of a separate frontend.";
+
   private static final int LEAST_NODES = 4;
   private static final int DEFAULT_BASE_PORT = 7050;
 
   @Option(
       names = "--genesis",
       paramLabel = "FILE",
-      required = true,
       split = ",",
-      description = "The genesis block of each channel.")
-  private List<Path> genesis;
+      description = "The genesis block of each channel to begin with (default: none).")
+  private List<Path> genesis = List.of();
 
   @Option(
       names = "--orderer",
       paramLabel = "FOLDER",
-      required = true,
       split = ",",
       description =
           "The folder of each orderer, with msp/ and tls/, like"
               + " ordererOrganizations/example.com/orderers/orderer1.example.com; one for each"
               + " node.")
-  private List<Path> orderers;
+  private List<Path> orderers = List.of();
+
+  @Option(
+      names = "--join",
+      paramLabel = "FILE",
+      split = ",",
+      description = "Instead of --orderer: each organisation's node-ID.yaml from 'fabric keygen'.")
+  private List<Path> cards = List.of();
 
   @Option(
       names = "--msp-id",
       paramLabel = "ID",
       defaultValue = "OrdererMSP",
-      description = "The MSP id of the orderers' organisation (default: ${DEFAULT-VALUE}).")
-  private String mspId;
+      split = ",",
+      description = "The MSP id of all orderers, or of each (default: ${DEFAULT-VALUE}).")
+  private List<String> mspIds;
 
   @Mixin private PlacementOptions placement = new PlacementOptions(DEFAULT_BASE_PORT);
 
@@ -87,11 +101,48 @@ final class FabricInitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (orderers.size() < LEAST_NODES) {
+    Path directory = placement.directory();
+    List<String> warnings = cards.isEmpty() ? create(directory) : join(directory);
+    print(directory, warnings);
+    return 0;
+  }
+
+  private List<String> join(Path directory) throws IOException {
+    for (String option :
+        List.of(
+            "--orderer",
+            "--msp-id",
+            "--host-list",
+            "--base-port",
+            "--durability",
+            "--client-root",
+            "--separate-frontends")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw bad(
+            option + " does not go with --join: each organisation gave it to 'fabric keygen'");
+      }
+    }
+    requireEnough("--join", cards.size(), "files");
+    List<NodeCard> nodes = new ArrayList<>();
+    for (Path each : cards) {
+      nodes.add(NodeCard.read(each));
+    }
+    return PublicFiles.found(directory, nodes, genesis);
+  }
+
+  private void requireEnough(String option, int count, String what) {
+    if (count < LEAST_NODES) {
       throw bad(
-          "--orderer names "
-              + orderers.size()
-              + " folders, but at least four nodes are needed so that one may be faulty");
+          "%s names %d %s, but at least four nodes are needed so that one may be faulty"
+              .formatted(option, count, what));
+    }
+  }
+
+  private List<String> create(Path directory) throws IOException {
+    requireEnough("--orderer", orderers.size(), "folders");
+    if (mspIds.size() != 1 && mspIds.size() != orderers.size()) {
+      throw bad(
+          "--msp-id names " + mspIds.size() + " ids, but must name one, or one for each orderer");
     }
     int hosts = placement.hostCount().orElse(orderers.size());
     if (hosts != orderers.size()) {
@@ -102,18 +153,19 @@ final class FabricInitCommand implements Callable<Integer> {
               + orderers.size()
               + " folders");
     }
-    Path directory = placement.directory();
-    List<String> warnings =
-        new FabricInit(
-                orderers,
-                mspId,
-                genesis,
-                placement.hosts(orderers.size()),
-                placement.basePort(),
-                separate,
-                clientRoots,
-                placement.durability())
-            .write(directory);
+    return new FabricInit(
+            orderers,
+            mspIds,
+            genesis,
+            placement.hosts(orderers.size()),
+            placement.basePort(),
+            separate,
+            clientRoots,
+            placement.durability())
+        .write(directory);
+  }
+
+  private void print(Path directory, List<String> warnings) throws IOException {
     FabricFolder made = FabricFolder.open(directory);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -123,20 +175,25 @@ final class FabricInitCommand implements Callable<Integer> {
       summary.put("channels", made.channels());
       summary.put("nodes", made.nodes().stream().map(Path::toString).toList());
       summary.put("frontends", made.listeners());
+      summary.put("fingerprint", PublicFiles.fingerprint(made));
       summary.put("warnings", warnings);
       Json.print(out, summary);
     } else {
       out.printf(
           "Ordering service in %s: %d nodes, of which %d may be faulty; channels %s.%n",
           directory,
-          made.nodes().size(),
+          made.file().nodes().size(),
           made.cluster().cluster().faults(),
-          String.join(", ", made.channels()));
+          made.channels().isEmpty() ? "none yet" : String.join(", ", made.channels()));
       made.listeners().forEach((name, listen) -> out.printf("  %s listens at %s%n", name, listen));
+      if (!cards.isEmpty()) {
+        out.printf(
+            "It holds no secret. Each organisation runs 'lockstep fabric install' with it.%nFingerprint: %s%n",
+            PublicFiles.fingerprint(made));
+      }
       warnings.forEach(warning -> out.println("WARNING: " + warning + "."));
       out.flush();
     }
-    return 0;
   }
 
   private ParameterException bad(String sentence) {

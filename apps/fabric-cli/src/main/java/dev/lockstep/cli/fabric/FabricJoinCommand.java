@@ -3,14 +3,17 @@ package dev.lockstep.cli.fabric;
 import com.google.protobuf.ByteString;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Main;
-import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.load.Envelopes;
+import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.MspFolder;
+import dev.lockstep.fabric.msp.Role;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.Commands;
+import dev.lockstep.fabric.node.GenesisBlock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -29,13 +32,15 @@ import picocli.CommandLine.Spec;
     name = "join",
     description = {
       "Add a channel to an ordering service that runs.",
-      "All nodes take it up at the same moment, and all frontends a few seconds later. Nothing is"
-          + " restarted."
+      "Approves it as each node in this folder. When enough organisations have approved, all nodes"
+          + " take it up at the same moment. Nothing is restarted."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class FabricJoinCommand implements Callable<Integer> {
+  private static final String ADDED = "The channel is there.";
+
   @Parameters(paramLabel = "DIR", description = "The folder of the ordering service.")
   private Path directory;
 
@@ -49,10 +54,9 @@ final class FabricJoinCommand implements Callable<Integer> {
   @Option(
       names = "--admin",
       paramLabel = "FOLDER",
-      required = true,
       description =
-          "MSP folder of an admin of the orderers, like users/Admin@example.com/msp. The first"
-              + " channel of the service must know him as such.")
+          "MSP folder of an admin, like users/Admin@example.com/msp. An admin who alone satisfies"
+              + " /Channel/Orderer/Admins of any existing channel needs no other approval.")
   private Path admin;
 
   @Option(
@@ -70,31 +74,57 @@ final class FabricJoinCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     FabricFolder folder = FabricFolder.open(directory);
-    PrintWriter out = spec.commandLine().getOut();
-    folder.warnings(genesis).forEach(warning -> out.println("WARNING: " + warning + "."));
+    GenesisBlock block;
     SigningIdentity signer;
     try {
-      signer = MspFolder.signer(admin, mspId);
+      block = GenesisBlock.of(ByteString.copyFrom(Files.readAllBytes(genesis)));
+    } catch (RefusedException e) {
+      throw new IOException(genesis + " cannot be used: " + e.getMessage(), e);
+    }
+    try {
+      signer = admin == null ? null : MspFolder.signer(admin, mspId);
     } catch (RefusedException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
-    ByteString request =
-        new Envelopes(signer, folder.channels().get(0))
-            .join(ByteString.copyFrom(Files.readAllBytes(genesis)))
-            .toByteString();
-    ClientDirectory client = ClientDirectory.open(folder.cluster().firstClient());
-    try (ServiceProxy group =
-        ServiceProxy.builder(client.cluster(), client.credentials()).build()) {
+    PrintWriter out = spec.commandLine().getOut();
+    return Approvals.with(
+        folder,
+        operator -> {
+          folder
+              .warnings(block.config(), operator.directory())
+              .forEach(warning -> out.println("WARNING: " + warning + "."));
+          if (signer != null && addAsAdmin(folder, operator, block, signer)) {
+            out.println(ADDED);
+            out.flush();
+          } else {
+            Approvals.approve(operator, block.proposal(), out, ADDED);
+          }
+        });
+  }
+
+  /** Tries each channel's policy. False if the admin is one of several whose approval is needed. */
+  private static boolean addAsAdmin(
+      FabricFolder folder, Operator operator, GenesisBlock block, SigningIdentity signer)
+      throws IOException {
+    String refusal = "the service has no channel yet";
+    boolean consortium = folder.file().rules() != RulesVersion.V1.number();
+    for (Commands.ChannelHeight each : operator.group().heights()) {
       Commands.Verdict verdict =
-          Commands.readVerdicts(group.invokeOrdered(Commands.join(request)), 1).get(0);
-      if (verdict.status() != Status.SUCCESS) {
-        throw new CommandFailure("the nodes refuse the channel: " + verdict.info());
+          operator
+              .group()
+              .join(new Envelopes(signer, each.channel()).join(block.proposal().configBlock()));
+      if (verdict.status() == Status.SUCCESS) {
+        return true;
       }
-    } catch (dev.lockstep.services.command.RefusedException e) {
-      throw new CommandFailure("the group's answer makes no sense: " + e.getMessage());
+      refusal = verdict.info();
+      if (verdict.status() != Status.FORBIDDEN && !consortium) {
+        break;
+      }
     }
-    out.println("The channel is there.");
-    out.flush();
-    return 0;
+    Identity member = block.config().msps().memberOrNull(signer.serialized());
+    if (!consortium || member == null || !member.has(Role.ADMIN)) {
+      throw new CommandFailure("the nodes refuse the channel: " + refusal);
+    }
+    return false;
   }
 }

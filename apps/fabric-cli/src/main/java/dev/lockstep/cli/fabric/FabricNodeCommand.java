@@ -1,14 +1,17 @@
 package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Main;
-import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.folder.FabricFolder.RunningNode;
+import dev.lockstep.fabric.folder.Processes;
 import dev.lockstep.fabric.frontend.Frontend;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
@@ -22,12 +25,19 @@ import picocli.CommandLine.Spec;
           + " SIGTERM).",
       "Prints a line that begins with 'ready' when it runs, and one more when its frontend has"
           + " caught up and serves. The exit code is 1 if the node stopped by itself, and 2 for bad"
-          + " input."
+          + " input. A node that is removed erases its replica's signing key and ends with 0; started"
+          + " again, it ends with 4."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class FabricNodeCommand implements Callable<Integer> {
+  /** A code of its own, so that a supervisor can be told not to try again. */
+  private static final int RETIRED = 4;
+
+  /** How long a removed node tells clients where the group is now. */
+  private static final int GRACE_SECONDS = 10;
+
   @Parameters(paramLabel = "DIR", description = "The folder of the node, like orderer/replica-0.")
   private Path directory;
 
@@ -40,7 +50,17 @@ final class FabricNodeCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Running.logAsServer();
     PrintWriter out = spec.commandLine().getOut();
-    RunningNode running = FabricFolder.startNode(directory);
+    ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(directory);
+    if (replica.isRetired()) {
+      replica.retire(); // it may have been stopped before the key was erased
+      PrintWriter err = spec.commandLine().getErr();
+      err.printf(
+          "lockstep: node %d was removed from the service and cannot run again.%n",
+          replica.settings().id());
+      err.flush();
+      return RETIRED;
+    }
+    RunningNode running = Processes.startNode(directory, Running.environment());
     out.printf("ready: node %d%n", running.node().replica().id());
     out.flush();
     CompletableFuture<String> failed = running.node().whenFailed();
@@ -49,10 +69,31 @@ final class FabricNodeCommand implements Callable<Integer> {
       FabricFrontendCommand.serveWhenCaughtUp(frontend, failed, out);
       failed = failed.applyToEither(frontend.whenFailed(), reason -> reason);
     }
+    CompletableFuture<Void> retired =
+        running
+            .node()
+            .replica()
+            .whenRetired()
+            .thenRun(() -> retire(replica))
+            .thenRunAsync(
+                () -> {}, CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS));
+    failed =
+        failed.applyToEither(
+            retired.handle((done, e) -> e == null ? Running.RETIRED : e.getMessage()),
+            reason -> reason);
     return Running.untilTheEnd(
         "node " + running.node().replica().id(),
         running::close,
         failed,
         spec.commandLine().getErr());
+  }
+
+  private static void retire(ReplicaDirectory replica) {
+    try {
+      replica.retire();
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "it was removed, but its signing-key.pem could not be erased", e);
+    }
   }
 }

@@ -24,10 +24,9 @@ final class FabricProcesses {
   /** At least one: the nodes, then the frontends with processes of their own. */
   static List<ProcessSpec> of(FabricFolder folder) throws IOException {
     List<Path> frontends = folder.frontends();
-    boolean nodesHaveFrontends = frontends.size() < folder.listeners().size();
     List<ProcessSpec> processes = new ArrayList<>();
     for (Path node : folder.nodes()) {
-      processes.add(spec(NODE, node, nodesHaveFrontends ? 2 : 1));
+      processes.add(spec(NODE, node, FabricFolder.hasFrontend(node) ? 2 : 1));
     }
     for (Path frontend : frontends) {
       processes.add(spec("frontend", frontend, 1));

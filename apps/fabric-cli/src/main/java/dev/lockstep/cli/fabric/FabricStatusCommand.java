@@ -7,6 +7,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.Commands.ChannelHeight;
 import dev.lockstep.launch.ProcessSpec;
@@ -14,6 +15,7 @@ import dev.lockstep.services.command.RefusedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +63,11 @@ final class FabricStatusCommand implements Callable<Integer> {
       all &= runs;
     }
     List<ChannelHeight> heights = heights(ClientDirectory.open(folder.cluster().firstClient()));
+    ConsortiumReport consortium;
+    try (Operator operator = new Operator(folder)) {
+      consortium = ConsortiumReport.of(operator);
+    }
+    List<String> warnings = folder.expiryWarnings(Instant.now());
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       List<Map<String, Object>> channels = new ArrayList<>();
@@ -76,6 +83,8 @@ final class FabricStatusCommand implements Callable<Integer> {
       summary.put("channels", channels);
       summary.put("processes", processes);
       summary.put("frontends", folder.listeners());
+      consortium.addTo(summary);
+      summary.put("warnings", warnings);
       Json.print(out, summary);
     } else {
       for (ChannelHeight each : heights) {
@@ -83,10 +92,12 @@ final class FabricStatusCommand implements Callable<Integer> {
             "channel %s: height %d, configuration %d, %d waiting%n",
             each.channel(), each.height(), each.configSequence(), each.waiting());
       }
+      consortium.lines().forEach(out::println);
       processes.forEach((name, state) -> out.printf("%s: %s%n", name, state));
       for (Map.Entry<String, String> each : folder.listeners().entrySet()) {
         out.printf("%s: listens at %s%n", each.getKey(), each.getValue());
       }
+      warnings.forEach(warning -> out.println("WARNING: " + warning + "."));
       out.flush();
     }
     return all ? 0 : NOT_ALL;
@@ -94,7 +105,9 @@ final class FabricStatusCommand implements Callable<Integer> {
 
   private static List<ChannelHeight> heights(ClientDirectory client) {
     try (ServiceProxy group =
-        ServiceProxy.builder(client.cluster(), client.credentials()).build()) {
+        ServiceProxy.builder(client.cluster(), client.credentials())
+            .views(client.views())
+            .build()) {
       return Commands.readHeights(group.invokeUnordered(Commands.heights()));
     } catch (RefusedException e) {
       throw new CommandFailure("the group's answer makes no sense: " + e.getMessage());

@@ -2,12 +2,16 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
+import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.fabric.folder.OrdererEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -40,6 +44,17 @@ final class FabricUpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Set<String> variables = new OrdererEnvironment(System.getenv()).understood();
+    FabricFolder folder = FabricFolder.open(directory);
+    if (!variables.isEmpty() && FabricProcesses.of(folder).size() > 1) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "the variables "
+              + variables
+              + " would apply to all processes of "
+              + directory
+              + "; unset them, or start each with 'lockstep fabric node' or 'frontend'");
+    }
     return BackgroundProcesses.up(
         new FabricApplication(), directory, timeout, spec.commandLine().getOut());
   }

@@ -126,6 +126,11 @@ public final class ChannelConfig {
     }
   }
 
+  /** Whether a channel may have this name. */
+  public static boolean isChannelId(String name) {
+    return CHANNEL_ID.matcher(name).matches();
+  }
+
   private static void requireChannelId(String channelId) throws RefusedException {
     if (!CHANNEL_ID.matcher(channelId).matches()) {
       throw new RefusedException(

@@ -18,6 +18,7 @@ public final class DeliverService implements AutoCloseable {
   private final ScheduledExecutorService executor;
   private final Budget budget;
   private final int mostStreams;
+  private volatile DeliverEvents events = DeliverEvents.NONE;
   private final Set<DeliverStream> streams = ConcurrentHashMap.newKeySet();
 
   /**
@@ -38,6 +39,11 @@ public final class DeliverService implements AutoCloseable {
     this.budget = budget;
     this.mostStreams = mostStreams;
     executor.scheduleWithFixedDelay(budget::tick, 1, 1, TimeUnit.SECONDS);
+  }
+
+  /** Reports what the streams do that are opened from now on. */
+  public void reportTo(DeliverEvents listener) {
+    events = listener;
   }
 
   /** Looks at the permissions of all streams again: a configuration has changed. */
@@ -61,7 +67,14 @@ public final class DeliverService implements AutoCloseable {
     }
     DeliverStream stream =
         new DeliverStream(
-            call, tlsCertificateHashOrNull, ledgers, access, executor, budget, streams::remove);
+            call,
+            tlsCertificateHashOrNull,
+            ledgers,
+            access,
+            executor,
+            budget,
+            events,
+            streams::remove);
     streams.add(stream);
     return stream.begin();
   }

@@ -36,6 +36,7 @@ final class DeliverStream implements Budget.Holder {
   private final Access access;
   private final Executor executor;
   private final Budget budget;
+  private final DeliverEvents events;
   private final Consumer<DeliverStream> onEnd;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Runnable watcher = this::wake;
@@ -65,6 +66,7 @@ final class DeliverStream implements Budget.Holder {
       Access access,
       Executor executor,
       Budget budget,
+      DeliverEvents events,
       Consumer<DeliverStream> onEnd) {
     this.call = call;
     this.tlsCertificateHashOrNull = tlsCertificateHashOrNull;
@@ -72,10 +74,12 @@ final class DeliverStream implements Budget.Holder {
     this.access = access;
     this.executor = executor;
     this.budget = budget;
+    this.events = events;
     this.onEnd = onEnd;
   }
 
   StreamObserver<byte[]> begin() {
+    events.onStreamOpened();
     call.disableAutoRequest();
     call.setOnReadyHandler(this::wake);
     call.setOnCancelHandler(this::onCancelled);
@@ -133,7 +137,9 @@ final class DeliverStream implements Budget.Holder {
     }
     // Watched before anything is decided, so that no change is missed.
     watch(ledger);
+    events.onRequest(ledger.channel());
     if (!opened.permission().isGranted()) {
+      events.onCompleted(ledger.channel(), false);
       return Status.FORBIDDEN;
     }
     bestEffort = opened.seek().getErrorResponse() == SeekInfo.SeekErrorResponse.BEST_EFFORT;
@@ -143,6 +149,8 @@ final class DeliverStream implements Budget.Holder {
     SeekPlan plan = SeekPlan.of(opened.seek(), ledger.height());
     if (plan.status() == Status.SUCCESS) {
       seek = new Seek(ledger, opened.permission(), plan, plan.start());
+    } else {
+      events.onCompleted(ledger.channel(), false);
     }
     return plan.status();
   }
@@ -227,7 +235,9 @@ final class DeliverStream implements Budget.Holder {
       return false;
     }
     call.onNext(Wire.block(bytes));
+    events.onBlockSent(ledger.channel());
     if (seek.next == seek.plan.stop()) {
+      events.onCompleted(ledger.channel(), true);
       seek = null;
       call.onNext(Wire.status(Status.SUCCESS_VALUE));
       call.request(1);
@@ -284,6 +294,10 @@ final class DeliverStream implements Budget.Holder {
       return;
     }
     over = true;
+    if (seek != null) {
+      events.onCompleted(seek.ledger.channel(), false);
+    }
+    events.onStreamClosed();
     seek = null;
     if (watched != null) {
       watched.unwatch(watcher);

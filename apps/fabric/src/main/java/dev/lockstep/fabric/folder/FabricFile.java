@@ -70,6 +70,26 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
     return YamlFile.read(file, FabricFile.class, Map.of("rules", RulesVersion.V1.number()));
   }
 
+  void write(Path folder) throws IOException {
+    YamlFile.write(folder.resolve(NAME), "What all nodes and frontends know. Not secret.", this);
+  }
+
+  /** The certificates that this file names for a node, as PEM. */
+  List<ByteString> certificates(Path folder, int id) throws IOException {
+    List<ByteString> all = new ArrayList<>();
+    for (String each : node(id).certificates) {
+      all.add(ByteString.copyFrom(Files.readAllBytes(folder.resolve(each))));
+    }
+    return all;
+  }
+
+  Node node(int id) throws IOException {
+    return nodes.stream()
+        .filter(each -> each.id == id)
+        .findFirst()
+        .orElseThrow(() -> new IOException(NAME + " does not name node " + id));
+  }
+
   /**
    * The genesis blocks, by channel.
    *
@@ -107,15 +127,6 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
     }
   }
 
-  /** As whom the nodes sign now. */
-  List<ByteString> identities(Path folder) throws IOException {
-    List<ByteString> identities = new ArrayList<>();
-    for (Node node : nodes) {
-      identities.add(node.identity(folder, node.certificates.get(0)));
-    }
-    return identities;
-  }
-
   /** Who signs the blocks of which node. */
   List<NodeIdentity> signers(Path folder) throws IOException {
     List<NodeIdentity> signers = new ArrayList<>();
@@ -148,7 +159,7 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
   }
 
   /** Host and port, from text. */
-  static InetSocketAddress address(String text) throws IOException {
+  public static InetSocketAddress address(String text) throws IOException {
     int colon = text.lastIndexOf(':');
     try {
       return InetSocketAddress.createUnresolved(

@@ -1,22 +1,28 @@
 package dev.lockstep.fabric.folder;
 
-import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.admin.CertificateExpiry;
+import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.frontend.Frontend;
-import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.node.FabricNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -55,19 +61,85 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
   }
 
   /**
-   * What peers will not like about a channel that is to be added.
+   * What peers will not like about channels that the founding nodes are to begin with.
    *
-   * @param genesis file with its genesis block
-   * @throws IOException with one sentence if it is none
+   * @param genesis files with their genesis blocks
+   * @throws IOException with one sentence if one is none
    */
-  public List<String> warnings(Path genesis) throws IOException {
-    return FabricInit.warnings(
-        FabricFile.configOf(genesis, Files.readAllBytes(genesis)), file.identities(path));
+  public List<String> warnings(List<Path> genesis) throws IOException {
+    List<String> warnings = new ArrayList<>();
+    for (Path each : genesis) {
+      warnings.addAll(
+          warnings(FabricFile.configOf(each, Files.readAllBytes(each)), Directory.EMPTY));
+    }
+    return warnings;
   }
 
-  /** The folders of the nodes that are here. */
+  /** What peers will not like about a channel with the nodes of this directory. */
+  public List<String> warnings(ChannelConfig config, Directory directory) throws IOException {
+    NodeSet nodes =
+        nodeSet(cluster.cluster(), file, path, -1).with(directory, cluster.cluster(), Set.of());
+    List<String> warnings =
+        FabricInit.warnings(
+            config,
+            nodes.signers().stream().map(each -> each.keys().keySet().iterator().next()).toList());
+    // Hosts have many names, so only ports are compared.
+    Set<String> ports = new TreeSet<>();
+    nodes
+        .servers()
+        .values()
+        .forEach(
+            each ->
+                ports.add("" + (each.port() - NodeLayout.BLOCKS_PORT + NodeLayout.FRONTEND_PORT)));
+    listeners().values().forEach(each -> ports.add(port(each)));
+    if (!config.endpoints().isEmpty()
+        && config.endpoints().stream().map(FabricFolder::port).noneMatch(ports::contains)) {
+      warnings.add(
+          "channel %s: none of its orderer endpoints %s has the port of a frontend %s, so peers will not find the service"
+              .formatted(config.channelId(), config.endpoints(), ports));
+    }
+    return warnings;
+  }
+
+  private static String port(String address) {
+    return address.substring(address.lastIndexOf(':') + 1);
+  }
+
+  /** The nodes as the files describe them. The near one is asked for whole blocks first. */
+  static NodeSet nodeSet(ClusterConfig cluster, FabricFile file, Path root, int near)
+      throws IOException {
+    Map<Integer, InetSocketAddress> servers = file.blockServers();
+    Map<Integer, InetSocketAddress> ordered = new LinkedHashMap<>();
+    if (servers.containsKey(near)) {
+      ordered.put(near, servers.get(near));
+    }
+    ordered.putAll(servers);
+    try {
+      return NodeSet.configured(cluster, ordered, file.signers(root));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(FabricFile.NAME + " does not match cluster.yaml: " + e.getMessage(), e);
+    }
+  }
+
+  /** The folders of the nodes that are here, including one that is still joining. */
   public List<Path> nodes() {
-    return cluster.replicas();
+    try {
+      return nodesIn(path);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static List<Path> nodesIn(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries
+          .filter(each -> each.getFileName().toString().matches("replica-[0-9]+"))
+          .filter(each -> isNode(each) && !Files.exists(each.resolve("retired")))
+          .sorted(
+              Comparator.comparingInt((Path each) -> each.toString().length())
+                  .thenComparing(Comparator.naturalOrder()))
+          .toList();
+    }
   }
 
   /** The folders of the frontends that are here and run in processes of their own. */
@@ -79,9 +151,15 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
               .filter(each -> Files.isRegularFile(each.resolve(FrontendFile.NAME)))
               .sorted()
               .toList();
-      List<Path> inside =
-          nodes().stream().map(node -> inside(node)).flatMap(Optional::stream).toList();
+      List<Path> inside = insideFrontends();
       return all.stream().filter(each -> !inside.contains(each.normalize())).toList();
+    }
+  }
+
+  /** The frontends that run in the process of a node, or did until it retired. */
+  private List<Path> insideFrontends() throws IOException {
+    try (Stream<Path> entries = Files.list(path)) {
+      return entries.filter(FabricFolder::isNode).flatMap(node -> inside(node).stream()).toList();
     }
   }
 
@@ -92,9 +170,14 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
     }
   }
 
+  /** Whether a frontend runs in the process of this node. */
+  public static boolean hasFrontend(Path node) {
+    return inside(node).isPresent();
+  }
+
   private static Optional<Path> inside(Path node) {
     try {
-      NodeFile file = YamlFile.read(node.resolve(NodeFile.NAME), NodeFile.class);
+      NodeFile file = NodeFile.read(node);
       return Optional.ofNullable(file.frontend()).map(each -> node.resolve(each).normalize());
     } catch (IOException e) {
       return Optional.empty();
@@ -108,8 +191,7 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
       for (Path each : entries.sorted().toList()) {
         Path file = each.resolve(FrontendFile.NAME);
         if (each.getFileName().toString().startsWith(FRONTEND) && Files.isRegularFile(file)) {
-          listeners.put(
-              each.getFileName().toString(), YamlFile.read(file, FrontendFile.class).listen());
+          listeners.put(each.getFileName().toString(), FrontendFile.read(each).listen());
         }
       }
     }
@@ -122,17 +204,38 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
    */
   public Path authorityOrNull(String frontend) throws IOException {
     Path folder = path.resolve(frontend);
-    String certificate =
-        YamlFile.read(folder.resolve(FrontendFile.NAME), FrontendFile.class).tlsCertificate();
+    String certificate = FrontendFile.read(folder).tlsCertificate();
     return certificate == null ? null : folder.resolve(certificate).resolveSibling("ca.crt");
   }
 
+  /** A sentence for each certificate of the nodes and frontends here that expires soon. */
+  public List<String> expiryWarnings(Instant now) throws IOException {
+    List<String> warnings = new ArrayList<>();
+    for (Path each : Stream.concat(nodes().stream(), frontends().stream()).toList()) {
+      for (CertificateExpiry expiry : Processes.certificates(each, OrdererEnvironment.NONE)) {
+        expiry.warning(now).ifPresent(text -> warnings.add(each.getFileName() + ": " + text));
+      }
+    }
+    return warnings;
+  }
+
   /** A node that runs, and the frontend in the same process, if there is one. */
-  public record RunningNode(FabricNode node, Optional<Frontend> frontend) implements AutoCloseable {
+  public record RunningNode(FabricNode node, Optional<Frontend> frontend, Endpoints endpoints)
+      implements AutoCloseable {
     @Override
     public void close() {
+      endpoints.close();
       frontend.ifPresent(Frontend::close);
       node.close();
+    }
+  }
+
+  /** A frontend with a process of its own. */
+  public record RunningFrontend(Frontend frontend, Endpoints endpoints) implements AutoCloseable {
+    @Override
+    public void close() {
+      endpoints.close();
+      frontend.close();
     }
   }
 
@@ -143,103 +246,10 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
    * @throws IOException with one sentence
    */
   public static RunningNode startNode(Path folder) throws IOException {
-    ReplicaDirectory replica = ReplicaDirectory.open(folder);
-    NodeFile settings = YamlFile.read(folder.resolve(NodeFile.NAME), NodeFile.class);
-    Path shared = folder.resolve(settings.fabric()).normalize();
-    FabricFile fabric = FabricFile.read(shared);
-    Path root = shared.toAbsolutePath().getParent();
-    ClusterConfig cluster = replica.cluster();
-    InetSocketAddress listen = FabricFile.address(settings.listen());
-    FabricNode node;
-    try {
-      node =
-          new FabricNode(
-              new FabricNode.Settings(
-                  cluster,
-                  replica.settings(),
-                  replica.credentials(),
-                  MspFolder.signer(folder.resolve(settings.mspFolder()), settings.mspId()),
-                  fabric.genesis(root),
-                  folder.resolve(settings.data()),
-                  listen.getHostString(),
-                  listen.getPort()));
-    } catch (RefusedException e) {
-      throw new IOException(e.getMessage(), e);
-    }
-    try {
-      Map<Integer, InetSocketAddress> others = fabric.blockServers();
-      others.remove(replica.settings().id());
-      node.start(
-          cluster,
-          ClientDirectory.open(folder.resolve(settings.client())).credentials(),
-          others,
-          fabric.signers(root),
-          cluster.faults() + 1,
-          fabric.rulesVersion());
-      return new RunningNode(
-          node,
-          settings.frontend() == null
-              ? Optional.empty()
-              : Optional.of(
-                  openFrontend(folder.resolve(settings.frontend()), replica.settings().id())));
-    } catch (IOException | RuntimeException e) {
-      node.close();
-      throw e;
-    }
+    return Processes.startNode(folder, OrdererEnvironment.NONE);
   }
 
-  /**
-   * Opens the frontend of a folder, which does not serve yet.
-   *
-   * @param folder like {@code DIR/frontend-0}
-   * @throws IOException with one sentence
-   */
-  public static Frontend openFrontend(Path folder) throws IOException {
-    return openFrontend(folder, -1);
-  }
-
-  private static Frontend openFrontend(Path folder, int near) throws IOException {
-    FrontendFile settings = YamlFile.read(folder.resolve(FrontendFile.NAME), FrontendFile.class);
-    Path shared = folder.resolve(settings.fabric()).normalize();
-    FabricFile fabric = FabricFile.read(shared);
-    Path root = shared.toAbsolutePath().getParent();
-    ClientDirectory client = ClientDirectory.open(folder.resolve(settings.client()));
-    InetSocketAddress listen = FabricFile.address(settings.listen());
-    try {
-      return new Frontend(
-          new Frontend.Settings(
-              client.cluster(),
-              client.credentials(),
-              MspFolder.signer(folder.resolve(settings.mspFolder()), settings.mspId()),
-              fabric.genesis(root),
-              nearFirst(fabric.blockServers(), near),
-              fabric.signers(root),
-              folder.resolve(settings.data()),
-              new InetSocketAddress(listen.getHostString(), listen.getPort()),
-              bytesOrNull(folder, settings.tlsCertificate()),
-              bytesOrNull(folder, settings.tlsKey()),
-              roots(folder, settings.tlsClientRoots())));
-    } catch (RefusedException e) {
-      throw new IOException(e.getMessage(), e);
-    }
-  }
-
-  /** The node in the same process, or else any, is asked for whole blocks first. */
-  private static Map<Integer, InetSocketAddress> nearFirst(
-      Map<Integer, InetSocketAddress> servers, int near) {
-    Map<Integer, InetSocketAddress> ordered = new LinkedHashMap<>();
-    if (servers.containsKey(near)) {
-      ordered.put(near, servers.get(near));
-    }
-    ordered.putAll(servers);
-    return ordered;
-  }
-
-  private static byte[] bytesOrNull(Path folder, String file) throws IOException {
-    return file == null ? null : Files.readAllBytes(folder.resolve(file));
-  }
-
-  private static byte[] roots(Path folder, List<String> files) throws IOException {
+  static byte[] roots(Path folder, List<String> files) throws IOException {
     if (files == null || files.isEmpty()) {
       return null;
     }

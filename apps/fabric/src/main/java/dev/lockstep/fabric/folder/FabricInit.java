@@ -5,14 +5,12 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
-import dev.lockstep.config.ReplicaSettings;
-import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.NodeRecord;
+import dev.lockstep.fabric.consortium.ViewPlan;
 import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.fabric.msp.Identity;
-import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
-import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
@@ -27,7 +25,7 @@ import java.util.List;
  *
  * @param orderers one for each node, in cryptogen's layout: {@code msp/} with the key that signs
  *     blocks, {@code tls/} with what the frontend beside the node shows
- * @param mspId of the orderers' organisation
+ * @param mspIds of each node's organisation, or one for all
  * @param genesis the genesis blocks
  * @param hosts one for each node
  * @param basePort first port on a host: for other replicas, clients of the group, status, blocks,
@@ -38,20 +36,23 @@ import java.util.List;
  */
 public record FabricInit(
     List<Path> orderers,
-    String mspId,
+    List<String> mspIds,
     List<Path> genesis,
     List<String> hosts,
     int basePort,
     boolean separate,
     List<Path> clientRoots,
     Durability durability) {
-  private static final int BLOCKS_PORT = 3;
-  private static final int FRONTEND_PORT = 4;
+  private static final String NAME = "fabric";
 
   /** Room for what an envelope has around it, and for the configuration that is made of one. */
   private static final long REQUEST_ROOM_BYTES = 1 << 20;
 
-  private static final int MOST_REQUEST_BYTES = 64 << 20;
+  static final int MOST_REQUEST_BYTES = 60 << 20;
+
+  /** The AbsoluteMaxBytes of Fabric's sample configuration. */
+  private static final int USUAL_ENVELOPE_BYTES = 10 << 20;
+
   private static final int BATCH_BYTES = 4 << 20;
 
   /**
@@ -61,35 +62,80 @@ public record FabricInit(
    * @throws IOException with one sentence; nothing that exists is overwritten
    */
   public List<String> write(Path path) throws IOException {
-    List<SigningIdentity> signers = signers();
-    List<String> warnings = new ArrayList<>();
-    long largest = 0;
-    for (Path file : genesis) {
-      ChannelConfig config = FabricFile.configOf(file, Files.readAllBytes(file));
-      largest = Math.max(largest, config.batch().absoluteMaxBytes());
-      warnings.addAll(warnings(config, signers.stream().map(SigningIdentity::serialized).toList()));
+    List<NodeLayout> layouts = new ArrayList<>();
+    List<SigningIdentity> signers = new ArrayList<>();
+    for (int id = 0; id < orderers.size(); id++) {
+      String mspId = mspIds.get(mspIds.size() == 1 ? 0 : id);
+      layouts.add(new NodeLayout(orderers.get(id), mspId, separate, clientRoots, durability));
+      signers.add(layouts.get(id).signer());
     }
     ClusterKeys keys = ClusterKeys.generate(orderers.size());
-    int requestBytes = (int) Math.min(MOST_REQUEST_BYTES, largest + REQUEST_ROOM_BYTES);
     ClusterConfig cluster;
     try {
-      cluster =
-          ClusterConfig.builder("fabric")
-              .limits(limits(requestBytes))
-              .hosts(keys, hosts, basePort)
-              .build();
+      List<ClusterConfig.Member> members =
+          ClusterConfig.builder(NAME).hosts(keys, hosts, basePort).build().members();
+      cluster = cluster(members, genesis).withAuthorities(List.of(keys.authority().certificate()));
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
+    int requestBytes = cluster.limits().requestBytes();
     ClusterDirectory made =
         ClusterDirectory.create(
             path,
             cluster,
             keys,
-            cluster.members().stream().map(each -> settings(each, requestBytes)).toList(),
+            cluster.members().stream()
+                .map(each -> layouts.get(each.id()).settings(each, requestBytes))
+                .toList(),
             ReplicaLog::create);
+    List<FabricFile.Node> nodes = new ArrayList<>();
+    for (ClusterConfig.Member member : cluster.members()) {
+      int id = member.id();
+      made.issueClient("node-" + id);
+      made.issueClient("frontend-" + id);
+      layouts.get(id).write(path, member);
+      SigningIdentity signer = signers.get(id);
+      nodes.add(NodeLayout.publish(path, member, signer.mspId(), NodeRecord.pem(signer)));
+    }
+    writeFabricFile(path, genesis, nodes);
+    return FabricFolder.open(path).warnings(genesis);
+  }
+
+  /**
+   * A group without client authorities. Its nodes are its managers. Its requests have room for the
+   * channels' largest envelope, or for the usual one if it begins without channels.
+   */
+  static ClusterConfig cluster(List<ClusterConfig.Member> members, List<Path> genesis)
+      throws IOException {
+    long largest = genesis.isEmpty() ? USUAL_ENVELOPE_BYTES : 0;
+    for (Path file : genesis) {
+      ChannelConfig config = FabricFile.configOf(file, Files.readAllBytes(file));
+      largest = Math.max(largest, config.batch().absoluteMaxBytes());
+    }
+    ClusterConfig usual =
+        ClusterConfig.builder(NAME)
+            .limits(limits((int) Math.min(MOST_REQUEST_BYTES, largest + REQUEST_ROOM_BYTES)))
+            .members(members)
+            .build();
+    return new ClusterConfig(
+        usual.name(),
+        usual.id(),
+        usual.mode(),
+        usual.faults(),
+        usual.window(),
+        usual.limits(),
+        usual.checkpointPeriod(),
+        usual.tls(),
+        usual.clientAuthorities(),
+        usual.members(),
+        usual.restored(),
+        ViewPlan.managers(usual.members().stream().map(each -> each.signingKey().raw()).toList()),
+        usual.joined());
+  }
+
+  static void writeFabricFile(Path path, List<Path> genesis, List<FabricFile.Node> nodes)
+      throws IOException {
     Files.createDirectory(path.resolve("genesis"));
-    Files.createDirectory(path.resolve("nodes"));
     List<String> blocks = new ArrayList<>();
     for (Path file : genesis) {
       byte[] bytes = Files.readAllBytes(file);
@@ -97,27 +143,7 @@ public record FabricInit(
       Files.write(path.resolve(name), bytes);
       blocks.add(name);
     }
-    List<FabricFile.Node> nodes = new ArrayList<>();
-    for (ClusterConfig.Member member : cluster.members()) {
-      nodes.add(writeNode(made, member));
-    }
-    YamlFile.write(
-        path.resolve(FabricFile.NAME),
-        "What all nodes and frontends know. Not secret.",
-        new FabricFile(blocks, nodes));
-    return warnings;
-  }
-
-  private List<SigningIdentity> signers() throws IOException {
-    List<SigningIdentity> signers = new ArrayList<>();
-    for (Path orderer : orderers) {
-      try {
-        signers.add(MspFolder.signer(orderer.resolve("msp"), mspId));
-      } catch (RefusedException e) {
-        throw new IOException(e.getMessage(), e);
-      }
-    }
-    return signers;
+    new FabricFile(blocks, nodes).write(path);
   }
 
   /**
@@ -176,66 +202,5 @@ public record FabricInit(
         usual.openBoundMicros(),
         usual.clockBoundMicros(),
         usual.authentication());
-  }
-
-  private ReplicaSettings settings(ClusterConfig.Member member, int requestBytes) {
-    ReplicaSettings usual = ReplicaSettings.defaults(member, Path.of("data"), durability);
-    ReplicaConfig.Budgets budgets = usual.budgets();
-    long bytes = Math.max(64L << 20, 3L * requestBytes);
-    return new ReplicaSettings(
-        usual.id(),
-        usual.data(),
-        usual.bind(),
-        usual.adminHost(),
-        usual.adminPort(),
-        usual.durability(),
-        usual.timing(),
-        new ReplicaConfig.Budgets(
-            budgets.peerRequests(), bytes, budgets.logBytes(), budgets.transferBytes()));
-  }
-
-  private FabricFile.Node writeNode(ClusterDirectory made, ClusterConfig.Member member)
-      throws IOException {
-    int id = member.id();
-    Path orderer = orderers.get(id).toAbsolutePath().normalize();
-    Path folder = made.replica(id);
-    String name = "node-" + id;
-    made.issueClient(name);
-    made.issueClient("frontend-" + id);
-    Path frontend = Files.createDirectory(made.path().resolve("frontend-" + id));
-    String bind = ReplicaSettings.defaults(member, Path.of("data"), durability).bind();
-    YamlFile.write(
-        folder.resolve(NodeFile.NAME),
-        "What makes an ordering node of this replica. Paths are relative to this folder.",
-        new NodeFile(
-            "../" + FabricFile.NAME,
-            "../client-" + name,
-            orderer.resolve("msp").toString(),
-            mspId,
-            bind + ":" + (member.peerPort() + BLOCKS_PORT),
-            "blocks",
-            separate ? null : "../frontend-" + id));
-    YamlFile.write(
-        frontend.resolve(FrontendFile.NAME),
-        "A frontend: what peers and clients connect to. Paths are relative to this folder.",
-        new FrontendFile(
-            "../" + FabricFile.NAME,
-            "../client-frontend-" + id,
-            orderer.resolve("msp").toString(),
-            mspId,
-            bind + ":" + (member.peerPort() + FRONTEND_PORT),
-            orderer.resolve("tls/server.crt").toString(),
-            orderer.resolve("tls/server.key").toString(),
-            clientRoots.stream().map(each -> each.toAbsolutePath().toString()).toList(),
-            "blocks"));
-    Path certificate = made.path().resolve("nodes").resolve(id + ".pem");
-    try (var files = Files.list(orderer.resolve("msp/signcerts"))) {
-      Files.copy(files.findFirst().orElseThrow(), certificate);
-    }
-    return new FabricFile.Node(
-        id,
-        member.host() + ":" + (member.peerPort() + BLOCKS_PORT),
-        mspId,
-        List.of("nodes/" + id + ".pem"));
   }
 }

@@ -1,6 +1,10 @@
 package dev.lockstep.fabric.folder;
 
+import com.fasterxml.jackson.databind.node.NullNode;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * {@value #NAME}, in the folder of a frontend. Paths are relative to the folder.
@@ -15,6 +19,8 @@ import java.util.List;
  * @param tlsClientRoots PEM files of the authorities whose clients are let in; empty if clients
  *     need no certificate
  * @param data folder for its chains
+ * @param operations health, version and metrics, if it has a process of its own; null if they are
+ *     off
  */
 record FrontendFile(
     String fabric,
@@ -25,6 +31,12 @@ record FrontendFile(
     String tlsCertificate,
     String tlsKey,
     List<String> tlsClientRoots,
-    String data) {
+    String data,
+    EndpointFile operations) {
   static final String NAME = "frontend.yaml";
+
+  static FrontendFile read(Path folder) throws IOException {
+    return YamlFile.read(
+        folder.resolve(NAME), FrontendFile.class, Map.of("operations", NullNode.instance));
+  }
 }

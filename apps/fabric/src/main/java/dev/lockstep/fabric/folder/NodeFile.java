@@ -1,5 +1,10 @@
 package dev.lockstep.fabric.folder;
 
+import com.fasterxml.jackson.databind.node.NullNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
 /**
  * {@value #NAME}, in the folder of a replica: what makes an ordering node of it. Paths are relative
  * to the folder.
@@ -11,6 +16,8 @@ package dev.lockstep.fabric.folder;
  * @param listen where it serves blocks: an address of this machine, with a port
  * @param data folder for its blocks
  * @param frontend folder of the frontend that runs in the same process; null if there is none
+ * @param admin the channel participation API; null if it is off
+ * @param operations health, version and metrics, of its frontend too; null if they are off
  */
 record NodeFile(
     String fabric,
@@ -19,6 +26,15 @@ record NodeFile(
     String mspId,
     String listen,
     String data,
-    String frontend) {
+    String frontend,
+    EndpointFile admin,
+    EndpointFile operations) {
   static final String NAME = "node.yaml";
+
+  static NodeFile read(Path folder) throws IOException {
+    return YamlFile.read(
+        folder.resolve(NAME),
+        NodeFile.class,
+        Map.of("admin", NullNode.instance, "operations", NullNode.instance));
+  }
 }

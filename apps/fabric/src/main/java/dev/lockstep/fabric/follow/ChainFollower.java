@@ -451,11 +451,17 @@ public final class ChainFollower implements AutoCloseable {
 
   @Override
   public void close() {
+    closeThen(() -> {});
+  }
+
+  /** Closes it, and runs a task once the target will be called no more. */
+  public void closeThen(Runnable afterwards) {
     ticks.cancel(false);
     post(
         () -> {
           over = true;
           nodes.forEach(this::cancel);
+          afterwards.run();
         });
   }
 }

@@ -2,25 +2,24 @@ package dev.lockstep.fabric.frontend;
 
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.follow.ChainFollower;
-import dev.lockstep.fabric.follow.NodeIdentity;
-import dev.lockstep.fabric.follow.NodeSource;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
-import dev.lockstep.fabric.node.Commands;
-import dev.lockstep.fabric.rpc.GrpcNodeSource;
+import dev.lockstep.fabric.rpc.NodeLinks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
@@ -39,21 +38,20 @@ public final class Frontend implements AutoCloseable {
   private static final long SENDING_BYTES = 256L << 20;
   private static final int MOST_STREAMS = 4_096;
 
-  /** How often the group is asked whether channels were added. */
-  private static final int LOOK_SECONDS = 5;
-
   private final ScheduledExecutorService executor;
   private final Map<String, FrontendChannel> channels = new ConcurrentSkipListMap<>();
-  private final List<GrpcNodeSource> sources = new ArrayList<>();
+  private final NodeLinks links;
+  private final ChannelCatalog catalog;
+  private final TrafficMetrics metrics = new TrafficMetrics(channels::containsKey);
 
-  /** Guarded by this. */
-  private final List<ChainFollower> followers = new ArrayList<>();
+  /** Whether the channels are followed. Guarded by this. */
+  private boolean following;
 
   private final ServiceProxy proxy;
   private final DeliverService deliver;
   private final Orders orders;
   private final Settings settings;
-  private FrontendServer server;
+  private volatile FrontendServer server;
   private final CompletableFuture<String> failed = new CompletableFuture<>();
   private boolean closed;
 
@@ -63,8 +61,10 @@ public final class Frontend implements AutoCloseable {
    * @param client its identity in the group
    * @param identity with which it signs new configurations; of an organisation of orderers
    * @param genesis the genesis block of each channel, as bytes
-   * @param nodes where the nodes serve blocks; the first one is asked for whole blocks first
-   * @param signers who signs the blocks of which node
+   * @param views how the group was seen to change
+   * @param nodes until the group's directory names them; the first one is asked for whole blocks
+   *     first
+   * @param rules the newest version that all nodes can execute
    * @param data the folder for its chains
    * @param listen where it listens; port 0 for any free one
    * @param tlsCertificate PEM; null, with the key, if nothing is protected
@@ -76,8 +76,9 @@ public final class Frontend implements AutoCloseable {
       ClientCredentials client,
       SigningIdentity identity,
       Map<String, byte[]> genesis,
-      Map<Integer, InetSocketAddress> nodes,
-      List<NodeIdentity> signers,
+      KnownViews views,
+      NodeSet nodes,
+      RulesVersion rules,
       Path data,
       InetSocketAddress listen,
       byte[] tlsCertificate,
@@ -101,115 +102,110 @@ public final class Frontend implements AutoCloseable {
               return thread;
             });
     try {
-      proxy = ServiceProxy.builder(cluster, settings.client).build();
+      proxy = ServiceProxy.builder(cluster, settings.client).views(settings.views).build();
       deliver =
           new DeliverService(
               this::ledgerOrNull,
-              new ChannelReaders(channels::get),
+              new ChannelReaders(this::servedOrNull),
               executor,
               new Budget(SENDING_BYTES),
               MOST_STREAMS);
-      settings.nodes.forEach(
-          (node, address) ->
-              sources.add(
-                  new GrpcNodeSource(
-                      cluster, settings.client, node, address.getHostString(), address.getPort())));
-      for (Map.Entry<String, byte[]> each : settings.genesis.entrySet()) {
-        openChannel(each.getKey(), each.getValue());
-      }
+      deliver.reportTo(metrics);
+      links = new NodeLinks(cluster, settings.client, settings.nodes, -1);
+      catalog = new ChannelCatalog(settings, proxy, links, new Chains());
       orders =
           new Orders(
-              channels::get,
+              this::servedOrNull,
               new SignatureChecks(executor),
               new Submitter(proxy, cluster.limits().requestBytes()),
               settings.identity,
-              () -> settings.signers);
-      executor.scheduleWithFixedDelay(
-          this::lookForChannels, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+              () -> links.nodes().signers());
+      catalog.start();
       // Ends the streams of channels that are no longer current.
       executor.scheduleWithFixedDelay(
-          deliver::review, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+          deliver::review,
+          ChannelCatalog.LOOK_SECONDS,
+          ChannelCatalog.LOOK_SECONDS,
+          TimeUnit.SECONDS);
     } catch (IOException | RuntimeException e) {
       release();
       throw e;
     }
   }
 
-  /** Opens the chain of a channel, and follows it from here on. */
-  private synchronized void openChannel(String id, byte[] genesis) throws IOException {
-    if (closed || channels.containsKey(id)) {
-      return;
+  /** What the catalog finds. */
+  private final class Chains implements ChannelCatalog.Owner {
+    @Override
+    public long height(String channel) {
+      FrontendChannel known = channels.get(channel);
+      return known == null ? 0 : known.ledger().height();
     }
-    FrontendChannel channel =
-        new FrontendChannel(Ledger.open(id, settings.data.resolve(id), genesis), this::onConfig);
-    channels.put(id, channel);
-    followers.add(
-        new ChainFollower(
-            id,
-            List.<NodeSource>copyOf(sources),
-            settings.signers,
-            quorum(settings.cluster.members().size(), settings.cluster.faults()),
-            channel,
-            executor,
-            failed::complete));
+
+    @Override
+    public void onGroupHeight(String channel, long height) {
+      FrontendChannel known = channels.get(channel);
+      if (known != null) {
+        known.onGroupHeight(height);
+      }
+    }
+
+    @Override
+    public void add(Ledger ledger) throws IOException {
+      synchronized (Frontend.this) {
+        FrontendChannel channel = null;
+        try {
+          channel = closed ? null : new FrontendChannel(ledger, Frontend.this::onConfig);
+        } finally {
+          if (channel == null) {
+            ledger.close();
+          }
+        }
+        if (channel != null) {
+          channels.put(ledger.channel(), channel);
+          if (following) {
+            follow(channel);
+          }
+        }
+      }
+    }
+
+    @Override
+    public void onNodesKnown() {
+      synchronized (Frontend.this) {
+        if (!following) {
+          following = true;
+          channels.values().forEach(Frontend.this::follow);
+        }
+      }
+    }
+
+    @Override
+    public void onRemoved() {
+      deliver.review();
+    }
   }
 
-  /**
-   * Asks the group where its channels stand, and opens those that were added.
-   *
-   * @return what the group said, when all of them are here
-   */
-  private CompletableFuture<List<Commands.ChannelHeight>> lookForChannels() {
-    return proxy
-        .invokeUnorderedAsync(Commands.heights())
-        .thenComposeAsync(
-            reply -> {
-              try {
-                List<Commands.ChannelHeight> heights = Commands.readHeights(reply);
-                heights.stream()
-                    .filter(each -> channels.containsKey(each.channel()))
-                    .forEach(each -> channels.get(each.channel()).onGroupHeight(each.height()));
-                CompletableFuture<?>[] added =
-                    heights.stream()
-                        .map(Commands.ChannelHeight::channel)
-                        .filter(id -> !channels.containsKey(id))
-                        .map(this::fetchChannel)
-                        .toArray(CompletableFuture<?>[]::new);
-                return CompletableFuture.allOf(added).thenApply(all -> heights);
-              } catch (dev.lockstep.services.command.RefusedException e) {
-                return CompletableFuture.failedFuture(e);
-              }
-            },
-            executor);
+  private void follow(FrontendChannel channel) {
+    links.follow(
+        (sources, nodes) ->
+            new ChainFollower(
+                channel.ledger().channel(),
+                sources,
+                nodes.signers(),
+                nodes.quorum(),
+                channel,
+                executor,
+                failed::complete));
   }
 
-  /** Fails, to be tried again, if the group's answer is not the channel's genesis block. */
-  private CompletableFuture<Void> fetchChannel(String id) {
-    return proxy
-        .invokeUnorderedAsync(Commands.genesis(id, RulesVersion.V1))
-        .thenCompose(
-            genesis ->
-                genesis.length > 0
-                    ? CompletableFuture.completedFuture(genesis)
-                    : proxy.invokeUnorderedAsync(Commands.genesis(id)))
-        .thenAcceptAsync(
-            genesis -> {
-              if (genesis.length == 0) {
-                throw new IllegalStateException("the group has no genesis block of channel " + id);
-              }
-              try {
-                openChannel(id, genesis);
-                LOG.info("channel {} was added", id);
-              } catch (IOException e) {
-                LOG.error("channel {} was added, and cannot be opened here", id, e);
-              }
-            },
-            executor);
+  /** Asks the group for its channels and nodes now, rather than within a few seconds. */
+  public void refresh() {
+    catalog.look();
   }
 
   /** How many of n nodes, of which f may be faulty, must have signed a block. */
   public static int quorum(int n, int f) {
-    return (n + f + 2) / 2;
+    return NodeSet.quorum(n, f);
   }
 
   /**
@@ -217,7 +213,8 @@ public final class Frontend implements AutoCloseable {
    * Until then it may answer that blocks are not there which the group has.
    */
   public CompletableFuture<Void> whenCaughtUp() {
-    return lookForChannels()
+    return catalog
+        .look()
         .thenCompose(
             heights ->
                 CompletableFuture.allOf(
@@ -231,9 +228,31 @@ public final class Frontend implements AutoCloseable {
     deliver.review();
   }
 
+  private FrontendChannel servedOrNull(String channel) {
+    return catalog.isRemoved(channel) ? null : channels.get(channel);
+  }
+
+  /** The height of each channel that is served. */
+  public Map<String, Long> heights() {
+    Map<String, Long> heights = new TreeMap<>();
+    channels.forEach((id, channel) -> heights.put(id, channel.ledger().height()));
+    heights.keySet().removeIf(catalog::isRemoved);
+    return heights;
+  }
+
+  /** The metrics of Broadcast and Deliver, in the text format of Prometheus. */
+  public String trafficMetrics() {
+    return metrics.scrape();
+  }
+
+  /** Whether {@link #serve} was called. */
+  public boolean isServing() {
+    return server != null;
+  }
+
   /** The chain of a channel as far as it is here; null if there is none. */
   public Ledger ledgerOrNull(String channel) {
-    FrontendChannel known = channels.get(channel);
+    FrontendChannel known = servedOrNull(channel);
     return known == null ? null : known.ledger();
   }
 
@@ -256,7 +275,14 @@ public final class Frontend implements AutoCloseable {
                     settings.tlsCertificate,
                     settings.tlsKey,
                     Optional.ofNullable(settings.tlsClientRoots)));
-    server = new FrontendServer(settings.listen, tls, this::configs, orders, deliver, executor);
+    server =
+        new FrontendServer(
+            settings.listen,
+            tls,
+            this::configs,
+            envelope -> metrics.broadcast(envelope, orders::take),
+            deliver,
+            executor);
   }
 
   /** Where it listens, when it serves. */
@@ -282,8 +308,12 @@ public final class Frontend implements AutoCloseable {
     if (server != null) {
       server.close();
     }
-    followers.forEach(ChainFollower::close);
-    sources.forEach(GrpcNodeSource::close);
+    if (catalog != null) {
+      catalog.close();
+    }
+    if (links != null) {
+      links.close();
+    }
     if (proxy != null) {
       proxy.close();
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
+import dev.lockstep.fabric.node.Commands.Verdict;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -30,9 +31,11 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -69,7 +72,7 @@ final class FrontendServer implements AutoCloseable {
       InetSocketAddress address,
       Optional<Tls> tls,
       Supplier<List<ChannelConfig>> channels,
-      Orders orders,
+      Function<ByteString, CompletableFuture<Verdict>> orders,
       DeliverService deliver,
       Executor executor)
       throws IOException {
@@ -82,9 +85,7 @@ final class FrontendServer implements AutoCloseable {
                     responses -> {
                       BroadcastStream stream =
                           new BroadcastStream(
-                              (ServerCallStreamObserver<byte[]>) responses,
-                              orders::take,
-                              broadcastBytes);
+                              (ServerCallStreamObserver<byte[]>) responses, orders, broadcastBytes);
                       stream.begin();
                       return stream;
                     }))

@@ -141,11 +141,11 @@ final class Orders {
       int attempts,
       String channel,
       Verdict stale) {
-    if (attempts == 0) {
+    FrontendChannel served = channels.apply(channel);
+    if (attempts == 0 || served == null) {
       return refused(Status.SERVICE_UNAVAILABLE, stale.info());
     }
-    return channels
-        .apply(channel)
+    return served
         .whenAt(stale.sequence())
         .orTimeout(CONFIG_WAIT_SECONDS, TimeUnit.SECONDS)
         .handle((at, late) -> late == null)

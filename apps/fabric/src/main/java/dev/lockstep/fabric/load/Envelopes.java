@@ -13,6 +13,7 @@ import org.hyperledger.fabric.protos.common.HeaderType;
 import org.hyperledger.fabric.protos.common.Payload;
 import org.hyperledger.fabric.protos.common.SignatureHeader;
 import org.hyperledger.fabric.protos.orderer.SeekInfo;
+import org.hyperledger.fabric.protos.orderer.SeekNewest;
 import org.hyperledger.fabric.protos.orderer.SeekNextCommit;
 import org.hyperledger.fabric.protos.orderer.SeekPosition;
 import org.hyperledger.fabric.protos.orderer.SeekSpecified;
@@ -75,6 +76,22 @@ public final class Envelopes {
   }
 
   /**
+   * A request for the blocks from this one up to the newest.
+   *
+   * @param tlsCertificateHash of the client's TLS certificate; empty if it has none
+   */
+  public Envelope storedBlocks(long from, ByteString tlsCertificateHash) {
+    SeekInfo seek =
+        SeekInfo.newBuilder()
+            .setStart(
+                SeekPosition.newBuilder().setSpecified(SeekSpecified.newBuilder().setNumber(from)))
+            .setStop(SeekPosition.newBuilder().setNewest(SeekNewest.getDefaultInstance()))
+            .setBehavior(SeekInfo.SeekBehavior.FAIL_IF_NOT_READY)
+            .build();
+    return signed(HeaderType.DELIVER_SEEK_INFO_VALUE, seek.toByteString(), tlsCertificateHash);
+  }
+
+  /**
    * An admin's request to the ordering nodes to add a channel. The channel of the envelope is one
    * that is there, of whose orderers he is an admin.
    */
@@ -83,8 +100,13 @@ public final class Envelopes {
   }
 
   private Envelope signed(int type, ByteString data) {
+    return signed(type, data, ByteString.EMPTY);
+  }
+
+  private Envelope signed(int type, ByteString data, ByteString tlsCertificateHash) {
     ChannelHeader header =
         ChannelHeader.newBuilder()
+            .setTlsCertHash(tlsCertificateHash)
             .setType(type)
             .setChannelId(channel)
             .setTimestamp(Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond()))

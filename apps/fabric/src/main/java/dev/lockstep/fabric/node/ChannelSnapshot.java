@@ -3,6 +3,7 @@ package dev.lockstep.fabric.node;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.command.SnapshotOutput;
@@ -26,6 +27,10 @@ record ChannelSnapshot(
     Digest[] window) {
   private static final String NAME = "fabric-ordering";
   private static final int VERSION = 2;
+
+  /** Ends with the directory. Written only when that is not empty, since no release reads it. */
+  private static final int VERSION_WITH_DIRECTORY = 3;
+
   private static final int MOST_NAME_BYTES = 512;
   private static final int MOST_HEADER_BYTES = 1024;
   private static final int MOST_BYTES = 128 << 20;
@@ -42,11 +47,19 @@ record ChannelSnapshot(
         channel.window.toArray());
   }
 
-  static void write(List<ChannelSnapshot> channels, OutputStream stream) throws IOException {
-    SnapshotOutput out = new SnapshotOutput(stream, NAME, VERSION);
+  /** The whole state of the service. */
+  record State(List<ChannelState> channels, Directory directory) {}
+
+  static void write(List<ChannelSnapshot> channels, Directory directory, OutputStream stream)
+      throws IOException {
+    boolean plain = directory.equals(Directory.EMPTY);
+    SnapshotOutput out = new SnapshotOutput(stream, NAME, plain ? VERSION : VERSION_WITH_DIRECTORY);
     out.i64(channels.size());
     for (ChannelSnapshot channel : channels) {
       channel.write(out);
+    }
+    if (!plain) {
+      out.bytes(directory.encode());
     }
     out.flush();
   }
@@ -78,14 +91,21 @@ record ChannelSnapshot(
    *
    * @throws IOException if it is none
    */
-  static List<ChannelState> read(InputStream stream) throws IOException {
-    SnapshotInput in = new SnapshotInput(stream, NAME, VERSION);
+  static State read(InputStream stream) throws IOException {
+    SnapshotInput in = new SnapshotInput(stream, NAME, VERSION, VERSION_WITH_DIRECTORY);
     List<ChannelState> channels = new ArrayList<>();
     for (long left = in.count(); left > 0; left--) {
       channels.add(readChannel(in));
     }
+    Directory directory;
+    try {
+      directory =
+          in.version() == VERSION ? Directory.EMPTY : Directory.decode(in.bytes(MOST_BYTES));
+    } catch (dev.lockstep.services.command.RefusedException e) {
+      throw in.refuse("its directory is malformed");
+    }
     in.end();
-    return channels;
+    return new State(channels, directory);
   }
 
   private static ChannelState readChannel(SnapshotInput in) throws IOException {

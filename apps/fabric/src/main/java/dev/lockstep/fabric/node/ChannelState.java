@@ -13,7 +13,10 @@ final class ChannelState {
 
   private final String id;
 
-  /** Block 0 of a channel that was added; empty for those that were there from the beginning. */
+  /**
+   * Block 0 of a channel that was added, or the last configuration block of one that was taken
+   * over; empty for those that were there from the beginning.
+   */
   final ByteString genesis;
 
   final BatchCutter cutter = new BatchCutter();

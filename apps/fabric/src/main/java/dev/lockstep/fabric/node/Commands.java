@@ -2,6 +2,7 @@ package dev.lockstep.fabric.node;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.consortium.SignedProposal;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
@@ -10,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.hyperledger.fabric.protos.common.Status;
 
 /**
@@ -31,6 +34,12 @@ public final class Commands {
   static final int HEIGHTS = 3;
   static final int JOIN = 4;
   static final int GENESIS = 5;
+
+  // Only in version 2 of the rules.
+  static final int PROPOSE = 16;
+  static final int DIRECTORY = 17;
+  static final int TIP = 18;
+  static final int OBSTACLES = 19;
 
   /** Most envelopes of one command. */
   public static final int MOST_ENVELOPES = 4096;
@@ -137,6 +146,42 @@ public final class Commands {
    */
   public static byte[] genesis(String channel, RulesVersion rules) {
     return withRules(rules, new ByteWriter().u8(GENESIS).text(channel).toByteArray());
+  }
+
+  /** The command that submits a node's proposal. Its answer is an {@code Outcome}. */
+  static byte[] propose(SignedProposal proposal) {
+    return withRules(RulesVersion.V2, proposal.write(new ByteWriter().u8(PROPOSE)).toByteArray());
+  }
+
+  /** The query for the consortium's {@code Directory}. */
+  static byte[] directory() {
+    return withRules(RulesVersion.V2, new byte[] {DIRECTORY});
+  }
+
+  /** The query for the header of a channel's newest block; the answer is empty for no channel. */
+  static byte[] tip(String channel) {
+    return withRules(RulesVersion.V2, new ByteWriter().u8(TIP).text(channel).toByteArray());
+  }
+
+  /** The query for the channels that keep a change of nodes from completing. */
+  static byte[] obstacles() {
+    return withRules(RulesVersion.V2, new byte[] {OBSTACLES});
+  }
+
+  static byte[] obstacles(Map<String, String> reasons) {
+    ByteWriter out = new ByteWriter().i32(reasons.size());
+    reasons.forEach((channel, reason) -> out.text(channel).text(reason));
+    return out.toByteArray();
+  }
+
+  static Map<String, String> readObstacles(byte[] reply) throws RefusedException {
+    ByteReader in = new ByteReader(reply);
+    Map<String, String> reasons = new TreeMap<>();
+    for (int left = in.count(Integer.BYTES); left > 0; left--) {
+      reasons.put(in.string(MOST_CHANNEL_BYTES), in.string(MOST_INFO_BYTES));
+    }
+    in.end();
+    return reasons;
   }
 
   static byte[] readJoin(ByteReader in) throws RefusedException {

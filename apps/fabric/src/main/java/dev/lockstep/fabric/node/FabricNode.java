@@ -1,73 +1,65 @@
 package dev.lockstep.fabric.node;
 
-import com.google.protobuf.ByteString;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
-import dev.lockstep.fabric.follow.CertifiedBlock;
-import dev.lockstep.fabric.follow.ChainFollower;
-import dev.lockstep.fabric.follow.NodeIdentity;
-import dev.lockstep.fabric.follow.NodeSource;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.Founders;
+import dev.lockstep.fabric.consortium.NodeRecord;
+import dev.lockstep.fabric.consortium.NodeSet;
+import dev.lockstep.fabric.consortium.Outcome;
+import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
-import dev.lockstep.fabric.rpc.GrpcNodeSource;
+import dev.lockstep.fabric.rpc.NodeLinks;
 import dev.lockstep.fabric.rpc.NodeServer;
+import dev.lockstep.fabric.takeover.History;
 import dev.lockstep.replica.ServiceReplica;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.hyperledger.fabric.protos.common.Block;
-import org.hyperledger.fabric.protos.common.BlockHeader;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An ordering node: a replica that runs the {@link OrderingService}, and around it the blocks on
  * disk, their signatures, the server from which they are fetched, and the timer of batches.
  */
 public final class FabricNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FabricNode.class);
-
   private final int id;
-  private final Path data;
-  private final Map<String, Ledger> ledgers = new ConcurrentHashMap<>();
+  private final Settings settings;
+  private final NodeChannels channels;
   private final OrderingService service;
   private final ServiceReplica replica;
-  private final BlockWriter writer;
   private final ScheduledExecutorService executor;
   private final NodeServer server;
   private final CompletableFuture<String> failed = new CompletableFuture<>();
-
-  /** Below which height blocks are missing here and must be fetched. */
-  private final Map<String, Long> missingBelow = new ConcurrentHashMap<>();
-
-  /** Guarded by itself, as what makes them, which is null before the start. */
-  private final List<ChainFollower> followers = new ArrayList<>();
-
-  private Function<Ledger, ChainFollower> followOrNull;
-  private final List<GrpcNodeSource> sources = new ArrayList<>();
   private final BatchTimer timers;
-  private ServiceProxy proxy;
+  private volatile Function<String, Ledger> frontendLedgers = channel -> null;
+
+  // Null before the start.
+  private volatile NodeLinks links;
+  private volatile ServiceProxy proxy;
+  private volatile Membership membership;
+  private volatile RulesVersion rules;
   private boolean closed;
 
   /**
    * What a node is told.
    *
    * @param replica its replica, which the credentials are of; its server shows them too
+   * @param views how the group was seen to change
    * @param identity with which it signs blocks
    * @param genesis the genesis block of each channel, as bytes
    * @param data folder for its blocks
@@ -78,6 +70,7 @@ public final class FabricNode implements AutoCloseable {
       ClusterConfig cluster,
       ReplicaSettings replica,
       ReplicaCredentials credentials,
+      KnownViews views,
       SigningIdentity identity,
       Map<String, byte[]> genesis,
       Path data,
@@ -92,7 +85,7 @@ public final class FabricNode implements AutoCloseable {
    */
   public FabricNode(Settings settings) throws IOException, RefusedException {
     id = settings.replica.id();
-    data = settings.data;
+    this.settings = settings;
     executor =
         Executors.newScheduledThreadPool(
             Math.max(2, Runtime.getRuntime().availableProcessors()),
@@ -103,30 +96,28 @@ public final class FabricNode implements AutoCloseable {
             });
     timers = new BatchTimer(id, settings.cluster.members().size(), executor);
     try {
+      channels =
+          new NodeChannels(
+              id, settings.data, settings.identity, timers, executor, failed::complete);
       Map<String, Block> genesis = new TreeMap<>();
       for (Map.Entry<String, byte[]> each : settings.genesis.entrySet()) {
         genesis.put(each.getKey(), Block.parseFrom(each.getValue()));
-        openLedger(each.getKey(), each.getValue());
+        channels.open(each.getKey(), each.getValue());
       }
-      writer =
-          new BlockWriter(
-              "fabric-" + id,
-              List.copyOf(ledgers.values()),
-              settings.identity,
-              Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-              this::onMissing,
-              failed::complete);
-      service = new OrderingService(genesis, new Decided());
+      service = new OrderingService(genesis, Founders.of(settings.cluster), channels);
       server =
           new NodeServer(
               settings.cluster,
               settings.credentials,
+              settings.replica.revoked(),
               settings.host,
               settings.port,
-              ledgers::get,
+              this::servedLedgerOrNull,
+              statement -> membership == null ? new byte[0] : membership.approve(statement),
               executor);
       replica =
           ServiceReplica.builder(settings.cluster, settings.replica, settings.credentials, service)
+              .views(settings.views.chain())
               .start();
     } catch (IOException | RefusedException | RuntimeException e) {
       release();
@@ -135,10 +126,14 @@ public final class FabricNode implements AutoCloseable {
     replica.whenStopped().thenAccept(failed::complete);
   }
 
-  private Ledger openLedger(String channel, byte[] genesis) throws IOException {
-    Ledger ledger = Ledger.open(channel, data.resolve(channel), genesis);
-    ledgers.put(channel, ledger);
-    return ledger;
+  private Ledger servedLedgerOrNull(String name) {
+    return name.endsWith(History.OF_FRONTEND)
+        ? frontendLedgers.apply(name.substring(0, name.length() - History.OF_FRONTEND.length()))
+        : channels.ledger(name);
+  }
+
+  public int id() {
+    return id;
   }
 
   /** Its replica. */
@@ -161,123 +156,85 @@ public final class FabricNode implements AutoCloseable {
    *
    * @param cluster as its clients see it
    * @param client of the group, with an identity of this node's own
-   * @param others the servers of the other nodes; of all of them, who signs
-   * @param enough how many nodes one of which is certainly correct, f+1
+   * @param configured the nodes until the group's directory names them
    * @param rules the newest version that all nodes can execute
+   * @param record what this node registers; not before version 2 of the rules
    */
   public synchronized void start(
       ClusterConfig cluster,
       ClientCredentials client,
-      Map<Integer, InetSocketAddress> others,
-      List<NodeIdentity> identities,
-      int enough,
-      RulesVersion rules) {
-    service.admit(rules, () -> identities);
-    proxy = ServiceProxy.builder(cluster, client).build();
+      NodeSet configured,
+      RulesVersion rules,
+      NodeRecord record) {
+    this.rules = rules;
+    links = new NodeLinks(cluster, client, configured, id);
+    channels.start(links);
+    service.admit(rules, () -> links.nodes().signers());
+    proxy = ServiceProxy.builder(cluster, client).views(settings.views).build();
     timers.start(proxy);
-    others.forEach(
-        (node, address) ->
-            sources.add(
-                new GrpcNodeSource(
-                    cluster, client, node, address.getHostString(), address.getPort())));
-    synchronized (followers) {
-      followOrNull =
-          ledger ->
-              new ChainFollower(
-                  ledger.channel(),
-                  List.<NodeSource>copyOf(sources),
-                  identities,
-                  enough,
-                  new Missing(ledger.channel()),
-                  executor,
-                  failed::complete);
-      ledgers.values().forEach(ledger -> followers.add(followOrNull.apply(ledger)));
+    if (rules != RulesVersion.V1) {
+      membership =
+          new Membership(id, cluster, settings.credentials, record, channels, links, proxy);
+      membership.start();
     }
   }
 
-  /** What the service decides. On its thread. */
-  private final class Decided implements OrderingService.Listener {
-    @Override
-    public void onBlock(OrderedBlock block) {
-      timers.onCut(block.channel());
-      writer.onOrdered(block);
-    }
-
-    @Override
-    public void onWaiting(String channel, long dueMicros, int leader) {
-      timers.onWaiting(channel, dueMicros, leader);
-    }
-
-    @Override
-    public void onJoined(String channel, ByteString genesis) {
-      if (ledgers.containsKey(channel)) {
-        return;
-      }
-      try {
-        synchronized (followers) {
-          Ledger ledger = openLedger(channel, genesis.toByteArray());
-          writer.add(ledger);
-          if (followOrNull != null) {
-            followers.add(followOrNull.apply(ledger));
-          }
-        }
-      } catch (IOException e) {
-        writer.fail("the blocks of channel " + channel + " cannot be stored: " + e.getMessage());
-      }
-    }
-
-    @Override
-    public void onRestored(List<OrderingService.ChannelTip> tips) {
-      for (OrderingService.ChannelTip tip : tips) {
-        timers.onCut(tip.channel()); // onWaiting follows if a batch waits in the new state
-        writer.onRestored(tip.channel(), tip.header());
-      }
-    }
-
-    @Override
-    public void awaitStored() throws IOException {
-      writer.awaitStored();
-    }
+  /**
+   * Connects the frontend in the same process.
+   *
+   * @param ledgers its chains, which empty frontends elsewhere may copy
+   * @param onChange called when channels or nodes may have changed; must not block
+   */
+  public void attach(Function<String, Ledger> ledgers, Runnable onChange) {
+    frontendLedgers = ledgers;
+    channels.watch(onChange);
   }
 
-  private void onMissing(String channel, long height) {
-    missingBelow.merge(channel, height, Math::max);
+  /** The channels that are served, as far as this node has executed. */
+  public List<String> channels() {
+    return channels.names().stream()
+        .filter(name -> !channels.directory().removed().contains(name))
+        .toList();
   }
 
-  /** Fetches from the others what this node did not execute. */
-  private final class Missing implements ChainFollower.Target {
-    private final String channel;
-
-    private Missing(String channel) {
-      this.channel = channel;
-    }
-
-    @Override
-    public long next() {
-      return writer.next(channel);
-    }
-
-    @Override
-    public boolean isWanted() {
-      return missingBelow.getOrDefault(channel, 0L) > next();
-    }
-
-    @Override
-    public void take(CertifiedBlock block) {
-      BlockHeader header = block.header();
-      if (writer.onFetched(new OrderedBlock(channel, header, block.data(), block.lastConfig()))) {
-        LOG.debug("node {}: fetched block {} of channel {}", id, header.getNumber(), channel);
-      }
-    }
+  /** The height of a chain on this node's disk; 0 if it is not there yet. */
+  public long height(String channel) {
+    return channels.height(channel);
   }
 
-  private void closeLedgers() {
-    for (Ledger ledger : ledgers.values()) {
-      try {
-        ledger.close();
-      } catch (IOException e) {
-        LOG.error("node {}: the blocks of channel {} cannot be closed", id, ledger.channel(), e);
-      }
+  /** The nodes as far as this one has executed. After the start. */
+  public NodeSet nodes() {
+    return links.nodes();
+  }
+
+  /** Whether this node votes, as far as it has executed. */
+  public boolean isMember() {
+    Directory.Node self = channels.directory().nodes().get(id);
+    return self == null ? settings.cluster.view().contains(id) : self.role().isMember();
+  }
+
+  /** A client of the group with this node's identity. After the start. */
+  public ConsortiumClient consortium() {
+    return new ConsortiumClient(proxy, settings.cluster.clusterDigest());
+  }
+
+  /** Asks the group for its directory. After the start. */
+  public Directory directoryOfGroup() throws IOException {
+    return rules == RulesVersion.V1 ? Directory.EMPTY : consortium().directory();
+  }
+
+  /** Approves a proposal as this node. After the start. */
+  public Outcome propose(Proposal proposal) throws IOException {
+    requireConsortium(rules);
+    return consortium().propose(id, settings.credentials, proposal);
+  }
+
+  /** Refuses proposals while nodes of an earlier release may be in the group. */
+  public static void requireConsortium(RulesVersion rules) throws IOException {
+    if (rules == RulesVersion.V1) {
+      throw new IOException(
+          "this needs 'rules: 2' in fabric.yaml; set it on all machines once all nodes run this"
+              + " release, and restart them one by one");
     }
   }
 
@@ -296,19 +253,21 @@ public final class FabricNode implements AutoCloseable {
       server.close();
     }
     timers.close();
+    if (membership != null) {
+      membership.close();
+    }
     if (proxy != null) {
       proxy.close();
     }
     if (replica != null) {
       replica.close();
     }
-    synchronized (followers) {
-      followers.forEach(ChainFollower::close);
+    if (links != null) {
+      links.close();
     }
-    if (writer != null) {
-      writer.close();
+    if (channels != null) {
+      channels.finishWriting();
     }
-    sources.forEach(GrpcNodeSource::close);
     executor.shutdown();
     try {
       if (!executor.awaitTermination(2, TimeUnit.SECONDS)) {
@@ -317,6 +276,8 @@ public final class FabricNode implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    closeLedgers();
+    if (channels != null) {
+      channels.close();
+    }
   }
 }

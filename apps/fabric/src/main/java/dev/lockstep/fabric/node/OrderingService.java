@@ -9,6 +9,10 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.Founders;
+import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.consortium.SignedProposal;
 import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.protocol.bytes.Digest;
@@ -18,14 +22,12 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Block;
+import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.Status;
 
 /**
@@ -43,25 +45,9 @@ public final class OrderingService implements Service, RequestVerifier {
   /** More than what usually is on its way through the group. */
   private static final long CHECKED_BYTES = 64L << 20;
 
-  /** Each takes a few megabytes of memory. */
-  private static final int MOST_CHANNELS = 500;
-
-  private final Map<String, ChannelState> channels = new TreeMap<>();
-
-  /** The rules of each channel, for the threads that look at commands before they are ordered. */
-  private final Map<String, RulesAtConfig> rules = new ConcurrentHashMap<>();
-
+  private final ChannelSet channels;
   private final CheckedEnvelopes checked = new CheckedEnvelopes(CHECKED_BYTES);
-  private final Admission admission = new Admission(rules::get, checked);
-  private final Listener listener;
-
-  /** The channels that the group began with, sorted. */
-  private final List<String> initialChannels;
-
-  /** Blocks cut from the unverified state. A verified header confirms them by its hash chain. */
-  private final HeldBlocks withheld = new HeldBlocks();
-
-  private boolean verified = true;
+  private final Admission admission;
 
   /** Takes what the service decides, from verified states only. On the service's thread. */
   public interface Listener {
@@ -85,6 +71,12 @@ public final class OrderingService implements Service, RequestVerifier {
      */
     default void onJoined(String channel, ByteString genesis) {}
 
+    /** As {@link #onJoined}, for a chain that another ordering service made up to this header. */
+    default void onTakenOver(String channel, BlockHeader tip) {}
+
+    /** The consortium's state may have changed. */
+    default void onDirectory(Directory directory) {}
+
     /** The state was replaced by that of others, or of a checkpoint. */
     default void onRestored(List<ChannelTip> tips) {}
 
@@ -100,24 +92,22 @@ public final class OrderingService implements Service, RequestVerifier {
   }
 
   /** The newest block of a channel. */
-  public record ChannelTip(
-      String channel, org.hyperledger.fabric.protos.common.BlockHeader header) {}
+  public record ChannelTip(String channel, BlockHeader header) {}
+
+  /** With no nodes that could make proposals. */
+  public OrderingService(Map<String, Block> genesis, Listener listener) throws RefusedException {
+    this(genesis, Founders.NOBODY, listener);
+  }
 
   /**
    * With these channels, each from its genesis block on.
    *
    * @throws RefusedException if a genesis block is none, or has rules that cannot be followed
    */
-  public OrderingService(Map<String, Block> genesis, Listener listener) throws RefusedException {
-    this.listener = listener;
-    for (Map.Entry<String, Block> each : genesis.entrySet()) {
-      RulesAtConfig first = RulesAtConfig.ofBlock(each.getKey(), each.getValue());
-      channels.put(
-          each.getKey(),
-          new ChannelState(each.getKey(), ByteString.EMPTY, each.getValue().getHeader(), 0, first));
-      rules.put(each.getKey(), first);
-    }
-    initialChannels = List.copyOf(channels.keySet());
+  public OrderingService(Map<String, Block> genesis, Founders founders, Listener listener)
+      throws RefusedException {
+    channels = new ChannelSet(genesis, founders, listener);
+    admission = new Admission(channels::verifiedRules, checked);
   }
 
   // ---- before the order ---------------------------------------------------------------------
@@ -142,22 +132,25 @@ public final class OrderingService implements Service, RequestVerifier {
 
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
-    cutOverdue(context.timestampMicros());
+    channels.cutOverdue(context.timestampMicros());
     try {
       Commands.Opened opened = Commands.open(command);
       ByteReader in = opened.in();
       RulesVersion version = opened.rules();
-      switch (in.u8()) {
+      int operation = in.u8();
+      switch (operation) {
         case Commands.SUBMIT:
           return submit(Commands.readSubmissions(in), version, context);
         case Commands.HEIGHTS:
           return heights();
         case Commands.JOIN:
           return Commands.verdicts(List.of(join(Commands.readJoin(in), version, context)));
-        case Commands.GENESIS:
-          return version == RulesVersion.V1 ? new byte[0] : genesis(Commands.readGenesis(in));
+        case Commands.PROPOSE:
+          return version == RulesVersion.V1
+              ? new byte[0]
+              : channels.propose(SignedProposal.read(in)).encode();
         default:
-          return new byte[0];
+          return version == RulesVersion.V1 ? new byte[0] : read(operation, in);
       }
     } catch (dev.lockstep.services.command.RefusedException e) {
       return new byte[0];
@@ -168,27 +161,37 @@ public final class OrderingService implements Service, RequestVerifier {
   public byte[] executeUnordered(byte[] query, MessageContext context) {
     try {
       ByteReader in = Commands.open(query).in();
-      switch (in.u8()) {
-        case Commands.HEIGHTS:
-          return heights();
-        case Commands.GENESIS:
-          return genesis(Commands.readGenesis(in));
-        default:
-          return new byte[0];
-      }
+      return read(in.u8(), in);
     } catch (dev.lockstep.services.command.RefusedException e) {
       return new byte[0];
     }
   }
 
-  private byte[] genesis(String id) {
-    ChannelState channel = channels.get(id);
-    return channel == null ? new byte[0] : channel.genesis.toByteArray();
+  private byte[] read(int operation, ByteReader in)
+      throws dev.lockstep.services.command.RefusedException {
+    switch (operation) {
+      case Commands.HEIGHTS:
+        return heights();
+      case Commands.GENESIS, Commands.TIP:
+        ChannelState channel = channels.any(Commands.readGenesis(in));
+        if (channel == null) {
+          return new byte[0];
+        }
+        return operation == Commands.TIP
+            ? channel.newest.toByteArray()
+            : channel.genesis.toByteArray();
+      case Commands.DIRECTORY:
+        return channels.consortium().directory().encode();
+      case Commands.OBSTACLES:
+        return Commands.obstacles(channels.consortium().obstacles());
+      default:
+        return new byte[0];
+    }
   }
 
   private byte[] heights() {
     return Commands.heights(
-        channels.values().stream()
+        channels.served().stream()
             .map(
                 channel ->
                     new Commands.ChannelHeight(
@@ -217,7 +220,7 @@ public final class OrderingService implements Service, RequestVerifier {
     } catch (RefusedException e) {
       return Verdict.refused(Status.BAD_REQUEST, e.getMessage());
     }
-    ChannelState channel = channels.get(envelope.channel());
+    ChannelState channel = channels.served(envelope.channel());
     if (channel == null) {
       return Verdict.refused(Status.BAD_REQUEST, "channel does not exist");
     }
@@ -231,7 +234,11 @@ public final class OrderingService implements Service, RequestVerifier {
     Verdict verdict = channel.rules.checkMessage(envelope, known != null, version, now);
     if (verdict.status() == Status.SUCCESS) {
       channel.window.add(digest);
-      order(channel, envelope, context);
+      channels.order(
+          channel,
+          new BatchCutter.Pending(envelope.bytes(), envelope.countedBytes()),
+          context.timestampMicros(),
+          context.leader());
     }
     return verdict;
   }
@@ -244,7 +251,7 @@ public final class OrderingService implements Service, RequestVerifier {
   private Verdict join(byte[] request, RulesVersion version, MessageContext context) {
     try {
       ParsedEnvelope envelope = ParsedEnvelope.of(request);
-      ChannelState known = channels.get(envelope.channel());
+      ChannelState known = channels.served(envelope.channel());
       if (known == null) {
         return Verdict.refused(Status.BAD_REQUEST, "channel does not exist");
       }
@@ -258,19 +265,11 @@ public final class OrderingService implements Service, RequestVerifier {
       if (block.getHeader().getNumber() != 0) {
         return Verdict.refused(Status.BAD_REQUEST, "the block is no genesis block");
       }
-      if (channels.containsKey(id) || channels.size() >= MOST_CHANNELS) {
-        return Verdict.refused(
-            Status.BAD_REQUEST,
-            channels.containsKey(id)
-                ? "channel " + id + " exists already"
-                : "there are " + MOST_CHANNELS + " channels, and no more may be");
+      if (channels.any(id) != null) {
+        return Verdict.refused(Status.BAD_REQUEST, "channel " + id + " exists already");
       }
-      RulesAtConfig first = RulesAtConfig.ofBlock(id, block);
-      channels.put(id, new ChannelState(id, genesis, block.getHeader(), 0, first));
-      if (verified) {
-        rules.put(id, first);
-        listener.onJoined(id, genesis);
-      }
+      channels.requireRoom();
+      channels.add(id, new Proposal.AddChannel(genesis, block.getHeader()), block);
       return Verdict.ORDERED;
     } catch (InvalidProtocolBufferException e) {
       return Verdict.refused(Status.BAD_REQUEST, "the request holds no block");
@@ -279,22 +278,6 @@ public final class OrderingService implements Service, RequestVerifier {
     }
   }
 
-  private void order(ChannelState channel, ParsedEnvelope envelope, MessageContext context) {
-    boolean begins = channel.cutter.isEmpty();
-    for (List<ByteString> batch :
-        channel.cutter.add(
-            new BatchCutter.Pending(envelope.bytes(), envelope.countedBytes()),
-            channel.rules.batchLimits(),
-            context.timestampMicros())) {
-      report(channel.next(batch, false));
-      begins = true;
-    }
-    if (verified && begins && !channel.cutter.isEmpty()) {
-      listener.onWaiting(channel.id(), channel.rules.batchTimeoutMicros(), context.leader());
-    }
-  }
-
-  /** A configuration is alone in its block, and what waits before it comes into one before it. */
   private Verdict submitConfig(
       ChannelState channel, ParsedEnvelope envelope, RulesVersion version, Instant now) {
     RulesAtConfig after;
@@ -309,107 +292,30 @@ public final class OrderingService implements Service, RequestVerifier {
     } catch (RefusedException e) {
       return Verdict.refused(Status.BAD_REQUEST, e.getMessage());
     }
-    cut(channel);
     channel.window.add(envelope.digest());
-    report(channel.next(List.of(envelope.bytes()), true));
-    channel.rules = after;
-    if (verified) {
-      rules.put(channel.id(), after);
-    }
+    channels.configure(channel, envelope.bytes(), after);
     return Verdict.ORDERED;
-  }
-
-  /** The group's time alone decides which batches have waited long enough. */
-  private void cutOverdue(long nowMicros) {
-    for (ChannelState channel : channels.values()) {
-      if (!channel.cutter.isEmpty()
-          && nowMicros - channel.cutter.firstMicros() >= channel.rules.batchTimeoutMicros()) {
-        cut(channel);
-      }
-    }
-  }
-
-  private void cut(ChannelState channel) {
-    List<ByteString> batch = channel.cutter.cut();
-    if (!batch.isEmpty()) {
-      report(channel.next(batch, false));
-    }
-  }
-
-  private void report(OrderedBlock block) {
-    if (verified) {
-      listener.onBlock(block);
-      return;
-    }
-    if (block.isConfig()) {
-      // No header covers a block's lastConfig, and the state has just overwritten the earlier
-      // value.
-      withheld.removeAll();
-    }
-    withheld.offer(block);
   }
 
   // ---- state --------------------------------------------------------------------------------
 
   @Override
   public Snapshot snapshot() {
-    List<ChannelSnapshot> states = channels.values().stream().map(ChannelSnapshot::of).toList();
-    return out -> {
-      listener.awaitStored();
-      ChannelSnapshot.write(states, out);
-    };
-  }
-
-  private static List<String> idsFromTheBeginning(Collection<ChannelState> all) {
-    return all.stream().filter(each -> each.genesis.isEmpty()).map(ChannelState::id).toList();
+    return channels.snapshot();
   }
 
   @Override
   public void restore(InputStream in) throws IOException {
-    List<ChannelState> restored = ChannelSnapshot.read(in);
-    List<String> first = idsFromTheBeginning(restored);
-    if (!first.equals(initialChannels)) {
-      throw new IOException(
-          "the state began with the channels "
-              + first
-              + ", but this node has the genesis blocks of "
-              + initialChannels);
-    }
-    channels.clear();
-    restored.forEach(state -> channels.put(state.id(), state));
-    if (verified) {
-      reportState();
-    }
+    channels.restore(in);
   }
 
   @Override
   public void onUnverified() {
-    verified = false;
-    withheld.removeAll();
+    channels.onUnverified();
   }
 
   @Override
   public void onVerified() {
-    verified = true;
-    reportState();
-  }
-
-  /** Brings the request verifier and the listener up to date with a verified state. */
-  private void reportState() {
-    rules.keySet().retainAll(channels.keySet());
-    for (ChannelState state : channels.values()) {
-      rules.put(state.id(), state.rules);
-      if (!state.genesis.isEmpty()) {
-        listener.onJoined(state.id(), state.genesis);
-      }
-    }
-    withheld.removeAll().forEach(listener::onBlock);
-    listener.onRestored(
-        channels.values().stream().map(state -> new ChannelTip(state.id(), state.newest)).toList());
-    for (ChannelState state : channels.values()) {
-      if (!state.cutter.isEmpty()) {
-        listener.onWaiting(state.id(), state.rules.batchTimeoutMicros(), 0);
-      }
-    }
+    channels.onVerified();
   }
 }

@@ -1,10 +1,12 @@
 package dev.lockstep.fabric.rpc;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.RevokedClients;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.network.TlsIdentity;
+import dev.lockstep.protocol.bytes.Digest;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -27,26 +29,30 @@ final class ClusterTls {
   private ClusterTls() {}
 
   /** For the server of a node. */
-  static SslContext server(ClusterConfig cluster, ReplicaCredentials credentials) {
+  static SslContext server(
+      ClusterConfig cluster, ReplicaCredentials credentials, RevokedClients revoked) {
     ClusterTrust trust = cluster.trust();
     SslContextBuilder builder =
         SslContextBuilder.forServer(
                 new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
                     .keyManager())
             .clientAuth(ClientAuth.REQUIRE)
-            .trustManager(new Judge(trust::isClient));
+            .trustManager(
+                new Judge(
+                    chain ->
+                        trust.isClient(chain)
+                            && !revoked.contains(ClusterTrust.identity(chain[0]))));
     return build(builder);
   }
 
-  /** For a client of the group that connects to this node. */
-  static SslContext client(ClusterConfig cluster, ClientCredentials credentials, int node) {
-    ClusterTrust trust = cluster.trust();
+  /** For a client of the group that connects to the node with this TLS key. */
+  static SslContext client(ClientCredentials credentials, Digest pin) {
     SslContextBuilder builder =
         SslContextBuilder.forClient()
             .keyManager(
                 new TlsIdentity(credentials.key(), List.of(credentials.certificate())).keyManager())
             .trustManager(
-                new Judge(chain -> trust.replicaOf(chain[0].getPublicKey().getEncoded()) == node));
+                new Judge(chain -> Digest.hash(chain[0].getPublicKey().getEncoded()).equals(pin)));
     return build(builder);
   }
 

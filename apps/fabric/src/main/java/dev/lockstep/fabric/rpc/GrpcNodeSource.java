@@ -3,6 +3,7 @@ package dev.lockstep.fabric.rpc;
 import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.follow.NodeSource;
 import io.grpc.CallOptions;
@@ -10,8 +11,10 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NegotiationType;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import java.util.concurrent.TimeUnit;
 import org.hyperledger.fabric.protos.common.ChannelHeader;
 import org.hyperledger.fabric.protos.common.Envelope;
@@ -28,6 +31,7 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
   static final int MOST_MESSAGE_BYTES = 100 << 20;
 
   private static final long NO_END = -1L;
+  private static final int APPROVAL_SECONDS = 3;
 
   private final int node;
   private final ManagedChannel connection;
@@ -38,17 +42,17 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
    * @param credentials of a client of the group
    */
   public GrpcNodeSource(
-      ClusterConfig cluster, ClientCredentials credentials, int node, String host, int port) {
+      ClusterConfig cluster, ClientCredentials credentials, int node, NodeSet.Server server) {
     this.node = node;
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(host, port)
+        NettyChannelBuilder.forAddress(server.host(), server.port())
             .directExecutor()
             .maxInboundMessageSize(MOST_MESSAGE_BYTES)
             .keepAliveTime(10, TimeUnit.SECONDS)
             .keepAliveTimeout(5, TimeUnit.SECONDS);
     connection =
         (cluster.tls()
-                ? builder.sslContext(ClusterTls.client(cluster, credentials, node))
+                ? builder.sslContext(ClusterTls.client(credentials, server.tlsPin()))
                 : builder.negotiationType(NegotiationType.PLAINTEXT))
             .build();
   }
@@ -89,6 +93,19 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
         new Metadata());
     call.sendMessage(seek(channel, from, headersOnly));
     return ahead;
+  }
+
+  /** The node's signature of a change of the view; empty if it gives none in time. Unchecked. */
+  public byte[] askForApproval(byte[] statement) {
+    CallOptions options =
+        CallOptions.DEFAULT
+            .withDeadlineAfter(APPROVAL_SECONDS, TimeUnit.SECONDS)
+            .withMaxInboundMessageSize(1024);
+    try {
+      return ClientCalls.blockingUnaryCall(connection, NodeServer.APPROVE_VIEW, options, statement);
+    } catch (StatusRuntimeException e) {
+      return new byte[0];
+    }
   }
 
   /** Unsigned: the connection says who asks. */

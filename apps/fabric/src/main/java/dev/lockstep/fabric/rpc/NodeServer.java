@@ -3,12 +3,14 @@ package dev.lockstep.fabric.rpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.RevokedClients;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.deliver.Access;
 import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.ledger.Ledger;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -18,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.hyperledger.fabric.protos.common.ChannelHeader;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Payload;
@@ -33,6 +36,15 @@ public final class NodeServer implements AutoCloseable {
   private static final int MOST_STREAMS = 4096;
   private static final int MOST_REQUEST_BYTES = 64 << 10;
 
+  private static final String NODE_SERVICE = "lockstep.fabric.Node";
+
+  /** Asks a node to sign a change of the view, as one of the group's managers. */
+  static final MethodDescriptor<byte[], byte[]> APPROVE_VIEW =
+      Wire.BROADCAST.toBuilder()
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName(NODE_SERVICE + "/ApproveView")
+          .build();
+
   private final DeliverService deliver;
   private final Server server;
 
@@ -45,9 +57,11 @@ public final class NodeServer implements AutoCloseable {
   public NodeServer(
       ClusterConfig cluster,
       ReplicaCredentials credentials,
+      RevokedClients revoked,
       String host,
       int port,
       Function<String, Ledger> ledgers,
+      UnaryOperator<byte[]> approveView,
       ScheduledExecutorService executor)
       throws IOException {
     deliver =
@@ -65,9 +79,19 @@ public final class NodeServer implements AutoCloseable {
                         Wire.DELIVER,
                         ServerCalls.asyncBidiStreamingCall(
                             responses -> deliver.open(responses, null)))
+                    .build())
+            .addService(
+                ServerServiceDefinition.builder(NODE_SERVICE)
+                    .addMethod(
+                        APPROVE_VIEW,
+                        ServerCalls.asyncUnaryCall(
+                            (statement, response) -> {
+                              response.onNext(approveView.apply(statement));
+                              response.onCompleted();
+                            }))
                     .build());
     if (cluster.tls()) {
-      builder.sslContext(ClusterTls.server(cluster, credentials));
+      builder.sslContext(ClusterTls.server(cluster, credentials, revoked));
     }
     server = builder.build().start();
   }

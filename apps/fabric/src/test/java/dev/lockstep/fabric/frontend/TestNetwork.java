@@ -3,9 +3,12 @@ package dev.lockstep.fabric.frontend;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.consortium.NodeRecord;
+import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.FabricNode;
@@ -127,6 +130,7 @@ final class TestNetwork implements AutoCloseable {
                 cluster,
                 settings,
                 keys.replicas().get(id),
+                KnownViews.of(List.of()),
                 identity,
                 variation.genesis(id, genesis),
                 folder.resolve("node-" + id),
@@ -147,11 +151,17 @@ final class TestNetwork implements AutoCloseable {
   }
 
   private void connect(int id) {
-    Map<Integer, InetSocketAddress> others = new HashMap<>(addresses);
-    others.remove(id);
-    nodes
-        .get(id)
-        .start(cluster, client(), others, signers, cluster.faults() + 1, variation.rules());
+    NodeRecord record =
+        NodeRecord.of(
+            Samples.orderer(id + 1),
+            List.of(),
+            addresses.get(id),
+            keys.replicas().get(id).signingPublicKey().raw());
+    nodes.get(id).start(cluster, client(), nodeSet(), RulesVersion.CURRENT, record);
+  }
+
+  private NodeSet nodeSet() {
+    return NodeSet.configured(cluster, addresses, signers);
   }
 
   /** Starts a closed node again on new ports, which only replicas and new clients learn. */
@@ -183,8 +193,9 @@ final class TestNetwork implements AutoCloseable {
                 client(),
                 Samples.orderer(1),
                 genesis,
-                addresses,
-                signers,
+                KnownViews.of(List.of()),
+                nodeSet(),
+                RulesVersion.CURRENT,
                 folder.resolve(name),
                 new InetSocketAddress("127.0.0.1", 0),
                 Files.readAllBytes(tls("server.crt")),

@@ -8,6 +8,7 @@ import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.config.ConfigEnvelopes;
 import dev.lockstep.fabric.config.ConfigUpdates;
+import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.load.Envelopes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -84,7 +85,7 @@ class UnverifiedStateTest {
 
   private void install(ChannelSnapshot... channels) throws IOException {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
-    ChannelSnapshot.write(List.of(channels), state);
+    ChannelSnapshot.write(List.of(channels), Directory.EMPTY, state);
     service.onUnverified();
     service.restore(new ByteArrayInputStream(state.toByteArray()));
   }

@@ -27,7 +27,7 @@ class SampleNetworkTest {
     FabricInit init =
         new FabricInit(
             network.orderers(),
-            SampleNetwork.ORDERERS,
+            List.of(SampleNetwork.ORDERERS),
             network.genesis(),
             Collections.nCopies(7, "127.0.0.1"),
             7050,

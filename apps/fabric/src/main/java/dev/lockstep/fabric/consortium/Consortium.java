@@ -1,0 +1,456 @@
+package dev.lockstep.fabric.consortium;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Contact;
+import dev.lockstep.crypto.ClusterVerifier;
+import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.block.BlockHeaders;
+import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.Directory.Action;
+import dev.lockstep.fabric.consortium.Directory.Approval;
+import dev.lockstep.fabric.consortium.Directory.Node;
+import dev.lockstep.fabric.consortium.Directory.Role;
+import dev.lockstep.fabric.consortium.Outcome.Kind;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.view.View;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.hyperledger.fabric.protos.common.Block;
+import org.hyperledger.fabric.protos.common.BlockHeader;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes proposals. Part of the replicated service: deterministic, and on the service's thread.
+ *
+ * <p>Every proposal needs a quorum of the members. A proposal about a channel also needs nodes
+ * whose organizations satisfy the channel's policy {@code /Channel/Orderer/Admins}, or else all
+ * members. An approved change of nodes completes only when every channel's configuration, which its
+ * admins update, accepts the new set.
+ */
+@NullMarked
+public final class Consortium {
+  private static final int MIN_NODES = 4;
+
+  /** {@link ChannelFit} tries every set of f failed nodes. */
+  private static final int MAX_NODES = 16;
+
+  private static final int MAX_PENDING_PER_NODE = 64;
+
+  private static final Outcome WITHDRAWN =
+      new Outcome(Kind.DONE, "the earlier approval is withdrawn");
+
+  /** The service's channels, including the removed ones. */
+  public interface Channels {
+    Collection<String> ids();
+
+    /** The configuration in force, or null if there is no such channel. */
+    @Nullable ChannelConfig config(String id);
+
+    /** Whether the channel's chain in this service began after this block. */
+    boolean beganAfter(String id, BlockHeader tip);
+
+    /** Refuses a further channel if there is no room for it. */
+    void requireRoom() throws RefusedException;
+
+    void add(String id, Proposal.AddChannel proposal, Block configBlock) throws RefusedException;
+
+    /** The channel is removed, so the messages that wait go into a last block. */
+    void suspend(String id);
+
+    /** A removed channel is served again. */
+    void resume(String id);
+  }
+
+  private final Founders founders;
+  private final Verifier verifier = new ClusterVerifier(Digest.ZERO, Map.of(), List.of());
+  private final Channels channels;
+  private final SortedMap<Integer, Node> nodes = new TreeMap<>();
+  private final List<Approval> approvals = new ArrayList<>();
+  private final SortedMap<String, BlockHeader> takenOver = new TreeMap<>();
+  private final SortedSet<String> removed = new TreeSet<>();
+
+  public Consortium(Founders founders, Channels channels) {
+    this.founders = founders;
+    this.channels = channels;
+  }
+
+  /** The current state. */
+  public Directory directory() {
+    return new Directory(nodes, approvals, takenOver, removed);
+  }
+
+  /** Replaces the state. */
+  public void restore(Directory directory) {
+    nodes.clear();
+    nodes.putAll(directory.nodes());
+    approvals.clear();
+    approvals.addAll(directory.approvals());
+    takenOver.clear();
+    takenOver.putAll(directory.takenOver());
+    removed.clear();
+    removed.addAll(directory.removed());
+  }
+
+  public boolean isRemoved(String channel) {
+    return removed.contains(channel);
+  }
+
+  /** The last block that another service made of a channel, or null if it was not taken over. */
+  public @Nullable BlockHeader takenOver(String channel) {
+    return takenOver.get(channel);
+  }
+
+  /** Checks the signature, and records or carries out the proposal. */
+  public Outcome execute(SignedProposal signed) {
+    SortedMap<Integer, Node> known = nodes.isEmpty() ? foundingNodes() : nodes;
+    Node sender = known.get(signed.node());
+    if (sender == null || sender.role() == Role.RETIRED) {
+      return Outcome.refused("node " + signed.node() + " does not belong to the service");
+    }
+    if (!verifier.key(sender.key(), signed.statement(founders.cluster()), signed.signature())) {
+      return Outcome.refused("the proposal is not signed by node " + signed.node());
+    }
+    if (signed.serial() != sender.serial() + 1) {
+      return new Outcome(Kind.STALE, "node " + signed.node() + " has signed another proposal");
+    }
+    sender =
+        new Node(sender.contact(), sender.key(), sender.role(), signed.serial(), sender.record());
+    nodes.putAll(known);
+    nodes.put(sender.id(), sender);
+    try {
+      Outcome outcome =
+          execute(sender, Proposal.decode(signed.proposal().array()), signed.digest());
+      completeChange();
+      return outcome;
+    } catch (RefusedException | dev.lockstep.services.command.RefusedException e) {
+      return Outcome.refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private SortedMap<Integer, Node> foundingNodes() {
+    SortedMap<Integer, Node> all = new TreeMap<>();
+    founders
+        .keys()
+        .forEach(
+            (id, key) -> all.put(id, new Node(new View.Member(id, 1), key, Role.MEMBER, 0, null)));
+    return all;
+  }
+
+  private Outcome execute(Node sender, Proposal proposal, Digest digest) throws RefusedException {
+    if (proposal instanceof Proposal.Register register) {
+      return register(sender, register.record());
+    }
+    if (proposal instanceof Proposal.Ready) {
+      if (sender.role() == Role.JOINING) {
+        nodes.put(sender.id(), sender.with(Role.READY));
+      }
+      return Outcome.DONE;
+    }
+    if (!sender.role().isMember()) {
+      return Outcome.refused("node " + sender.id() + " is still joining and cannot approve");
+    }
+    if (proposal instanceof Proposal.AddChannel add) {
+      return addChannel(sender, add, digest);
+    }
+    if (proposal instanceof Proposal.RemoveChannel remove) {
+      return removeChannel(sender, remove.channel(), digest);
+    }
+    if (proposal instanceof Proposal.ChangeNodes change) {
+      return changeNodes(sender, change, digest);
+    }
+    return cancelChange(sender, digest);
+  }
+
+  private Outcome register(Node sender, NodeRecord record) throws RefusedException {
+    require(record.problem(sender.key()));
+    nodes.put(
+        sender.id(),
+        new Node(sender.contact(), sender.key(), sender.role(), sender.serial(), record));
+    return Outcome.DONE;
+  }
+
+  private static void require(@Nullable String problem) throws RefusedException {
+    if (problem != null) {
+      throw new RefusedException(problem);
+    }
+  }
+
+  // ---- channels -----------------------------------------------------------------------------
+
+  private Outcome addChannel(Node sender, Proposal.AddChannel add, Digest digest)
+      throws RefusedException {
+    Block block = configBlock(add);
+    ChannelConfig config = ChannelConfig.ofBlock(block, RulesVersion.V2);
+    String id = config.channelId();
+    Approval approval = new Approval(sender.id(), Action.ADD_CHANNEL, id, digest, false);
+    if (takeLate(approval)) {
+      return Outcome.DONE;
+    }
+    ChannelConfig existing = channels.config(id);
+    if (existing != null && !removed.contains(id)) {
+      return channels.beganAfter(id, add.tip()) && withdraw(sender, Action.REMOVE_CHANNEL, id)
+          ? WITHDRAWN
+          : new Outcome(Kind.EXISTS, "channel already exists");
+    }
+    if (existing == null) {
+      channels.requireRoom();
+    } else if (channels.beganAfter(id, add.tip())) {
+      config = existing;
+    } else {
+      return Outcome.refused("a removed channel with another chain has the name " + id);
+    }
+    List<Node> members = directory().members();
+    String refusal = ChannelFit.problemWithAll(config, members);
+    if (refusal != null && members.stream().allMatch(node -> node.record() != null)) {
+      return Outcome.refused(
+          "the nodes cannot satisfy the channel's BlockValidation policy: " + refusal);
+    }
+    Outcome outcome = approve(approval, config);
+    if (outcome.kind() != Kind.DONE) {
+      return outcome;
+    }
+    if (refusal != null) {
+      return new Outcome(
+          Kind.PENDING, "its BlockValidation policy needs nodes that have never registered");
+    }
+    settle(approval);
+    if (removed.remove(id)) {
+      channels.resume(id);
+    } else {
+      if (add.tip().getNumber() > 0) {
+        takenOver.put(id, add.tip());
+      }
+      channels.add(id, add, block);
+    }
+    return outcome;
+  }
+
+  private static Block configBlock(Proposal.AddChannel add) throws RefusedException {
+    Block block;
+    try {
+      block = Block.parseFrom(add.configBlock());
+    } catch (InvalidProtocolBufferException e) {
+      throw new RefusedException("the request holds no block", e);
+    }
+    BlockHeader header = block.getHeader();
+    long tip = add.tip().getNumber();
+    if (!BlockHeaders.dataHash(block.getData().getDataList()).equals(header.getDataHash())) {
+      throw new RefusedException("the block's data hash is not the hash of its data");
+    }
+    if (header.getNumber() < 0
+        || header.getNumber() > tip
+        || tip == Long.MAX_VALUE
+        || (header.getNumber() == tip && !header.equals(add.tip()))) {
+      throw new RefusedException("the configuration block is not part of the chain");
+    }
+    return block;
+  }
+
+  private Outcome removeChannel(Node sender, String id, Digest digest) throws RefusedException {
+    Approval approval = new Approval(sender.id(), Action.REMOVE_CHANNEL, id, digest, false);
+    if (takeLate(approval)) {
+      return Outcome.DONE;
+    }
+    if (withdraw(sender, Action.ADD_CHANNEL, id)) {
+      return WITHDRAWN;
+    }
+    ChannelConfig config = channels.config(id);
+    if (config == null || removed.contains(id)) {
+      return new Outcome(Kind.NOT_FOUND, "channel does not exist");
+    }
+    Outcome outcome = approve(approval, config);
+    if (outcome.kind() == Kind.DONE) {
+      settle(approval);
+      channels.suspend(id);
+      removed.add(id);
+    }
+    return outcome;
+  }
+
+  // ---- nodes --------------------------------------------------------------------------------
+
+  private Outcome changeNodes(Node sender, Proposal.ChangeNodes change, Digest digest)
+      throws RefusedException {
+    Approval approval = new Approval(sender.id(), Action.CHANGE_NODES, "", digest, false);
+    if (takeLate(approval)) {
+      return Outcome.DONE;
+    }
+    if (!founders.replaceable()) {
+      return Outcome.refused(
+          "this service was made with fixed nodes; take its channels over into a new one");
+    }
+    if (directory().isChanging()) {
+      return Outcome.refused("another change of nodes is in progress; complete or cancel it");
+    }
+    Node leaving = nodes.get(change.leaving());
+    if (change.leaving() != Proposal.NOBODY && (leaving == null || !leaving.role().isMember())) {
+      return Outcome.refused("node " + change.leaving() + " is not a member");
+    }
+    Node joiner = change.joiner() == null ? null : joiner(change.joiner());
+    int size = directory().members().size() + (joiner == null ? 0 : 1) - (leaving == null ? 0 : 1);
+    if (size < MIN_NODES || size > MAX_NODES || (joiner == null && leaving == null)) {
+      return Outcome.refused(
+          "a change must leave " + MIN_NODES + " to " + MAX_NODES + " nodes, not " + size);
+    }
+    Outcome outcome = approve(approval, null);
+    if (outcome.kind() == Kind.DONE) {
+      settle(approval);
+      if (joiner != null) {
+        nodes.put(joiner.id(), joiner);
+      }
+      if (leaving != null) {
+        nodes.put(leaving.id(), leaving.with(Role.LEAVING));
+      }
+    }
+    return outcome;
+  }
+
+  private Node joiner(Proposal.Joiner joiner) throws RefusedException {
+    int id = joiner.contact().replica();
+    if (nodes.containsKey(id)) {
+      throw new RefusedException("there is or was a node " + id + "; a new node needs a new id");
+    }
+    ClusterConfig.Member member;
+    try {
+      member = Contact.decode(joiner.contact());
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException("the new node's keys or address are malformed", e);
+    }
+    if (nodes.values().stream().anyMatch(node -> node.key().equals(member.signingKey().raw()))) {
+      throw new RefusedException("the new node has the signing key of another replica");
+    }
+    require(joiner.record().problem(member.signingKey().raw()));
+    return new Node(joiner.contact(), member.signingKey().raw(), Role.JOINING, 0, joiner.record());
+  }
+
+  private Outcome cancelChange(Node sender, Digest digest) throws RefusedException {
+    Approval approval = new Approval(sender.id(), Action.CANCEL_CHANGE, "", digest, false);
+    if (takeLate(approval)) {
+      return Outcome.DONE;
+    }
+    if (withdraw(sender, Action.CHANGE_NODES, "")) {
+      return WITHDRAWN;
+    }
+    if (!directory().isChanging()) {
+      return Outcome.refused("no change of nodes is in progress");
+    }
+    Outcome outcome = approve(approval, null);
+    if (outcome.kind() == Kind.DONE) {
+      settle(approval);
+      nodes.replaceAll(
+          (id, node) -> node.with(node.role().isMember() ? Role.MEMBER : Role.RETIRED));
+    }
+    return outcome;
+  }
+
+  /**
+   * Completes the change of nodes if the joiner is ready and all channels accept the new set. To be
+   * called after each configuration block.
+   *
+   * @return whether the state changed
+   */
+  public boolean completeChange() {
+    Directory now = directory();
+    List<Node> next = now.nextMembers();
+    if (!now.isChanging() || next.stream().anyMatch(node -> node.role() == Role.JOINING)) {
+      return false;
+    }
+    if (!obstacles().isEmpty()) {
+      return false;
+    }
+    nodes.replaceAll((id, node) -> node.with(next.contains(node) ? Role.MEMBER : Role.RETIRED));
+    approvals.removeIf(
+        each ->
+            each.action() == Action.CANCEL_CHANGE
+                || Objects.requireNonNull(nodes.get(each.node())).role() == Role.RETIRED);
+    return true;
+  }
+
+  /** For each channel that does not accept the next set of nodes yet, the reason. */
+  public SortedMap<String, String> obstacles() {
+    SortedMap<String, String> obstacles = new TreeMap<>();
+    Directory now = directory();
+    for (String id : now.isChanging() ? channels.ids() : List.<String>of()) {
+      String problem =
+          removed.contains(id)
+              ? null
+              : ChannelFit.problem(Objects.requireNonNull(channels.config(id)), now.nextMembers());
+      if (problem != null) {
+        obstacles.put(id, problem);
+      }
+    }
+    return obstacles;
+  }
+
+  // ---- approvals ----------------------------------------------------------------------------
+
+  /** Records an approval in place of the node's earlier one for the same subject, and counts. */
+  private Outcome approve(Approval approval, @Nullable ChannelConfig config)
+      throws RefusedException {
+    approvals.removeIf(
+        each -> each.node() == approval.node() && each.channel().equals(approval.channel()));
+    if (approvals.stream().filter(each -> each.node() == approval.node() && !each.late()).count()
+        >= MAX_PENDING_PER_NODE) {
+      throw new RefusedException(
+          "node " + approval.node() + " has " + MAX_PENDING_PER_NODE + " pending approvals");
+    }
+    approvals.add(approval);
+    List<Node> members = directory().members();
+    List<Node> approvers = members.stream().filter(node -> approves(node, approval)).toList();
+    int quorum = NodeSet.quorum(members.size(), NodeSet.faults(members.size()));
+    String status = "approved by the nodes " + approvers.stream().map(Node::id).toList();
+    if (approvers.size() < quorum) {
+      return new Outcome(Kind.PENDING, status + "; at least " + quorum + " must approve");
+    }
+    if (config != null
+        && approvers.size() < members.size()
+        && !ChannelFit.satisfyAdmins(config, approvers)) {
+      return new Outcome(
+          Kind.PENDING, status + "; the policy " + ChannelConfig.ORDERER_ADMINS + " needs more");
+    }
+    return Outcome.DONE;
+  }
+
+  private boolean approves(Node node, Approval like) {
+    return approvals.contains(of(node.id(), like, false));
+  }
+
+  private static Approval of(int node, Approval like, boolean late) {
+    return new Approval(node, like.action(), like.channel(), like.proposal(), late);
+  }
+
+  /** Clears the approvals on this subject, and notes the members that had not given theirs. */
+  private void settle(Approval approval) {
+    List<Approval> late =
+        directory().members().stream()
+            .filter(node -> !approves(node, approval))
+            .map(node -> of(node.id(), approval, true))
+            .toList();
+    approvals.removeIf(each -> each.channel().equals(approval.channel()));
+    approvals.addAll(late);
+  }
+
+  private boolean takeLate(Approval approval) {
+    return approvals.remove(of(approval.node(), approval, true));
+  }
+
+  private boolean withdraw(Node sender, Action action, String channel) {
+    return approvals.removeIf(
+        each ->
+            each.node() == sender.id()
+                && each.action() == action
+                && each.channel().equals(channel)
+                && !each.late());
+  }
+}

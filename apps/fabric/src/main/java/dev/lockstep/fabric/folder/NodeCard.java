@@ -1,0 +1,109 @@
+package dev.lockstep.fabric.folder;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Contact;
+import dev.lockstep.config.Hosts;
+import dev.lockstep.crypto.Pem;
+import dev.lockstep.crypto.SigningPublicKey;
+import dev.lockstep.fabric.consortium.NodeRecord;
+import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.protocol.bytes.Digest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * {@code node-N.yaml}: the public file with which an organization introduces its node.
+ *
+ * @param basePort the first of its ports
+ * @param certificate the one that it signs blocks with, PEM
+ * @param proof see {@link NodeRecord#proof}; hexadecimal
+ * @param clientAuthority PEM; a founder certifies its own clients of the group with it
+ * @param clients a PEM certificate with the key of each of its clients of the group, by folder
+ */
+@NullMarked
+public record NodeCard(
+    int id,
+    String host,
+    int basePort,
+    String tlsPin,
+    String signingKey,
+    String mspId,
+    String certificate,
+    String proof,
+    String clientAuthority,
+    Map<String, String> clients) {
+
+  /**
+   * Reads and checks a file.
+   *
+   * @throws IOException with one sentence that names the file
+   */
+  public static NodeCard read(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      throw new IOException("there is no file " + file + "; 'lockstep fabric keygen' makes one");
+    }
+    NodeCard card = YamlFile.read(file, NodeCard.class);
+    String problem;
+    try {
+      problem = card.record().problem(card.member().signingKey().raw());
+      Hosts.parse(card.host);
+      Pem.certificate(card.clientAuthority);
+      if (!card.clients.keySet().equals(Set.copyOf(clientFolders(card.id)))) {
+        problem = "clients must have the keys " + clientFolders(card.id);
+      }
+      card.clients.values().forEach(Pem::certificate);
+    } catch (IllegalArgumentException e) {
+      problem = e.getMessage();
+    }
+    if (problem != null) {
+      throw new IOException(file + " is not as 'lockstep fabric keygen' wrote it: " + problem);
+    }
+    return card;
+  }
+
+  /** The folders of the clients that a node, its frontend and the commands connect as. */
+  static List<String> clientFolders(int id) {
+    return List.of("client", "client-node-" + id, "client-frontend-" + id);
+  }
+
+  static String hex(Digest digest) {
+    return "%016x%016x%016x%016x".formatted(digest.a(), digest.b(), digest.c(), digest.d());
+  }
+
+  ClusterConfig.Member member() {
+    ByteBuffer pin = ByteBuffer.wrap(HexFormat.of().parseHex(tlsPin));
+    if (pin.remaining() != Digest.BYTES) {
+      throw new IllegalArgumentException("tls-pin must have 64 hexadecimal digits");
+    }
+    return new ClusterConfig.Member(
+        id,
+        host,
+        basePort,
+        basePort + 1,
+        1,
+        new Digest(pin.getLong(), pin.getLong(), pin.getLong(), pin.getLong()),
+        SigningPublicKey.parse(signingKey));
+  }
+
+  NodeRecord record() {
+    return new NodeRecord(
+        mspId,
+        List.of(ByteString.copyFromUtf8(certificate)),
+        host,
+        basePort + NodeLayout.BLOCKS_PORT,
+        ByteString.copyFrom(HexFormat.of().parseHex(proof)));
+  }
+
+  /** The node in a proposal to add it. */
+  public Proposal.Joiner joiner() {
+    return new Proposal.Joiner(Contact.toView(member()), record());
+  }
+}

@@ -1,0 +1,103 @@
+package dev.lockstep.fabric.folder;
+
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.Outcome;
+import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.node.ConsortiumClient;
+import dev.lockstep.fabric.node.FabricNode;
+import dev.lockstep.fabric.takeover.BlockFolders;
+import dev.lockstep.fabric.takeover.BlockSource;
+import dev.lockstep.fabric.takeover.ChainCopy;
+import dev.lockstep.fabric.takeover.History;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+
+/** Acts for the nodes whose folders are on this machine. They need not be running. */
+@NullMarked
+public final class Operator implements AutoCloseable {
+  private final FabricFolder folder;
+  private final ServiceProxy proxy;
+  private final ConsortiumClient client;
+
+  /** Connects to the group as the folder's first client. */
+  public Operator(FabricFolder folder) throws IOException {
+    this.folder = folder;
+    ClientDirectory first = ClientDirectory.open(folder.cluster().firstClient());
+    proxy = ServiceProxy.builder(first.cluster(), first.credentials()).views(first.views()).build();
+    client = new ConsortiumClient(proxy, first.cluster().clusterDigest());
+  }
+
+  public ConsortiumClient group() {
+    return client;
+  }
+
+  /** The group's directory; empty while the service has the rules of earlier releases. */
+  public Directory directory() throws IOException {
+    return folder.file().rulesVersion() == RulesVersion.V1 ? Directory.EMPTY : client.directory();
+  }
+
+  /** Has each member here approve. Returns the last answer, or the first that is no acceptance. */
+  public Outcome approve(Proposal proposal) throws IOException {
+    Outcome outcome = null;
+    for (ReplicaDirectory node : members()) {
+      Outcome next = client.propose(node.settings().id(), node.credentials(), proposal);
+      if (!next.isAccepted()) {
+        // An earlier node may have withdrawn an approval that this one never gave.
+        return outcome != null && outcome.kind() == Outcome.Kind.DONE ? outcome : next;
+      }
+      outcome = next;
+    }
+    if (outcome == null) {
+      throw new IOException(folder.path() + " holds no node that is a member of the service");
+    }
+    return outcome;
+  }
+
+  private List<ReplicaDirectory> members() throws IOException {
+    FabricNode.requireConsortium(folder.file().rulesVersion());
+    Directory directory = client.directory();
+    List<ReplicaDirectory> members = new ArrayList<>();
+    for (Path path : folder.nodes()) {
+      ReplicaDirectory node = ReplicaDirectory.open(path);
+      Directory.Node known = directory.nodes().get(node.settings().id());
+      if (directory.nodes().isEmpty() || (known != null && known.role().isMember())) {
+        members.add(node);
+      }
+    }
+    return members;
+  }
+
+  /**
+   * Copies and verifies a chain for each node here, or what it has gained since the last call. The
+   * group need not be running.
+   *
+   * @param progress hears the number of each block
+   */
+  public ChainCopy.Tip stage(String channel, BlockSource source, LongConsumer progress)
+      throws IOException {
+    ChainCopy.Tip tip = null;
+    BlockSource from = source;
+    for (Path node : folder.nodes()) {
+      History history = new History(node.resolve(NodeFile.read(node).data()));
+      tip = history.stage(channel, from, tip == null ? progress : number -> {});
+      from = BlockFolders.open(history.staged(channel), channel);
+    }
+    if (tip == null) {
+      throw new IOException(folder.path() + " holds no node");
+    }
+    return tip;
+  }
+
+  @Override
+  public void close() {
+    proxy.close();
+  }
+}

@@ -1,0 +1,234 @@
+package dev.lockstep.fabric.folder;
+
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.KnownViews;
+import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientCertificate;
+import dev.lockstep.crypto.Pem;
+import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.PublicKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The folder without secrets that organizations exchange: {@code cluster.yaml}, {@code
+ * fabric.yaml}, genesis blocks and certificates. For a node that joins later it also holds the
+ * group's views and certificates for the node's clients.
+ */
+@NullMarked
+public final class PublicFiles {
+  private static final String CLUSTER = "cluster.yaml";
+  private static final String VIEWS = "views";
+
+  private PublicFiles() {}
+
+  /**
+   * Writes the files of a new service.
+   *
+   * @return sentences about what peers will not like
+   * @throws IOException with one sentence; nothing that exists is overwritten
+   */
+  public static List<String> found(Path out, List<NodeCard> cards, List<Path> genesis)
+      throws IOException {
+    ClusterConfig cluster;
+    try {
+      cluster =
+          FabricInit.cluster(cards.stream().map(NodeCard::member).toList(), genesis)
+              .withAuthorities(
+                  cards.stream()
+                      .map(card -> Pem.certificate(card.clientAuthority()))
+                      .distinct()
+                      .toList());
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the nodes do not make a group: " + e.getMessage(), e);
+    }
+    createEmpty(out);
+    List<FabricFile.Node> nodes = new ArrayList<>();
+    for (NodeCard card : cards) {
+      nodes.add(publish(out, card));
+    }
+    FabricInit.writeFabricFile(out, genesis, nodes);
+    write(out, cluster);
+    return FabricFolder.open(out).warnings(genesis);
+  }
+
+  /** Writes the files for a node that joins, and certifies its clients with this folder's key. */
+  public static void invite(FabricFolder service, NodeCard card, Path out) throws IOException {
+    ClusterConfig cluster = service.cluster().cluster();
+    ClientAuthority authority = authority(service.path(), cluster);
+    ClusterConfig.Member member = card.member();
+    try {
+      cluster = cluster.everybody().anyMatch(member::equals) ? cluster : cluster.withJoined(member);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("node " + card.id() + " cannot join: " + e.getMessage(), e);
+    }
+    createEmpty(out);
+    copy(service.path(), out, service.file());
+    List<FabricFile.Node> nodes = new ArrayList<>(service.file().nodes());
+    nodes.removeIf(each -> each.id() == card.id());
+    nodes.add(publish(out, card));
+    new FabricFile(service.file().channels(), nodes, service.file().rules()).write(out);
+    write(out, cluster);
+    for (String name : card.clients().keySet()) {
+      certify(authority, cluster, card, name).write(Files.createDirectory(out.resolve(name)));
+    }
+  }
+
+  /**
+   * Takes the files into a folder that {@link NodeKeygen} made. Nothing is changed unless they name
+   * each node here with its own keys.
+   */
+  public static void install(Path service, Path from) throws IOException {
+    FabricFolder source = FabricFolder.open(from);
+    ClusterConfig cluster = source.cluster().cluster();
+    if (Files.exists(service.resolve(CLUSTER))
+        && !ClusterDirectory.open(service).cluster().id().equals(cluster.id())) {
+      throw new IOException(service + " belongs to another ordering service than " + from);
+    }
+    List<Path> nodes = Files.isDirectory(service) ? FabricFolder.nodesIn(service) : List.of();
+    if (nodes.isEmpty()) {
+      throw new IOException(service + " holds no node; 'lockstep fabric keygen' makes one");
+    }
+    Map<Path, ClientCertificate> certificates = new HashMap<>();
+    for (Path node : nodes) {
+      int id = memberOf(cluster, node, from);
+      if (Files.exists(NodeKeygen.card(service, id))) {
+        NodeCard card = NodeCard.read(NodeKeygen.card(service, id));
+        for (String name : card.clients().keySet()) {
+          if (isCertified(from.resolve(name), card, name)) {
+            certificates.put(service.resolve(name), ClientCertificate.load(from.resolve(name)));
+          } else if (!isUsable(service.resolve(name))) {
+            certificates.put(
+                service.resolve(name), certify(authority(service, cluster), cluster, card, name));
+          }
+        }
+      }
+    }
+    copy(from, service, source.file());
+    for (Map.Entry<Path, ClientCertificate> each : certificates.entrySet()) {
+      each.getValue().replace(each.getKey());
+    }
+  }
+
+  private static int memberOf(ClusterConfig cluster, Path node, Path from) throws IOException {
+    ReplicaCredentials own = ReplicaCredentials.load(node);
+    return cluster
+        .everybody()
+        .filter(
+            member ->
+                node.endsWith("replica-" + member.id())
+                    && member.signingKey().equals(own.signingPublicKey())
+                    && member.tlsPin().equals(own.tlsPin()))
+        .findFirst()
+        .orElseThrow(
+            () -> new IOException(from.resolve(CLUSTER) + " does not name the keys of " + node))
+        .id();
+  }
+
+  private static boolean isCertified(Path folder, NodeCard card, String name) throws IOException {
+    return Files.isDirectory(folder)
+        && ClientCertificate.load(folder).certificate().getPublicKey().equals(key(card, name));
+  }
+
+  private static boolean isUsable(Path client) {
+    try {
+      ClientDirectory.open(client);
+      return true;
+    } catch (IOException e) {
+      return false; // not certified yet
+    }
+  }
+
+  /** A digest of what all founders must have alike, for them to compare. */
+  public static String fingerprint(FabricFolder service) throws IOException {
+    Encoder all = new Encoder();
+    for (String name : names(service.file())) {
+      all.digest(Digest.hash(Files.readAllBytes(service.path().resolve(name))));
+    }
+    return NodeCard.hex(all.hash());
+  }
+
+  /** Last comes cluster.yaml, without which a folder is no service. */
+  private static List<String> names(FabricFile file) {
+    List<String> names = new ArrayList<>(file.channels());
+    file.nodes().forEach(node -> names.addAll(node.certificates()));
+    names.addAll(List.of(FabricFile.NAME, CLUSTER));
+    return names;
+  }
+
+  private static void copy(Path from, Path to, FabricFile file) throws IOException {
+    List<String> names = names(file);
+    for (String name : names.subList(0, names.size() - 2)) {
+      // The names come from another organization, and must not lead to a key.
+      if (!name.matches("(genesis|nodes)/[A-Za-z0-9_][A-Za-z0-9._-]*")) {
+        throw new IOException(
+            from.resolve(FabricFile.NAME) + " names " + name + ", outside genesis/ and nodes/");
+      }
+    }
+    if (Files.exists(from.resolve(VIEWS))) {
+      names.add(0, VIEWS);
+    }
+    for (String name : names) {
+      Files.createDirectories(to.resolve(name).resolveSibling(""));
+      Path temporary = to.resolve(name + ".tmp");
+      Files.copy(from.resolve(name), temporary, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(temporary, to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  private static FabricFile.Node publish(Path out, NodeCard card) throws IOException {
+    return NodeLayout.publish(
+        out, card.member(), card.mspId(), card.record().certificates().get(0));
+  }
+
+  private static void write(Path out, ClusterConfig cluster) throws IOException {
+    new ClusterDirectory(out, cluster, KnownViews.of(List.of())).with(cluster);
+  }
+
+  private static void createEmpty(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(Files.createDirectories(folder))) {
+      if (entries.findAny().isPresent()) {
+        throw new IOException(folder + " is not empty, and files are never overwritten");
+      }
+    }
+  }
+
+  private static ClientAuthority authority(Path service, ClusterConfig cluster) throws IOException {
+    Path folder = service.resolve(NodeKeygen.AUTHORITY);
+    ClientAuthority authority = Files.isDirectory(folder) ? ClientAuthority.load(folder) : null;
+    if (authority == null || !cluster.clientAuthorities().contains(authority.certificate())) {
+      throw new IOException(
+          folder
+              + " is not a client authority in cluster.yaml; a founding organization must run"
+              + " 'lockstep fabric invite' for the node");
+    }
+    return authority;
+  }
+
+  private static ClientCertificate certify(
+      ClientAuthority authority, ClusterConfig cluster, NodeCard card, String name)
+      throws IOException {
+    try {
+      return authority.certify(
+          cluster.clusterDigest(), name, key(card, name), ClientAuthority.LONG);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the key of " + name + " of node " + card.id() + " is not P-256", e);
+    }
+  }
+
+  private static PublicKey key(NodeCard card, String name) {
+    return Pem.certificate(card.clients().get(name)).getPublicKey();
+  }
+}

@@ -1,0 +1,96 @@
+package dev.lockstep.fabric.node;
+
+import dev.lockstep.api.Invoker;
+import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.Outcome;
+import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.consortium.SignedProposal;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.services.command.RefusedException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.hyperledger.fabric.protos.common.BlockHeader;
+import org.hyperledger.fabric.protos.common.Envelope;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Blocking calls that read the consortium's state and submit proposals. Each throws an {@link
+ * IOException} with one sentence if the group gives no usable answer. Thread-safe.
+ *
+ * @param cluster the cluster's digest
+ */
+@NullMarked
+public record ConsortiumClient(Invoker group, Digest cluster) {
+  private static final int ATTEMPTS = 5;
+
+  @FunctionalInterface
+  private interface Decoder<T> {
+    T decode(byte[] reply) throws RefusedException;
+  }
+
+  public Directory directory() throws IOException {
+    return await(group.invokeUnorderedAsync(Commands.directory()), Directory::decode);
+  }
+
+  /** The channels that are served. */
+  public List<Commands.ChannelHeight> heights() throws IOException {
+    return await(group.invokeUnorderedAsync(Commands.heights()), Commands::readHeights);
+  }
+
+  /** The header of a channel's newest block. */
+  public BlockHeader tip(String channel) throws IOException {
+    byte[] reply = await(group.invokeUnorderedAsync(Commands.tip(channel)), bytes -> bytes);
+    if (reply.length == 0) {
+      throw new IOException("the group has no channel " + channel);
+    }
+    return BlockHeader.parseFrom(reply);
+  }
+
+  /** For each channel that keeps a change of nodes from completing, the reason. */
+  public Map<String, String> obstacles() throws IOException {
+    return await(group.invokeUnorderedAsync(Commands.obstacles()), Commands::readObstacles);
+  }
+
+  /** Submits one admin's request to add a channel. */
+  public Commands.Verdict join(Envelope request) throws IOException {
+    return await(
+        group.invokeOrderedAsync(Commands.join(request.toByteString())),
+        reply -> Commands.readVerdicts(reply, 1).get(0));
+  }
+
+  /** Signs a proposal as a node, and has it executed. */
+  public Outcome propose(int node, ReplicaCredentials credentials, Proposal proposal)
+      throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      Directory.Node known = directory().nodes().get(node);
+      long serial = known == null ? 1 : known.serial() + 1;
+      SignedProposal signed =
+          SignedProposal.of(cluster, node, serial, proposal, new ReplicaSigner(credentials));
+      Outcome outcome = await(group.invokeOrderedAsync(Commands.propose(signed)), Outcome::decode);
+      if (outcome.kind() != Outcome.Kind.STALE || attempt == ATTEMPTS) {
+        return outcome;
+      }
+    }
+  }
+
+  private static <T> T await(CompletableFuture<byte[]> call, Decoder<T> decoder)
+      throws IOException {
+    try {
+      return decoder.decode(call.get());
+    } catch (ExecutionException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw new IOException("the nodes did not answer: " + cause.getMessage(), e);
+    } catch (RefusedException e) {
+      throw new IOException("the nodes' answer is malformed; do all run this release?", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the nodes");
+    }
+  }
+}

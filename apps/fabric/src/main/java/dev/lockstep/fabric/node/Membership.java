@@ -1,0 +1,201 @@
+package dev.lockstep.fabric.node;
+
+import dev.lockstep.client.GroupManager;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.NodeRecord;
+import dev.lockstep.fabric.consortium.Outcome;
+import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.consortium.ViewPlan;
+import dev.lockstep.fabric.rpc.GrpcNodeSource;
+import dev.lockstep.fabric.rpc.NodeLinks;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.view.Signed;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node does for the consortium without its operator. It registers its certificates, reports
+ * that it has caught up after joining, and has the replicas' view follow the directory. It sends
+ * nothing while none of these is due.
+ */
+@NullMarked
+final class Membership implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+  private static final int STEP_SECONDS = 10;
+  private static final int PERIOD_MILLIS = 500;
+
+  private final int id;
+  private final ClusterConfig cluster;
+  private final ReplicaCredentials credentials;
+  private final NodeRecord record;
+  private final NodeChannels channels;
+  private final NodeLinks links;
+  private final ConsortiumClient client;
+  private final GroupManager manager;
+  private final ScheduledExecutorService thread;
+
+  /** The heights that a joining node must reach; asked for once, since they keep growing. */
+  private @Nullable List<Commands.ChannelHeight> goal;
+
+  private String lastProblem = "";
+
+  Membership(
+      int id,
+      ClusterConfig cluster,
+      ReplicaCredentials credentials,
+      NodeRecord record,
+      NodeChannels channels,
+      NodeLinks links,
+      ServiceProxy proxy) {
+    this.id = id;
+    this.cluster = cluster;
+    this.credentials = credentials;
+    this.record = record;
+    this.channels = channels;
+    this.links = links;
+    client = new ConsortiumClient(proxy, cluster.clusterDigest());
+    manager = new GroupManager(cluster, proxy, List.of(new ManagerKey(credentials.signingKey())));
+    thread =
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread made = new Thread(task, "fabric-" + id + "-membership");
+              made.setDaemon(true);
+              return made;
+            });
+  }
+
+  void start() {
+    thread.scheduleWithFixedDelay(this::step, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void step() {
+    try {
+      if (nextChange() != null) {
+        changeView();
+      }
+      if (mustRegister(channels.directory()) && mustRegister(client.directory())) {
+        propose(new Proposal.Register(record));
+      }
+      Directory.Node self = channels.directory().nodes().get(id);
+      if (self != null && self.role() == Directory.Role.JOINING && hasCaughtUp()) {
+        propose(new Proposal.Ready());
+      }
+    } catch (IOException | TimeoutException | RuntimeException e) {
+      // Usual while the group is starting, or when another node made the same change first.
+      if (!e.toString().equals(lastProblem) && !thread.isShutdown()) {
+        lastProblem = e.toString();
+        LOG.info("node {}: will try a membership step again: {}", id, e.getMessage());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean mustRegister(Directory directory) {
+    Directory.Node self = directory.nodes().get(id);
+    return self == null
+        ? cluster.view().contains(id)
+        : self.role() != Directory.Role.RETIRED && !record.saysTheSame(self.record());
+  }
+
+  private void propose(Proposal proposal) throws IOException {
+    Outcome outcome = client.propose(id, credentials, proposal);
+    if (!outcome.isAccepted()) {
+      throw new IOException(outcome.text());
+    }
+  }
+
+  private boolean hasCaughtUp() throws IOException, InterruptedException, TimeoutException {
+    if (goal == null) {
+      goal = client.heights();
+    }
+    Set<String> removed = channels.directory().removed();
+    if (goal.stream()
+        .anyMatch(
+            each ->
+                !removed.contains(each.channel())
+                    && channels.height(each.channel()) < each.height())) {
+      return false;
+    }
+    // After a restore the view can be ahead of the directory.
+    return manager.refresh(STEP_SECONDS).contains(id) || manager.isReady(id);
+  }
+
+  private @Nullable ViewChange nextChange() {
+    Set<Integer> past =
+        Stream.concat(Stream.of(cluster.view()), manager.chain().stream().map(each -> each.view()))
+            .flatMap(View::everybody)
+            .map(View.Member::replica)
+            .collect(Collectors.toSet());
+    return ViewPlan.next(channels.directory(), manager.view(), past);
+  }
+
+  private void changeView() throws InterruptedException, TimeoutException {
+    View base = manager.refresh(STEP_SECONDS);
+    ViewChange change = nextChange();
+    if (change != null && base.contains(id)) {
+      View now = manager.change(any -> change, this::collectApprovals, STEP_SECONDS);
+      LOG.info("node {}: the group is in view {}", id, now.id());
+    }
+  }
+
+  /** Asks the other nodes until enough of them have signed. */
+  private List<Signed> collectApprovals(ViewChange change) {
+    List<Signed> approvals = new ArrayList<>(manager.approvals(change));
+    View.Managers managers = manager.view().managers();
+    byte[] statement = statement(change);
+    for (GrpcNodeSource source : links.sources()) {
+      Directory.Node node = channels.directory().nodes().get(source.node());
+      int position = node == null ? -1 : managers.keys().indexOf(node.key());
+      if (position >= 0 && approvals.size() < managers.needed()) {
+        Bytes signature = new Bytes(source.askForApproval(statement));
+        if (cluster.verifier().key(managers.keys().get(position), statement, signature)) {
+          approvals.add(new Signed(position, signature));
+        }
+      }
+    }
+    if (approvals.size() < managers.needed()) {
+      throw new IllegalStateException("too few nodes have signed the next view so far");
+    }
+    return approvals;
+  }
+
+  private byte[] statement(ViewChange change) {
+    return Statements.viewChange(cluster.domains().now(), change.hash());
+  }
+
+  /** This node's signature if the statement is that of the change it would make, else nothing. */
+  byte[] approve(byte[] statement) {
+    ViewChange change = nextChange();
+    if (change == null || !Arrays.equals(statement, statement(change))) {
+      return new byte[0];
+    }
+    List<Signed> own = manager.approvals(change);
+    return own.isEmpty() ? new byte[0] : own.get(0).signature().array();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

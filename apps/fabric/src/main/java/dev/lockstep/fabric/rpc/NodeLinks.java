@@ -1,0 +1,122 @@
+package dev.lockstep.fabric.rpc;
+
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.crypto.ClientCredentials;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.NodeSet;
+import dev.lockstep.fabric.follow.ChainFollower;
+import dev.lockstep.fabric.follow.NodeSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The connections to the nodes' block servers, and the followers of chains that use them. When the
+ * set of nodes changes, each follower is replaced by one for the new set. Thread-safe.
+ */
+@NullMarked
+public final class NodeLinks implements AutoCloseable {
+  private final ClusterConfig cluster;
+  private final ClientCredentials client;
+  private final NodeSet configured;
+  private final int self;
+  private final Map<Integer, GrpcNodeSource> sources = new LinkedHashMap<>();
+  private final List<Following> followers = new ArrayList<>();
+  private volatile NodeSet nodes;
+  private boolean closed;
+
+  /** Makes the follower of one chain. */
+  @FunctionalInterface
+  public interface FollowerFactory {
+    ChainFollower follow(List<NodeSource> sources, NodeSet nodes);
+  }
+
+  private static final class Following {
+    private final FollowerFactory factory;
+    private ChainFollower follower;
+    private boolean restarting;
+
+    Following(FollowerFactory factory, ChainFollower follower) {
+      this.factory = factory;
+      this.follower = follower;
+    }
+  }
+
+  /**
+   * @param self the node that gets no connection; -1 for a frontend
+   */
+  public NodeLinks(ClusterConfig cluster, ClientCredentials client, NodeSet configured, int self) {
+    this.cluster = cluster;
+    this.client = client;
+    this.configured = configured;
+    this.self = self;
+    nodes = configured;
+    connect(configured, Map.of());
+  }
+
+  private void connect(NodeSet next, Map<Integer, NodeSet.Server> before) {
+    Map<Integer, GrpcNodeSource> old = new HashMap<>(sources);
+    sources.clear();
+    next.servers()
+        .forEach(
+            (node, server) -> {
+              if (node != self) {
+                GrpcNodeSource kept = server.equals(before.get(node)) ? old.remove(node) : null;
+                sources.put(
+                    node, kept != null ? kept : new GrpcNodeSource(cluster, client, node, server));
+              }
+            });
+    old.values().forEach(GrpcNodeSource::close);
+  }
+
+  public NodeSet nodes() {
+    return nodes;
+  }
+
+  public synchronized List<GrpcNodeSource> sources() {
+    return List.copyOf(sources.values());
+  }
+
+  /** Follows a chain until this is closed. */
+  public synchronized void follow(FollowerFactory factory) {
+    if (!closed) {
+      followers.add(new Following(factory, factory.follow(List.copyOf(sources.values()), nodes)));
+    }
+  }
+
+  /** Takes up the nodes of a directory, and keeps these retired ones. */
+  public synchronized void update(Directory directory, Set<Integer> kept) {
+    NodeSet next = configured.with(directory, cluster, kept);
+    if (closed || next.isSameAs(nodes)) {
+      return;
+    }
+    Map<Integer, NodeSet.Server> before = nodes.servers();
+    nodes = next;
+    for (Following each : followers) {
+      if (!each.restarting) {
+        each.restarting = true;
+        // The old follower must have handed over its last block before the new one starts.
+        each.follower.closeThen(() -> restart(each));
+      }
+    }
+    connect(next, before);
+  }
+
+  private synchronized void restart(Following following) {
+    following.restarting = false;
+    if (!closed) {
+      following.follower = following.factory.follow(List.copyOf(sources.values()), nodes);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    followers.forEach(each -> each.follower.close());
+    sources.values().forEach(GrpcNodeSource::close);
+  }
+}

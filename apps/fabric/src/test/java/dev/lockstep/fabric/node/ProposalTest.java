@@ -1,0 +1,412 @@
+package dev.lockstep.fabric.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.Contact;
+import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.block.BlockHeaders;
+import dev.lockstep.fabric.block.Blocks;
+import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.config.ConfigEnvelopes;
+import dev.lockstep.fabric.config.ConfigUpdates;
+import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.Directory.Role;
+import dev.lockstep.fabric.consortium.Founders;
+import dev.lockstep.fabric.consortium.NodeRecord;
+import dev.lockstep.fabric.consortium.Outcome;
+import dev.lockstep.fabric.consortium.Outcome.Kind;
+import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.consortium.SignedProposal;
+import dev.lockstep.fabric.load.Envelopes;
+import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.fabric.sample.TestOrganizations;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Digest;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import org.hyperledger.fabric.protos.common.Block;
+import org.hyperledger.fabric.protos.common.BlockHeader;
+import org.hyperledger.fabric.protos.common.Envelope;
+import org.hyperledger.fabric.protos.common.ImplicitMetaPolicy;
+import org.hyperledger.fabric.protos.common.Status;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How the ordering service executes the proposals of its nodes. */
+class ProposalTest {
+  private static final Digest CLUSTER = Digest.hash(new byte[] {1});
+  private static final List<Integer> FOUNDERS = List.of(0, 1, 2, 3);
+  private static final List<ReplicaCredentials> KEYS = ClusterKeys.generate(5).replicas();
+  private static final long NOW_MICROS = Instant.now().toEpochMilli() * 1000;
+  private static TestOrganizations organizations;
+  private static Block genesis;
+
+  private final List<String> told = new ArrayList<>();
+  private final List<OrderedBlock> blocks = new ArrayList<>();
+  private OrderingService service = service(true);
+  private long instance;
+
+  ProposalTest() throws Exception {}
+
+  @BeforeAll
+  static void makeOrganizations(@TempDir Path folder) throws Exception {
+    organizations = new TestOrganizations(folder, 5);
+    genesis = organizations.genesis("one", FOUNDERS);
+  }
+
+  private OrderingService service(boolean replaceable) throws Exception {
+    Map<Integer, Bytes> keys = new HashMap<>();
+    FOUNDERS.forEach(id -> keys.put(id, key(id)));
+    return new OrderingService(
+        Map.of(),
+        new Founders(CLUSTER, keys, replaceable),
+        new OrderingService.Listener() {
+          @Override
+          public void onBlock(OrderedBlock block) {
+            blocks.add(block);
+          }
+
+          @Override
+          public void onJoined(String channel, ByteString block) {
+            told.add("joined " + channel);
+          }
+
+          @Override
+          public void onTakenOver(String channel, BlockHeader tip) {
+            told.add("took over " + channel + " after " + tip.getNumber());
+          }
+
+          @Override
+          public void onDirectory(Directory directory) {
+            told.add("directory");
+          }
+        });
+  }
+
+  private static Bytes key(int id) {
+    return KEYS.get(id).signingPublicKey().raw();
+  }
+
+  private byte[] execute(byte[] command) {
+    MessageContext.BatchContext batch =
+        new MessageContext.BatchContext(++instance, 0, 0, NOW_MICROS + instance, 0);
+    return service.executeOrdered(
+        command, new MessageContext(batch, new UUID(1, 2), 1, instance, 0));
+  }
+
+  private Directory directory() throws Exception {
+    byte[] reply = service.executeUnordered(Commands.directory(), null);
+    assertThat(execute(Commands.directory())).isEqualTo(reply);
+    return Directory.decode(reply);
+  }
+
+  private SignedProposal signed(int node, Proposal proposal) throws Exception {
+    Directory.Node known = directory().nodes().get(node);
+    long serial = known == null ? 1 : known.serial() + 1;
+    return SignedProposal.of(CLUSTER, node, serial, proposal, new ReplicaSigner(KEYS.get(node)));
+  }
+
+  private Outcome submit(SignedProposal signed) throws Exception {
+    return Outcome.decode(execute(Commands.propose(signed)));
+  }
+
+  private Outcome propose(int node, Proposal proposal) throws Exception {
+    return submit(signed(node, proposal));
+  }
+
+  private List<Kind> propose(Proposal proposal, int... nodes) throws Exception {
+    List<Kind> kinds = new ArrayList<>();
+    for (int node : nodes) {
+      kinds.add(propose(node, proposal).kind());
+    }
+    return kinds;
+  }
+
+  private static NodeRecord record(int id, SigningIdentity signer) {
+    return NodeRecord.of(signer, List.of(), InetSocketAddress.createUnresolved("host", 9), key(id));
+  }
+
+  private void register() throws Exception {
+    for (int id : FOUNDERS) {
+      assertThat(propose(id, new Proposal.Register(record(id, organizations.orderer(id)))).kind())
+          .isEqualTo(Kind.DONE);
+    }
+  }
+
+  private static Proposal add(Block block) {
+    return new Proposal.AddChannel(block.toByteString(), block.getHeader());
+  }
+
+  private void found() throws Exception {
+    register();
+    propose(add(genesis), 0, 1, 2, 3);
+  }
+
+  private Commands.Verdict broadcast(Envelope envelope) throws Exception {
+    byte[] command = Commands.submit(List.of(envelope.toByteString()));
+    return Commands.readVerdicts(execute(Commands.withRules(RulesVersion.V2, command)), 1).get(0);
+  }
+
+  private Commands.Verdict message() throws Exception {
+    return broadcast(new Envelopes(organizations.client(), "one").message(instance, 10));
+  }
+
+  private void makeConsenters(List<Integer> nodes) throws Exception {
+    ChannelConfig config = ChannelConfig.ofBlock(genesis);
+    for (OrderedBlock each : blocks) {
+      if (each.isConfig()) {
+        config = ChannelConfig.ofBlock(Blocks.assemble(each.header(), each.data(), 0, List.of()));
+      }
+    }
+    Envelope update = organizations.update(config, nodes, List.of(1, 2, 3));
+    Envelope wrapped =
+        ConfigEnvelopes.wrap(
+            ConfigUpdates.propose(config, update, RulesVersion.V2),
+            organizations.orderer(1),
+            Instant.now());
+    assertThat(broadcast(wrapped).info()).isEmpty();
+  }
+
+  private Proposal joining(int leaving) throws Exception {
+    ReplicaCredentials keys = KEYS.get(4);
+    ClusterConfig.Member member =
+        new ClusterConfig.Member(4, "host", 1, 2, 1, keys.tlsPin(), keys.signingPublicKey());
+    return new Proposal.ChangeNodes(
+        new Proposal.Joiner(Contact.toView(member), record(4, organizations.orderer(4))), leaving);
+  }
+
+  private List<Role> roles() throws Exception {
+    return directory().nodes().values().stream().map(Directory.Node::role).toList();
+  }
+
+  private byte[] snapshot() throws Exception {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    service.snapshot().writeTo(out);
+    return out.toByteArray();
+  }
+
+  /** Continues with another service that has restored this one's snapshot. */
+  private void restart() throws Exception {
+    byte[] state = snapshot();
+    service = service(true);
+    service.restore(new ByteArrayInputStream(state));
+    assertThat(snapshot()).isEqualTo(state);
+  }
+
+  @Test
+  void aQuorumAddsAChannelAndTheLastOperatorSucceedsOnce() throws Exception {
+    register();
+    assertThat(propose(add(genesis), 0, 0, 0, 1)).containsOnly(Kind.PENDING);
+    assertThat(propose(2, add(organizations.genesis("one", List.of(3, 2, 1, 0)))).text())
+        .contains("approved by the nodes [2]");
+    assertThat(message().info()).isEqualTo("channel does not exist");
+    restart();
+    assertThat(propose(add(genesis), 3, 2, 2, 0))
+        .containsExactly(Kind.DONE, Kind.DONE, Kind.EXISTS, Kind.EXISTS);
+    assertThat(told).containsOnlyOnce("joined one");
+    assertThat(message().status()).isEqualTo(Status.SUCCESS);
+    assertThat(directory().approvals()).isEmpty();
+  }
+
+  @Test
+  void theChannelsAdminsPolicyCanDemandMoreThanAQuorumButNotLess() throws Exception {
+    register();
+    Proposal all = add(organizations.genesis("all", FOUNDERS, ImplicitMetaPolicy.Rule.ALL));
+    List<Kind> afterFour = List.of(Kind.PENDING, Kind.PENDING, Kind.PENDING, Kind.DONE);
+    assertThat(propose(all, 0, 1, 2, 3)).isEqualTo(afterFour);
+    assertThat(propose(new Proposal.RemoveChannel("all"), 3, 2, 1, 0)).isEqualTo(afterFour);
+    Proposal any = add(organizations.genesis("any", FOUNDERS, ImplicitMetaPolicy.Rule.ANY));
+    assertThat(propose(any, 0, 1, 2)).containsExactly(Kind.PENDING, Kind.PENDING, Kind.DONE);
+  }
+
+  @Test
+  void aChannelThatTheNodesCannotSignForIsRefused() throws Exception {
+    register();
+    assertThat(propose(0, add(Samples.genesis("bft10"))).text()).contains("BlockValidation");
+    Block damaged = genesis.toBuilder().setHeader(Samples.genesis("bft10").getHeader()).build();
+    assertThat(propose(0, add(damaged)).text()).contains("data hash");
+  }
+
+  @Test
+  void forgedAndReplayedProposalsHaveNoEffect() throws Exception {
+    found();
+    Proposal remove = new Proposal.RemoveChannel("one");
+    SignedProposal own = signed(0, remove);
+    assertThat(submit(own).kind()).isEqualTo(Kind.PENDING);
+    assertThat(propose(0, add(genesis)).text()).contains("withdrawn");
+    byte[] before = snapshot();
+    assertThat(submit(own).kind()).isEqualTo(Kind.STALE);
+    long serial = signed(1, remove).serial();
+    ReplicaSigner zero = new ReplicaSigner(KEYS.get(0));
+    assertThat(submit(SignedProposal.of(CLUSTER, 1, serial, remove, zero)).text())
+        .contains("not signed");
+    assertThat(submit(SignedProposal.of(Digest.ZERO, 0, own.serial() + 2, remove, zero)).text())
+        .contains("not signed");
+    assertThat(propose(4, remove).text()).contains("does not belong");
+    assertThat(snapshot()).isEqualTo(before);
+    // The record of node 1, with which node 0 would count for two organizations.
+    assertThat(propose(0, new Proposal.Register(directory().nodes().get(1).record())).text())
+        .contains("not signed with the key of its certificate");
+  }
+
+  @Test
+  void commandsThatEarlierReleasesAdmitLeaveTheirSnapshotFormat() throws Exception {
+    byte[] empty = snapshot();
+    byte[] wrapped =
+        Commands.propose(signed(0, new Proposal.Register(record(0, organizations.orderer(0)))));
+    assertThat(execute(Arrays.copyOfRange(wrapped, 5, wrapped.length))).isEmpty();
+    assertThat(execute(new byte[] {Commands.DIRECTORY})).isEmpty();
+    assertThat(service.isValid(new UUID(1, 2), wrapped))
+        .as("before rules 2 are switched on")
+        .isFalse();
+    int version = 2 + "lockstep/fabric-ordering".length();
+    assertThat(snapshot()).isEqualTo(empty);
+    assertThat(empty[version]).isEqualTo((byte) 2);
+    execute(wrapped);
+    assertThat(snapshot()[version]).isEqualTo((byte) 3);
+  }
+
+  @Test
+  void damagedProposalsGetAnAnswerAndLeaveAStateThatRestores() throws Exception {
+    found();
+    Random random = new Random(1);
+    List<Proposal> valid =
+        List.of(
+            joining(0),
+            new Proposal.Register(record(0, organizations.orderer(0))),
+            new Proposal.RemoveChannel("one"));
+    for (int i = 0; i < 150; i++) {
+      byte[] bytes = valid.get(i % valid.size()).encode();
+      bytes[random.nextInt(i % 2 == 0 ? Math.min(bytes.length, 130) : bytes.length)] =
+          (byte) random.nextInt();
+      Proposal damaged;
+      try {
+        damaged = Proposal.decode(bytes);
+      } catch (dev.lockstep.services.command.RefusedException e) {
+        continue;
+      }
+      assertThat(propose(0, damaged).kind()).isNotEqualTo(Kind.STALE);
+    }
+    restart();
+    assertThat(roles()).containsOnly(Role.MEMBER);
+  }
+
+  @Test
+  void aRemovedChannelLosesNothingAndContinuesItsChainWhenAddedAgain() throws Exception {
+    found();
+    message();
+    assertThat(propose(new Proposal.RemoveChannel("one"), 0, 1, 2, 3, 3))
+        .containsExactly(Kind.PENDING, Kind.PENDING, Kind.DONE, Kind.DONE, Kind.NOT_FOUND);
+    assertThat(blocks).hasSize(1);
+    assertThat(message().info()).isEqualTo("channel does not exist");
+    told.clear();
+    restart();
+    assertThat(told).doesNotContain("joined one");
+    assertThat(Commands.readHeights(execute(Commands.heights()))).isEmpty();
+    assertThat(propose(0, add(organizations.genesis("one", List.of(3, 2, 1, 0)))).text())
+        .contains("another chain");
+    propose(add(genesis), 0, 1, 2);
+    assertThat(told).contains("joined one");
+    makeConsenters(FOUNDERS);
+    assertThat(blocks.get(1).header().getPreviousHash())
+        .isEqualTo(BlockHeaders.hash(blocks.get(0).header()));
+  }
+
+  @Test
+  void aReplacementWaitsForTheNewNodeAndForTheChannelsConsenters() throws Exception {
+    found();
+    assertThat(propose(joining(0), 1, 2, 3)).containsExactly(Kind.PENDING, Kind.PENDING, Kind.DONE);
+    assertThat(propose(4, new Proposal.RemoveChannel("one")).text()).contains("still joining");
+    assertThat(propose(1, new Proposal.ChangeNodes(null, 2)).text()).contains("in progress");
+    propose(4, new Proposal.Ready());
+    restart();
+    assertThat(roles())
+        .containsExactly(Role.LEAVING, Role.MEMBER, Role.MEMBER, Role.MEMBER, Role.READY);
+    assertThat(Commands.readObstacles(execute(Commands.obstacles())))
+        .containsEntry("one", "node 4 is not one of its consenters");
+    makeConsenters(List.of(0, 1, 2, 3, 4));
+    assertThat(Commands.readObstacles(execute(Commands.obstacles())).get("one"))
+        .contains("not among the remaining");
+    told.clear();
+    makeConsenters(List.of(1, 2, 3, 4));
+    assertThat(told).containsExactly("directory");
+    assertThat(roles())
+        .containsExactly(Role.RETIRED, Role.MEMBER, Role.MEMBER, Role.MEMBER, Role.MEMBER);
+    assertThat(propose(0, new Proposal.RemoveChannel("one")).text()).contains("does not belong");
+    assertThat(propose(4, joining(1)).text()).contains("needs a new id");
+    assertThat(propose(4, new Proposal.ChangeNodes(null, 1)).text()).contains("not 3");
+  }
+
+  @Test
+  void aNodeThatHasNotCaughtUpGetsNoVoteAndItsAdditionCanBeCancelled() throws Exception {
+    found();
+    propose(joining(Proposal.NOBODY), 0, 1, 2);
+    makeConsenters(List.of(0, 1, 2, 3, 4));
+    assertThat(roles().get(4)).isEqualTo(Role.JOINING);
+    assertThat(propose(new Proposal.CancelChange(), 0, 1, 2))
+        .containsExactly(Kind.PENDING, Kind.PENDING, Kind.DONE);
+    assertThat(roles().get(4)).isEqualTo(Role.RETIRED);
+    assertThat(propose(4, new Proposal.Ready()).kind()).isEqualTo(Kind.REFUSED);
+  }
+
+  @Test
+  void theNodesOfAServiceWithoutManagersAreFixed() throws Exception {
+    service = service(false);
+    found();
+    assertThat(propose(0, joining(0)).text()).contains("fixed nodes");
+  }
+
+  @Test
+  void aRecordedChainIsContinuedWhicheverOrdererItWasCopiedFrom() throws Exception {
+    for (int id : FOUNDERS) {
+      propose(id, new Proposal.Register(record(id, Samples.orderer(id + 1))));
+    }
+    BlockHeader tip = Samples.block("blocks/bft10/0030.pb").getHeader();
+    assertThat(
+            propose(0, Proposal.AddChannel.takeOver(Samples.block("blocks/bft10/0031.pb"), tip))
+                .text())
+        .contains("not part of the chain");
+    tip = Samples.block("blocks/bft10/0028.pb").getHeader();
+    propose(Proposal.AddChannel.takeOver(Samples.block("blocks/bft10/0028.pb"), tip), 0, 1);
+    propose(Proposal.AddChannel.takeOver(Samples.block("blocks/bft10-node2/0028.pb"), tip), 2);
+    told.clear();
+    restart();
+    assertThat(told).contains("took over bft10 after 28").doesNotContain("joined bft10");
+    for (int i = 0; i < 20; i++) { // block 28 raised the batch size from 10
+      broadcast(new Envelopes(Samples.user("User1", 1), "bft10").message(i, 10));
+    }
+    assertThat(blocks).hasSize(1);
+    assertThat(blocks.get(0).number()).isEqualTo(29);
+    assertThat(blocks.get(0).lastConfig()).isEqualTo(28);
+    assertThat(blocks.get(0).header().getPreviousHash()).isEqualTo(BlockHeaders.hash(tip));
+  }
+
+  @Test
+  void anUnverifiedStateReportsNothing() throws Exception {
+    register();
+    service.onUnverified();
+    told.clear();
+    propose(add(genesis), 0, 1, 2);
+    assertThat(told).isEmpty();
+    service.onVerified();
+    assertThat(told).containsExactly("directory", "joined one");
+  }
+}
