@@ -55,4 +55,18 @@ public final class Cases {
         Samples.orderer(1).key(),
         TestAuthority.serialized("OrdererMSP", pem));
   }
+
+  /** A signed envelope whose payload ends in a number of 70 bits, which only Java parses. */
+  public static Envelope overflowingPayload(String channel) {
+    SigningIdentity user = Samples.user("User1", 1);
+    ByteString payload =
+        TestEnvelope.message(channel, 1)
+            .signedBy(user)
+            .getPayload()
+            .concat(ByteString.fromHex("78ffffffffffffffffff7f"));
+    return Envelope.newBuilder()
+        .setPayload(payload)
+        .setSignature(user.sign(payload.toByteArray()))
+        .build();
+  }
 }

@@ -4,13 +4,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import dev.lockstep.fabric.RulesVersion;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import org.hyperledger.fabric.protos.common.Envelope;
 
 /**
  * The one encoding of an envelope that peers accept in a block: payload, signature, each once, not
- * empty and with the shortest lengths, then unknown fields as they came. One envelope in another
- * encoding makes every peer refuse the chain for ever, so nothing else may be ordered.
+ * empty and with the shortest lengths, then unknown fields in their order, each with the shortest
+ * tag and its value as it came. One envelope in another encoding makes every peer refuse the chain
+ * for ever, so nothing else may be ordered.
  *
  * <p>The bytes are read here field by field. To parse and write again would not do: the library for
  * Java sorts unknown fields, and is easy about numbers that are too long, and that of the peers is
@@ -26,7 +29,11 @@ public final class EnvelopeForm {
 
   /** Whether a peer takes these bytes as a transaction of a block. */
   public static boolean isCanonical(ByteString bytes) {
-    Fields fields = fieldsOrNull(bytes);
+    return isCanonical(bytes, RulesVersion.CURRENT);
+  }
+
+  private static boolean isCanonical(ByteString bytes, RulesVersion rules) {
+    Fields fields = fieldsOrNull(bytes, rules);
     return fields != null && fields.isComplete() && fields.canonical().equals(bytes);
   }
 
@@ -36,13 +43,18 @@ public final class EnvelopeForm {
    * ordered.
    */
   public static ByteString canonicalOrNull(ByteString bytes) {
-    Fields fields = fieldsOrNull(bytes);
+    Fields fields = fieldsOrNull(bytes, RulesVersion.CURRENT);
     return fields == null ? null : fields.canonical();
   }
 
   /** The envelope, if the bytes are what a peer takes in a block; else null. */
   public static Envelope parseOrNull(ByteString bytes) {
-    if (!isCanonical(bytes)) {
+    return parseOrNull(bytes, RulesVersion.CURRENT);
+  }
+
+  /** The same by a given version of the rules. Version 1 also takes tags that are too long. */
+  public static Envelope parseOrNull(ByteString bytes, RulesVersion rules) {
+    if (!isCanonical(bytes, rules)) {
       return null;
     }
     try {
@@ -80,10 +92,10 @@ public final class EnvelopeForm {
     }
   }
 
-  private static Fields fieldsOrNull(ByteString bytes) {
+  private static Fields fieldsOrNull(ByteString bytes, RulesVersion rules) {
     ByteString payload = ByteString.EMPTY;
     ByteString signature = ByteString.EMPTY;
-    ByteString unknown = ByteString.EMPTY;
+    ByteArrayOutputStream unknown = new ByteArrayOutputStream();
     WireScanner scanner = new WireScanner(bytes);
     while (scanner.next()) {
       if (scanner.tag() == PAYLOAD_TAG) {
@@ -92,10 +104,25 @@ public final class EnvelopeForm {
         signature = scanner.content();
       } else if (scanner.number() <= Envelope.SIGNATURE_FIELD_NUMBER) {
         return null;
+      } else if (rules == RulesVersion.V1) {
+        unknown.writeBytes(scanner.field().toByteArray());
       } else {
-        unknown = unknown.concat(scanner.field());
+        unknown.writeBytes(shortest(scanner.tag()));
+        unknown.writeBytes(scanner.value().toByteArray());
       }
     }
-    return scanner.isWhole() ? new Fields(payload, signature, unknown) : null;
+    return scanner.isWhole()
+        ? new Fields(payload, signature, ByteString.copyFrom(unknown.toByteArray()))
+        : null;
+  }
+
+  private static byte[] shortest(long tag) {
+    byte[] bytes = new byte[CodedOutputStream.computeUInt64SizeNoTag(tag)];
+    try {
+      CodedOutputStream.newInstance(bytes).writeUInt64NoTag(tag);
+    } catch (IOException e) {
+      throw new IllegalStateException("writing to memory does not fail", e);
+    }
+    return bytes;
   }
 }

@@ -14,6 +14,7 @@ final class WireScanner {
 
   private final ByteString bytes;
   private int fieldStart;
+  private int valueStart;
   private int contentStart;
   private int at;
   private long tag;
@@ -30,6 +31,7 @@ final class WireScanner {
     }
     fieldStart = at;
     tag = varint();
+    valueStart = at;
     malformed |= tag < 0 || tag > MAX_TAG || number() == 0;
     if (!malformed) {
       contentStart = at;
@@ -56,6 +58,11 @@ final class WireScanner {
   /** The bytes of a field that has a length, without the length. */
   ByteString content() {
     return bytes.substring(contentStart, at);
+  }
+
+  /** All bytes of the field after its tag. */
+  ByteString value() {
+    return bytes.substring(valueStart, at);
   }
 
   /** All bytes of the field. */

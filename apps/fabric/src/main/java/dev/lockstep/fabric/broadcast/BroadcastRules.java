@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.EnvelopeForm;
+import dev.lockstep.fabric.block.WireRules;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.config.ConfigUpdates;
 import dev.lockstep.fabric.msp.Identity;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.HeaderType;
+import org.hyperledger.fabric.protos.common.Status;
 
 /**
  * Which envelopes may be broadcast, and what is answered for those that may not, in the words of
@@ -92,7 +94,14 @@ public final class BroadcastRules {
       case ORDERER_TRANSACTION ->
           BroadcastVerdict.badRequest(channelId, "message is of type that is no longer supported");
       case HeaderType.CONFIG_UPDATE_VALUE -> update(envelope, headers, config, nowOrNull, signed);
-      default -> filtered(envelope, headers, config, nowOrNull, signed);
+      default ->
+          config.isInMaintenance()
+              ? new BroadcastVerdict(
+                  Status.SERVICE_UNAVAILABLE,
+                  "normal transactions are rejected: maintenance mode",
+                  channelId,
+                  null)
+              : filtered(envelope, headers, config, nowOrNull, signed);
     };
   }
 
@@ -106,12 +115,10 @@ public final class BroadcastRules {
     if (!verdict.isAccepted()) {
       return verdict.because("config update for existing channel did not pass initial checks: ");
     }
+    ConfigUpdates.Proposal proposal;
     try {
-      ConfigUpdates.Proposal proposal = ConfigUpdates.propose(config, envelope);
-      return tooLarge(proposal.envelope().getSerializedSize(), config)
-          ? oversized(proposal.envelope().getSerializedSize(), config)
-              .because("config update for existing channel did not pass final checks: ")
-          : BroadcastVerdict.accepted(config.channelId(), proposal);
+      proposal = ConfigUpdates.propose(config, envelope);
+      OrdererRules.checkConsenters(config, proposal.next());
     } catch (RefusedException e) {
       return BroadcastVerdict.badRequest(
           config.channelId(),
@@ -119,6 +126,18 @@ public final class BroadcastRules {
               "error applying config update to existing channel '%s': %s",
               config.channelId(), e.getMessage()));
     }
+    if (tooLarge(proposal.envelope().getSerializedSize(), config)) {
+      return oversized(proposal.envelope().getSerializedSize(), config)
+          .because("config update for existing channel did not pass final checks: ");
+    }
+    try {
+      OrdererRules.checkMaintenance(config, proposal);
+    } catch (RefusedException e) {
+      return BroadcastVerdict.badRequest(config.channelId(), e.getMessage())
+          .because(
+              "config update for existing channel did not pass maintenance checks: config transaction inspection failed: ");
+    }
+    return BroadcastVerdict.accepted(config.channelId(), proposal);
   }
 
   private static BroadcastVerdict filtered(
@@ -135,6 +154,7 @@ public final class BroadcastRules {
     ByteString creator;
     try {
       creator = headers.creator();
+      WireRules.requireReadableHeaders(envelope, headers.payload());
     } catch (RefusedException e) {
       return BroadcastVerdict.badRequest(channelId, e.getMessage());
     }

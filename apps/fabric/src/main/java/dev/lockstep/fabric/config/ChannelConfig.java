@@ -273,7 +273,7 @@ public final class ChannelConfig {
    *
    * @throws RefusedException with what it is
    */
-  void requireMayBecome(ChannelConfig next) throws RefusedException {
+  void requireMayBecome(ChannelConfig next, RulesVersion rules) throws RefusedException {
     for (Map.Entry<String, String> organization : organizations.entrySet()) {
       String msp = next.organizations.get(organization.getKey());
       if (msp != null && !msp.equals(organization.getValue())) {
@@ -283,17 +283,28 @@ public final class ChannelConfig {
                 organization.getKey(), organization.getValue(), msp));
       }
     }
+    if (rules == RulesVersion.V1) {
+      requireSameConsensusType(next);
+    }
+    boolean hadApplications = config.getChannelGroup().containsGroups(ChannelGroup.APPLICATION);
+    if (hadApplications
+        && !next.config.getChannelGroup().containsGroups(ChannelGroup.APPLICATION)) {
+      throw new RefusedException("current config has application section, but new config does not");
+    }
+  }
+
+  /**
+   * Refuses Fabric's consensus migration. Peers accept it, so a chain's history may have one.
+   *
+   * @throws RefusedException if the next configuration has another consensus type
+   */
+  public void requireSameConsensusType(ChannelConfig next) throws RefusedException {
     if (next.kind() != kind()) {
       throw new RefusedException(
           String.format(
               "attempted to change consensus type from %s to %s, which this ordering service does"
                   + " not do",
               kind().typeName(), next.kind().typeName()));
-    }
-    boolean hadApplications = config.getChannelGroup().containsGroups(ChannelGroup.APPLICATION);
-    if (hadApplications
-        && !next.config.getChannelGroup().containsGroups(ChannelGroup.APPLICATION)) {
-      throw new RefusedException("current config has application section, but new config does not");
     }
   }
 }

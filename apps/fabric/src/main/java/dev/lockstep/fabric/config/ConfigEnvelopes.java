@@ -6,6 +6,7 @@ import com.google.protobuf.Timestamp;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.EnvelopeForm;
+import dev.lockstep.fabric.block.WireRules;
 import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.policy.SignedData;
@@ -113,6 +114,15 @@ public final class ConfigEnvelopes {
     if (refusal != null) {
       throw new RefusedException(
           "the new configuration is not signed by one who may broadcast: " + refusal);
+    }
+    if (rules != RulesVersion.V1) {
+      WireRules.requireReadableHeaders(envelope, payload);
+      WireRules.requirePlain(payload.getData(), ConfigEnvelope.getDescriptor());
+      // Peers mark such a transaction invalid and keep the old configuration.
+      if (signers.isEmpty() || signature.getNonce().isEmpty() || channel.getEpoch() != 0) {
+        throw new RefusedException(
+            "the envelope of the new configuration needs a member's signature, a nonce and epoch 0");
+      }
     }
     if (config.getConfig().getSequence() != current.sequence() + 1) {
       throw new RefusedException(

@@ -70,7 +70,11 @@ public final class ConfigUpdates {
     Config config =
         Config.newBuilder().setSequence(current.sequence() + 1).setChannelGroup(group).build();
     ChannelConfig next = ChannelConfig.of(current.channelId(), config, rules);
-    current.requireMayBecome(next);
+    current.requireMayBecome(next, rules);
+    if (rules != RulesVersion.V1) {
+      ConfigEncodings.checkUpdate(update);
+      PeerRules.checkUpdate(current, next);
+    }
     return new Proposal(
         ConfigEnvelope.newBuilder().setConfig(config).setLastUpdate(update).build(), next);
   }

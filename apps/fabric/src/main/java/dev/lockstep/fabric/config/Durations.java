@@ -28,6 +28,15 @@ final class Durations {
 
   /** Microseconds, rounded up; -1 if it is no positive duration. */
   static long microsOrMinusOne(String text) {
+    return microsOrMinusOne(text, RoundingMode.CEILING);
+  }
+
+  /** Whether it is at least a microsecond. Peers drop fractions of nanoseconds, and refuse 0. */
+  static boolean isPositiveForPeers(String text) {
+    return microsOrMinusOne(text, RoundingMode.FLOOR) > 0;
+  }
+
+  private static long microsOrMinusOne(String text, RoundingMode rounding) {
     if (!WHOLE.matcher(text).matches()) {
       return -1;
     }
@@ -43,6 +52,6 @@ final class Durations {
     if (nanos.signum() <= 0 || nanos.compareTo(MAX_NANOS) > 0) {
       return -1;
     }
-    return nanos.divide(NANOS_PER_MICRO, 0, RoundingMode.CEILING).longValueExact();
+    return nanos.divide(NANOS_PER_MICRO, 0, rounding).longValueExact();
   }
 }

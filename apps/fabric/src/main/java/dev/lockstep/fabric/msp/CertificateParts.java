@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.ASN1String;
 import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
@@ -136,12 +137,19 @@ final class CertificateParts {
 
   /** The organisational units in the subject, in their order. */
   static List<String> organizationalUnits(X509Certificate certificate) {
+    return attributes(certificate, BCStyle.OU);
+  }
+
+  static List<String> commonNames(X509Certificate certificate) {
+    return attributes(certificate, BCStyle.CN);
+  }
+
+  private static List<String> attributes(X509Certificate certificate, ASN1ObjectIdentifier type) {
     List<String> units = new ArrayList<>();
     X500Name subject = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     for (RDN rdn : subject.getRDNs()) {
       for (AttributeTypeAndValue attribute : rdn.getTypesAndValues()) {
-        if (attribute.getType().equals(BCStyle.OU)
-            && attribute.getValue() instanceof ASN1String unit) {
+        if (attribute.getType().equals(type) && attribute.getValue() instanceof ASN1String unit) {
           units.add(unit.getString());
         }
       }

@@ -141,7 +141,7 @@ final class Chains {
     return longer;
   }
 
-  private static boolean issued(X509Certificate issuer, X509Certificate certificate) {
+  static boolean issued(X509Certificate issuer, X509Certificate certificate) {
     boolean[] usage = issuer.getKeyUsage();
     if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())
         || usage != null && !usage[CERTIFICATE_SIGN]) {
@@ -178,7 +178,7 @@ final class Chains {
     }
   }
 
-  private static Instant momentOf(X509Certificate certificate) {
+  static Instant momentOf(X509Certificate certificate) {
     return certificate.getNotBefore().toInstant().plusSeconds(1);
   }
 

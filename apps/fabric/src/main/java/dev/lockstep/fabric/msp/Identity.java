@@ -83,6 +83,11 @@ public final class Identity {
         && own.getW().equals(other.getW());
   }
 
+  /** Whether peers support its key, on a channel with or without the capability V3_0. */
+  boolean canSign(boolean allowsEd25519) {
+    return hasEcdsaKey() || allowsEd25519 && Eddsa.isKey(publicKey);
+  }
+
   boolean hasEcdsaKey() {
     return publicKey instanceof ECPublicKey;
   }

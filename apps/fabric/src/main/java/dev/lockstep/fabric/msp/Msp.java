@@ -83,7 +83,7 @@ public final class Msp {
     for (X509Certificate admin : certificates(config.getAdminsList(), "an admin's certificate")) {
       List<X509Certificate> chain = chains.ofMember(admin);
       admins.add(CertificateParts.fingerprint(admin, chain.get(1).getPublicKey()));
-      Identity member = msp.identity(admin);
+      Identity member = msp.identityInV1(admin, chain);
       if (member.has(Role.PEER) || member.has(Role.ORDERER)) {
         throw new RefusedException("a listed admin is a peer or an orderer");
       }
@@ -198,14 +198,31 @@ public final class Msp {
    * @throws RefusedException with the reason why it is no member
    */
   public Identity identity(X509Certificate certificate) throws RefusedException {
-    List<X509Certificate> chain = chains.ofMember(certificate);
+    List<X509Certificate> chain = chainOf(certificate);
+    Identity identity = identityInV1(certificate, chain);
+    requireValidForPeers(identity, chain);
+    return identity;
+  }
+
+  List<X509Certificate> chainOf(X509Certificate certificate) throws RefusedException {
+    return chains.ofMember(certificate);
+  }
+
+  /** The checks that version 1 of the rules lacks. */
+  void requireValidForPeers(Identity identity, List<X509Certificate> chain)
+      throws RefusedException {
+    requireWantedUnit(identity.units());
+    MspRules.checkChain(chain);
+  }
+
+  Identity identityInV1(X509Certificate certificate, List<X509Certificate> chain)
+      throws RefusedException {
     ByteString fingerprint = CertificateParts.fingerprint(certificate, chain.get(1).getPublicKey());
     ByteString certifiers = Chains.certifiers(chain, 1);
     List<Identity.Unit> units =
         CertificateParts.organizationalUnits(certificate).stream()
             .map(name -> new Identity.Unit(name, certifiers))
             .toList();
-    // Where there are node OUs the peers look at nothing else.
     if (nodeUnits.isEmpty()) {
       requireWantedUnit(units);
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
-import dev.lockstep.fabric.crypto.Eddsa;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
@@ -98,16 +97,29 @@ public final class MspManager {
       }
       X509Certificate certificate =
           CertificateParts.certificate(identity.getIdBytes(), "the identity");
-      Identity found = msp.identity(certificate);
-      Member member =
-          new Member(
-              found,
-              found.hasEcdsaKey(),
-              found.hasEcdsaKey() || allowsEd25519 && Eddsa.isKey(certificate.getPublicKey()));
+      List<X509Certificate> chain = msp.chainOf(certificate);
+      Identity found = msp.identityInV1(certificate, chain);
+      boolean signsInV2 =
+          found.canSign(allowsEd25519)
+              && identity.getUnknownFields().asMap().isEmpty()
+              && identity.toByteString().equals(serialized)
+              && isValidForPeers(msp, identity.getIdBytes(), found, chain);
+      Member member = new Member(found, found.hasEcdsaKey(), signsInV2);
       remember(serialized, member);
       return member;
     } catch (InvalidProtocolBufferException | RefusedException e) {
       return null;
+    }
+  }
+
+  private static boolean isValidForPeers(
+      Msp msp, ByteString pem, Identity identity, List<X509Certificate> chain) {
+    try {
+      CertificateRules.requireReadable(pem);
+      msp.requireValidForPeers(identity, chain);
+      return true;
+    } catch (RefusedException e) {
+      return false;
     }
   }
 

@@ -4,6 +4,7 @@ import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.broadcast.NodeRules;
+import dev.lockstep.fabric.broadcast.OrdererRules;
 import dev.lockstep.fabric.config.ConfigEnvelopes;
 import dev.lockstep.fabric.config.ConfigUpdates;
 import dev.lockstep.fabric.follow.NodeIdentity;
@@ -67,6 +68,9 @@ final class Admission implements RequestVerifier {
 
   private boolean admits(List<byte[]> submissions) throws RefusedException {
     List<ParsedEnvelope> envelopes = parse(submissions);
+    for (ParsedEnvelope envelope : envelopes) {
+      envelope.requireReadableByPeers();
+    }
     if (!envelopes.parallelStream().allMatch(this::verify)) {
       return false;
     }
@@ -90,6 +94,8 @@ final class Admission implements RequestVerifier {
     if (!channel.isStale(envelope)) {
       ConfigUpdates.Proposal proposal =
           ConfigEnvelopes.check(channel.config(), envelope.envelope(), RulesVersion.CURRENT);
+      OrdererRules.checkMaintenance(channel.config(), proposal);
+      OrdererRules.checkConsenters(channel.config(), proposal.next());
       NodeRules.check(channel.config(), proposal.next(), nodes.get());
     }
   }

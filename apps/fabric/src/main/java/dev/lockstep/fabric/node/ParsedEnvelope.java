@@ -3,7 +3,9 @@ package dev.lockstep.fabric.node;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.block.EnvelopeForm;
+import dev.lockstep.fabric.block.WireRules;
 import dev.lockstep.protocol.bytes.Digest;
 import org.hyperledger.fabric.protos.common.ChannelHeader;
 import org.hyperledger.fabric.protos.common.Envelope;
@@ -30,13 +32,13 @@ public record ParsedEnvelope(
     ByteString creator) {
 
   /**
-   * Opens an envelope.
+   * Opens an envelope as version 1 of the rules does. See also {@link #requireReadableByPeers}.
    *
    * @throws RefusedException if it is not in that form, or not whole, with the reason
    */
   public static ParsedEnvelope of(byte[] bytes) throws RefusedException {
     ByteString shared = ByteString.copyFrom(bytes);
-    Envelope envelope = EnvelopeForm.parseOrNull(shared);
+    Envelope envelope = EnvelopeForm.parseOrNull(shared, RulesVersion.V1);
     if (envelope == null) {
       throw new RefusedException("the envelope is not encoded as peers need it");
     }
@@ -55,6 +57,14 @@ public record ParsedEnvelope(
     } catch (InvalidProtocolBufferException e) {
       throw new RefusedException("the envelope's headers cannot be read", e);
     }
+  }
+
+  /** Refuses the encodings that version 1 of the rules takes and peers do not. */
+  void requireReadableByPeers() throws RefusedException {
+    if (!EnvelopeForm.isCanonical(bytes)) {
+      throw new RefusedException("the envelope is not encoded as peers need it");
+    }
+    WireRules.requireReadableHeaders(envelope, payload);
   }
 
   boolean isConfig() {

@@ -2,6 +2,8 @@ package dev.lockstep.fabric.verify;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.block.WireRules;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.policy.SignedData;
@@ -134,6 +136,9 @@ public final class BlockVerifier {
     try {
       Metadata signed =
           Metadata.parseFrom(block.getMetadata().getMetadata(BlockMetadataIndex.SIGNATURES_VALUE));
+      WireRules.requireReadable(
+          block.getMetadata().getMetadata(BlockMetadataIndex.SIGNATURES_VALUE),
+          Metadata.getDescriptor());
       byte[] header = headerBytes(block.getHeader());
       for (MetadataSignature signature :
           signed
@@ -144,7 +149,7 @@ public final class BlockVerifier {
           signatures.add(data);
         }
       }
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException | RefusedException e) {
       return "the block's signatures are malformed";
     }
     String refusal = config.refusalOrNull(ChannelConfig.BLOCK_VALIDATION, signatures);
@@ -156,13 +161,16 @@ public final class BlockVerifier {
   /** Null if it names a consenter that is none. */
   private static SignedData signedDataOrNull(
       MetadataSignature signature, ByteString value, byte[] header, ChannelConfig config)
-      throws InvalidProtocolBufferException {
+      throws InvalidProtocolBufferException, RefusedException {
     boolean byNumber =
-        !config.consenters().isEmpty()
+        config.hasV3()
             && signature.getSignatureHeader().isEmpty()
             && !signature.getIdentifierHeader().isEmpty();
     ByteString signerHeader =
         byNumber ? signature.getIdentifierHeader() : signature.getSignatureHeader();
+    WireRules.requireReadable(
+        signerHeader,
+        byNumber ? IdentifierHeader.getDescriptor() : SignatureHeader.getDescriptor());
     ByteString signer =
         byNumber
             ? config.consenterIdentityOrNull(
@@ -188,7 +196,7 @@ public final class BlockVerifier {
       SignedData data = signedDataOrNull(signature, value, headerBytes(header), config);
       List<Identity> signers = data == null ? List.of() : Signers.of(List.of(data), config.msps());
       return signers.isEmpty() ? null : signers.get(0);
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException | RefusedException e) {
       return null;
     }
   }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.config.ConfigEnvelopes;
+import dev.lockstep.fabric.config.PeerRules;
 import java.util.List;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
@@ -34,6 +35,7 @@ public final class ChainVerifier {
               + Long.toUnsignedString(genesis.getHeader().getNumber()));
     }
     this.config = ChannelConfig.ofBlock(genesis);
+    PeerRules.checkGenesis(config);
     this.last = genesis.getHeader();
   }
 

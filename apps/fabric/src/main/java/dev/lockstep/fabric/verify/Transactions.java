@@ -2,6 +2,8 @@ package dev.lockstep.fabric.verify;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.block.WireRules;
 import org.hyperledger.fabric.protos.common.ChannelHeader;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Payload;
@@ -38,9 +40,13 @@ final class Transactions {
   /** The channel that a transaction says it is for; null if it does not say. */
   static String channelOrNull(ByteString transaction) {
     try {
-      Payload payload = Payload.parseFrom(Envelope.parseFrom(transaction).getPayload());
+      Envelope envelope = Envelope.parseFrom(transaction);
+      Payload payload = Payload.parseFrom(envelope.getPayload());
+      WireRules.requireReadable(envelope.getPayload(), Payload.getDescriptor());
+      WireRules.requireReadable(
+          payload.getHeader().getChannelHeader(), ChannelHeader.getDescriptor());
       return ChannelHeader.parseFrom(payload.getHeader().getChannelHeader()).getChannelId();
-    } catch (InvalidProtocolBufferException e) {
+    } catch (InvalidProtocolBufferException | RefusedException e) {
       return null;
     }
   }
@@ -63,7 +69,11 @@ final class Transactions {
 
   private boolean hasUnknownField() {
     long tag = number();
-    if (tag < 8 || tag >> 32 != 0 || tag >> 3 <= Envelope.SIGNATURE_FIELD_NUMBER) {
+    // Peers write the tag again, in its shortest form, and compare.
+    if (tag < 8
+        || bytes.byteAt(at - 1) == 0
+        || tag >> 32 != 0
+        || tag >> 3 <= Envelope.SIGNATURE_FIELD_NUMBER) {
       return false;
     }
     long length =

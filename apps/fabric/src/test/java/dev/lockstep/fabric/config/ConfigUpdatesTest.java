@@ -137,7 +137,7 @@ class ConfigUpdatesTest {
     }
     Envelope envelope = ConfigEnvelopes.wrap(bad, Samples.orderer(2), Samples.NOW);
     assertThatThrownBy(() -> ConfigEnvelopes.check(genesis, envelope))
-        .hasMessage("ConfigEnvelope LastUpdate did not produce the supplied config result");
+        .hasMessage("a ConfigEnvelope has the unknown field 15");
   }
 
   @Test

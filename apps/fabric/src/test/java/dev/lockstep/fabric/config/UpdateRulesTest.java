@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.policy.Signers;
@@ -131,7 +132,9 @@ class UpdateRulesTest {
         new TestUpdate(CHANNEL)
             .read(ConfigGroup.newBuilder().putGroups("Orderer", now).build())
             .write(ConfigGroup.newBuilder().putGroups("Orderer", next.build()).build());
-    assertRefused(update, "attempted to change consensus type from etcdraft to BFT, which", admin);
+    Envelope envelope = update.signedBy(admin);
+    assertThatThrownBy(() -> ConfigUpdates.propose(config, envelope, RulesVersion.V1))
+        .hasMessageContaining("attempted to change consensus type from etcdraft to BFT, which");
   }
 
   @Test

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,16 +47,16 @@ class MspFolderTest {
   void whatIsMissingOrWrongIsTold() throws IOException {
     assertThatThrownBy(() -> MspFolder.signer(folder, "OrdererMSP"))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("signcerts has to hold one file and holds 0");
+        .hasMessageContaining("signcerts holds no certificate in PEM");
     assertThatThrownBy(() -> MspFolder.read(folder, "OrdererMSP"))
         .hasMessageContaining("it has no root certificate");
     copy("signcerts", ORDERER1.resolve("signcerts"));
     assertThatThrownBy(() -> MspFolder.signer(folder, "OrdererMSP"))
-        .hasMessageContaining("keystore has to hold one file and holds 0");
+        .hasMessageContaining("keystore holds no unencrypted private key");
     Path keystore = Files.createDirectories(folder.resolve("keystore"));
     Path key = Files.writeString(keystore.resolve("priv_sk"), "nonsense");
     assertThatThrownBy(() -> MspFolder.signer(folder, "OrdererMSP"))
-        .hasMessageContaining("priv_sk holds no private key in PEM");
+        .hasMessageContaining("keystore holds no unencrypted private key");
     Files.delete(key);
     copy(
         "keystore",
@@ -69,6 +71,36 @@ class MspFolderTest {
     Files.writeString(folder.resolve("config.yaml"), "NodeOUs: {Enable: true}");
     assertThatThrownBy(() -> MspFolder.read(folder, "OrdererMSP"))
         .hasMessageContaining("neither certificates of admins nor an OU for them");
+  }
+
+  @Test
+  void strayFilesAndKeysOfEarlierEnrolmentsAreSkipped() throws Exception {
+    for (String name : List.of("signcerts", "keystore", "cacerts")) {
+      copy(name, ORDERER1.resolve(name));
+      Files.write(folder.resolve(name).resolve(".DS_Store"), new byte[] {0, 0, 0, 1, -1});
+    }
+    Files.copy(ORDERER1.resolve("config.yaml"), folder.resolve("config.yaml"));
+    Files.write(
+        folder.resolve("keystore/0_sk"),
+        TestAuthority.pem("PRIVATE KEY", TestAuthority.keys().getPrivate().getEncoded())
+            .toByteArray());
+    SigningIdentity signer = MspFolder.signer(folder, "OrdererMSP");
+    assertThat(signer.serialized()).isEqualTo(Samples.orderer(1).serialized());
+    Identity member = MspFolder.read(folder, "OrdererMSP").identity(signer.certificate());
+    assertThat(member.verify(new byte[1], signer.sign(new byte[1]))).isTrue();
+  }
+
+  @Test
+  void aCertificateThatPeersCannotReadIsExplained() throws Exception {
+    copy("keystore", ORDERER1.resolve("keystore"));
+    String pem = Files.readString(MspFolder.certificateFile(ORDERER1));
+    Path file = Files.createDirectories(folder.resolve("signcerts")).resolve("cert.pem");
+    Files.writeString(file, pem.replace("\n", "\r\n"));
+    assertThat(MspFolder.signer(folder, "OrdererMSP").certificate())
+        .isEqualTo(Samples.orderer(1).certificate());
+    Files.writeString(file, "\uFEFF" + pem);
+    assertThatThrownBy(() -> MspFolder.signer(folder, "OrdererMSP"))
+        .hasMessageContaining("byte order mark");
   }
 
   private void copy(String name, Path from) throws IOException {

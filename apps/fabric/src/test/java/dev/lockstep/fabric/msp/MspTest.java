@@ -125,8 +125,11 @@ class MspTest {
     SigningIdentity admin = root.member(ID, "a", "sales");
     FabricMSPConfig.Builder config =
         organization().addOrganizationalUnitIdentifiers(unit("sales", root.pem()));
-    // Node OUs make the others void.
-    assertThat(member(config, root.member(ID, "m", "client", "law"))).isNotNull();
+    assertThat(member(config, root.member(ID, "m", "client", "sales"))).isNotNull();
+    assertRefused(
+        config,
+        root.member(ID, "m", "client", "law").certificate(),
+        "of none of the organisation's units");
     config.clearFabricNodeOus().addAdmins(pem(admin));
     assertThat(member(config, root.member(ID, "m", "sales"))).isNotNull();
     assertRefused(

@@ -7,6 +7,7 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.fabric.Cases;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.block.EnvelopeForm;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -80,6 +81,20 @@ class AdmissionTest {
     assertThat(
             service("plain", RulesVersion.V2)
                 .isValid(CLIENT, submit(Cases.uncheckedConfig("maint"))))
+        .isFalse();
+  }
+
+  @Test
+  void whatStopsAPeerIsNotAdmittedFromAnyFrontend() throws Exception {
+    for (String channel : List.of("capv3", "noeps", "acls", "maintplus")) {
+      byte[] command = submit(Cases.uncheckedConfig(channel));
+      assertThat(service(channel, RulesVersion.V1).isValid(CLIENT, command)).as(channel).isFalse();
+    }
+    OrderingService plain = service("plain", RulesVersion.V1);
+    ByteString longTag = Cases.bytes("plain/long-tag.envelope");
+    assertThat(plain.isValid(CLIENT, submit(longTag))).isFalse();
+    assertThat(plain.isValid(CLIENT, submit(EnvelopeForm.canonicalOrNull(longTag)))).isTrue();
+    assertThat(plain.isValid(CLIENT, submit(Cases.overflowingPayload("plain").toByteString())))
         .isFalse();
   }
 }

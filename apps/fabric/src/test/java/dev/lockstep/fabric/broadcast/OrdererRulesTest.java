@@ -1,0 +1,112 @@
+package dev.lockstep.fabric.broadcast;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.fabric.Cases;
+import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.TestAuthority;
+import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.config.ConfigUpdates;
+import dev.lockstep.fabric.follow.NodeIdentity;
+import dev.lockstep.fabric.msp.Identity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.hyperledger.fabric.protos.common.Config;
+import org.hyperledger.fabric.protos.common.ConfigEnvelope;
+import org.hyperledger.fabric.protos.common.ConfigGroup;
+import org.hyperledger.fabric.protos.common.ConfigValue;
+import org.hyperledger.fabric.protos.common.Consenter;
+import org.hyperledger.fabric.protos.common.Orderers;
+import org.junit.jupiter.api.Test;
+
+/** The rules of orderers and nodes, on configurations that peers would load. */
+class OrdererRulesTest {
+  private final ChannelConfig four = Cases.config("fifth");
+  private final ChannelConfig five = ConfigUpdates.propose(four, Cases.update("fifth")).next();
+
+  OrdererRulesTest() throws Exception {}
+
+  private static ConfigGroup orderer(ChannelConfig config) {
+    return config.config().getChannelGroup().getGroupsOrThrow("Orderer");
+  }
+
+  private static ChannelConfig with(ChannelConfig config, ConfigGroup.Builder orderer)
+      throws Exception {
+    Config.Builder changed = config.config().toBuilder();
+    changed.getChannelGroupBuilder().putGroups("Orderer", orderer.build());
+    return ChannelConfig.of(config.channelId(), changed.build());
+  }
+
+  private static NodeIdentity node(int id, Identity member) {
+    return new NodeIdentity(
+        id,
+        Map.of(
+            TestAuthority.serialized(member.mspId(), TestAuthority.pem(member.certificate())),
+            member.certificate().getPublicKey()));
+  }
+
+  @Test
+  void aFifthConsenterNeedsItsNode() throws Exception {
+    assertThatThrownBy(() -> NodeRules.check(four, five, Samples.nodes()))
+        .hasMessageContaining("consenter 5 is not");
+    List<NodeIdentity> nodes = new ArrayList<>(Samples.nodes());
+    nodes.add(node(4, five.consenterOrNull(5)));
+    assertThatCode(() -> NodeRules.check(four, five, nodes)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aConsenterMayGetANewCertificateForItsKeyButNoSecondNumber() throws Exception {
+    Consenter renewed =
+        four.consenters().get(0).toBuilder()
+            .setIdentity(Cases.bytes("fifth/orderer1-renewed.pem"))
+            .build();
+    Orderers.Builder all = Orderers.newBuilder().addAllConsenterMapping(four.consenters());
+    ChannelConfig replaced = withConsenters(all.clone().setConsenterMapping(0, renewed));
+    assertThatCode(() -> NodeRules.check(four, replaced, Samples.nodes()))
+        .doesNotThrowAnyException();
+    ChannelConfig twice = withConsenters(all.addConsenterMapping(renewed.toBuilder().setId(5)));
+    assertThatThrownBy(() -> NodeRules.check(four, twice, Samples.nodes()))
+        .hasMessageContaining("another consenter too");
+  }
+
+  private ChannelConfig withConsenters(Orderers.Builder consenters) throws Exception {
+    return with(
+        four,
+        orderer(four).toBuilder()
+            .putValues(
+                "Orderers",
+                ConfigValue.newBuilder().setValue(consenters.build().toByteString()).build()));
+  }
+
+  @Test
+  void theNodesTogetherMustSatisfyBlockValidation() {
+    ChannelConfig raft = Samples.config("raftsig10");
+    assertThatCode(() -> NodeRules.check(raft, raft, Samples.nodes().subList(0, 3)))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> NodeRules.check(raft, raft, Samples.nodes().subList(0, 2)))
+        .hasMessageContaining("could not satisfy");
+  }
+
+  @Test
+  void blockValidationMatchesTheConsenters() throws Exception {
+    assertThatCode(() -> OrdererRules.checkConsenters(four, five)).doesNotThrowAnyException();
+    ChannelConfig oldPolicy =
+        with(
+            five,
+            orderer(five).toBuilder()
+                .putPolicies(
+                    "BlockValidation", orderer(four).getPoliciesOrThrow("BlockValidation")));
+    assertThatThrownBy(() -> OrdererRules.checkConsenters(four, oldPolicy))
+        .hasMessageContaining("4 out of the identities of the 5 consenters");
+  }
+
+  @Test
+  void theConsensusTypeStays() throws Exception {
+    ConfigUpdates.Proposal migration =
+        new ConfigUpdates.Proposal(ConfigEnvelope.getDefaultInstance(), four);
+    assertThatThrownBy(() -> OrdererRules.checkMaintenance(Cases.config("plain"), migration))
+        .hasMessageContaining("from etcdraft to BFT");
+  }
+}
