@@ -83,6 +83,7 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
         FabricInit.warnings(
             config,
             nodes.signers().stream().map(each -> each.keys().keySet().iterator().next()).toList());
+    warnings.addAll(ChannelWarnings.of(config, cluster.cluster().limits().requestBytes()));
     // Hosts have many names, so only ports are compared.
     Set<String> ports = new TreeSet<>();
     nodes
