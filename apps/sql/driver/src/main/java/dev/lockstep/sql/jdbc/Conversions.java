@@ -13,6 +13,7 @@ import java.sql.Array;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.sql.Date;
+import java.sql.NClob;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Time;
@@ -30,8 +31,6 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
-import javax.sql.rowset.serial.SerialBlob;
-import javax.sql.rowset.serial.SerialClob;
 
 /**
  * Values of a result as the classes that an application asks for. What does not fit is an error,
@@ -64,12 +63,13 @@ final class Conversions {
     TO.put(OffsetTime.class, Temporals::offsetTime);
     TO.put(ZonedDateTime.class, value -> Temporals.offsetDateTime(value).toZonedDateTime());
     TO.put(Instant.class, value -> Temporals.offsetDateTime(value).toInstant());
-    TO.put(Date.class, value -> Date.valueOf(Temporals.date(value)));
-    TO.put(Time.class, value -> Time.valueOf(Temporals.time(value)));
+    TO.put(Date.class, Temporals::sqlDate);
+    TO.put(Time.class, value -> Temporals.sqlTime(value, null));
     TO.put(Timestamp.class, Temporals::timestamp);
     TO.put(java.util.Date.class, Temporals::timestamp);
-    TO.put(Blob.class, value -> new SerialBlob(bytes(value)));
-    TO.put(Clob.class, value -> new SerialClob(text(value).toCharArray()));
+    TO.put(Blob.class, value -> new MemoryBlob(bytes(value)));
+    TO.put(Clob.class, value -> new MemoryClob(text(value)));
+    TO.put(NClob.class, value -> new MemoryClob(text(value)));
     TO.put(InputStream.class, value -> new ByteArrayInputStream(bytes(value)));
     TO.put(Reader.class, value -> new StringReader(text(value)));
     TO.put(Object[].class, Conversions::elements);

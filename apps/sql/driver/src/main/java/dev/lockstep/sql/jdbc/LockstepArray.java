@@ -3,6 +3,7 @@ package dev.lockstep.sql.jdbc;
 import dev.lockstep.sql.jdbc.refused.Refusal;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlRows;
+import java.lang.invoke.MethodType;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,13 +19,67 @@ final class LockstepArray implements Array {
   private final String baseTypeName;
   private final int baseType;
 
+  /** The class of the elements that {@link #getArray()} returns; null for H2's {@code Object[]}. */
+  private final Class<?> postgresClassOrNull;
+
   /**
    * @param elements of the classes of {@link dev.lockstep.sql.message.SqlValues}
    */
   LockstepArray(Object[] elements, String baseTypeName, int baseType) {
+    this(elements, baseTypeName, baseType, null);
+  }
+
+  private LockstepArray(
+      Object[] elements, String baseTypeName, int baseType, Class<?> postgresClassOrNull) {
+    this.postgresClassOrNull = postgresClassOrNull;
     this.elements = elements.clone();
     this.baseTypeName = baseTypeName;
     this.baseType = baseType;
+  }
+
+  /** An array of a result of PostgreSQL, whose driver returns arrays of the elements' class. */
+  static LockstepArray ofPostgres(Object[] elements, String baseTypeName) {
+    PostgresArrays.ElementType type = PostgresArrays.named(baseTypeName);
+    return new LockstepArray(elements, baseTypeName, type.jdbcType(), type.returned());
+  }
+
+  /** Converts elements to an array of a class. Nested arrays add dimensions to it. */
+  static Object typed(Object[] elements, Class<?> component) throws SQLException {
+    Class<?> type = component;
+    for (Object first = elements.length == 0 ? null : elements[0];
+        first instanceof Object[] inner && !component.isArray() && component != Object.class;
+        first = inner.length == 0 ? null : inner[0]) {
+      type = type.arrayType();
+    }
+    Object array = java.lang.reflect.Array.newInstance(type, elements.length);
+    Class<?> boxed = MethodType.methodType(type).wrap().returnType();
+    for (int i = 0; i < elements.length; i++) {
+      Object element = elements[i];
+      if (element instanceof Object[] inner && type.isArray()) {
+        element = typed(inner, type.getComponentType());
+      } else if (element == null && type.isPrimitive()) {
+        throw Conversions.unfit("NULL", "a " + type.getName());
+      } else if (type != Object.class) {
+        element = Conversions.to(boxed, element);
+      }
+      java.lang.reflect.Array.set(array, i, element);
+    }
+    return array;
+  }
+
+  /** The elements as they were given, before any conversion. */
+  Object[] elements() {
+    return elements.clone();
+  }
+
+  private Object returned(Object[] part) throws SQLException {
+    if (postgresClassOrNull != null) {
+      return typed(part, postgresClassOrNull);
+    }
+    for (int i = 0; i < part.length; i++) {
+      part[i] = Conversions.toObject(part[i], "", baseType);
+    }
+    return part;
   }
 
   @Override
@@ -38,8 +93,8 @@ final class LockstepArray implements Array {
   }
 
   @Override
-  public Object getArray() {
-    return elements.clone();
+  public Object getArray() throws SQLException {
+    return returned(elements.clone());
   }
 
   @Override
@@ -49,7 +104,7 @@ final class LockstepArray implements Array {
           "The array has " + elements.length + " elements, but not " + count + " from " + index,
           "2202E");
     }
-    return Arrays.copyOfRange(elements, (int) index - 1, (int) index - 1 + count);
+    return returned(Arrays.copyOfRange(elements, (int) index - 1, (int) index - 1 + count));
   }
 
   @Override
@@ -98,6 +153,12 @@ final class LockstepArray implements Array {
 
   @Override
   public String toString() {
-    return Arrays.deepToString(elements);
+    try {
+      return postgresClassOrNull == null
+          ? Arrays.deepToString(elements)
+          : PostgresText.of(elements);
+    } catch (SQLException e) {
+      throw new IllegalStateException("every value of a result has a text", e);
+    }
   }
 }

@@ -3,7 +3,6 @@ package dev.lockstep.sql.jdbc;
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.jdbc.refused.NoClientInfo;
-import dev.lockstep.sql.jdbc.refused.NoLocators;
 import dev.lockstep.sql.jdbc.refused.Refusal;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlResult;
@@ -27,13 +26,14 @@ import java.util.concurrent.Executor;
  * A connection: one session with the group. For one thread at a time, but {@link #abort}, {@link
  * #isClosed} and {@link Statement#cancel} are for any.
  */
-final class LockstepConnection implements NoLocators, NoClientInfo {
+final class LockstepConnection implements MemoryLobs, NoClientInfo {
   /** A snapshot, which JDBC has no nearer name for. */
   static final int ISOLATION = TRANSACTION_REPEATABLE_READ;
 
   private final SqlSession session;
   private final ConnectionUrl url;
   private final Runnable onClose;
+  private final MarkerTypes markerTypes;
   private int timeoutMillis;
   private int savepoints;
   private String catalogOrNull;
@@ -43,6 +43,7 @@ final class LockstepConnection implements NoLocators, NoClientInfo {
    */
   LockstepConnection(SqlClient client, ConnectionUrl url, Runnable onClose) throws SQLException {
     session = client.openSession();
+    markerTypes = new MarkerTypes(session);
     this.url = url;
     this.onClose = onClose;
     timeoutMillis = url.timeoutMillis();
@@ -72,6 +73,7 @@ final class LockstepConnection implements NoLocators, NoClientInfo {
       }
       throw e;
     } finally {
+      MarkerTypes.onExecuted(statement);
       limit(0);
     }
   }
@@ -96,6 +98,7 @@ final class LockstepConnection implements NoLocators, NoClientInfo {
     try {
       return session.executeBatch(statements);
     } finally {
+      statements.forEach(MarkerTypes::onExecuted);
       limit(0);
     }
   }
@@ -110,6 +113,10 @@ final class LockstepConnection implements NoLocators, NoClientInfo {
 
   SqlDescription describe(String sql) throws SQLException {
     return session.describe(sql);
+  }
+
+  MarkerTypes markerTypes() {
+    return markerTypes;
   }
 
   void cancel() throws SQLException {
@@ -439,7 +446,7 @@ final class LockstepConnection implements NoLocators, NoClientInfo {
   @Override
   public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
     checkOpen();
-    return new LockstepArray(elements, typeName, Types.OTHER);
+    return elements == null ? null : new LockstepArray(elements, typeName, Types.OTHER);
   }
 
   @Override

@@ -37,7 +37,7 @@ class LockstepPreparedStatement extends LockstepStatement implements RefusedPara
   private final LockstepConnection connection;
   private final String sql;
   private final Keys keys;
-  private final List<SqlParameter> parameters = new ArrayList<>();
+  private final List<Argument> parameters = new ArrayList<>();
   private SqlDescription descriptionOrNull;
 
   LockstepPreparedStatement(LockstepConnection connection, String sql, int resultType, Keys keys) {
@@ -47,7 +47,8 @@ class LockstepPreparedStatement extends LockstepStatement implements RefusedPara
     this.keys = keys;
   }
 
-  private void set(int index, SqlParameter parameter) throws SQLException {
+  private void set(int index, Object givenOrNull, SqlParameter parameter, Calendar calendarOrNull)
+      throws SQLException {
     checkOpen();
     if (index < 1 || index > PARAMETERS_MAX) {
       throw new SQLException("There is no parameter " + index + ".", "07009");
@@ -55,11 +56,11 @@ class LockstepPreparedStatement extends LockstepStatement implements RefusedPara
     while (parameters.size() < index) {
       parameters.add(null);
     }
-    parameters.set(index - 1, parameter);
+    parameters.set(index - 1, Argument.of(givenOrNull, parameter, calendarOrNull));
   }
 
   private void set(int index, Object valueOrNull, int jdbcType) throws SQLException {
-    set(index, Parameters.of(valueOrNull, jdbcType));
+    set(index, valueOrNull, Parameters.of(valueOrNull, jdbcType), null);
   }
 
   private SqlStatement statement() throws SQLException {
@@ -68,7 +69,8 @@ class LockstepPreparedStatement extends LockstepStatement implements RefusedPara
     if (missing >= 0) {
       throw new SQLException("Parameter " + (missing + 1) + " is not set.", "07001");
     }
-    return statement(sql, parameters, keys);
+    Binding binding = Binding.of(sql, parameters, connection.markerTypes());
+    return statement(binding.sql(), binding.parameters(), keys);
   }
 
   @Override
@@ -125,7 +127,7 @@ class LockstepPreparedStatement extends LockstepStatement implements RefusedPara
 
   @Override
   public void setNull(int index, int type) throws SQLException {
-    set(index, new SqlParameter(null, type));
+    set(index, null, new SqlParameter(null, type), null);
   }
 
   @Override
@@ -190,37 +192,37 @@ class LockstepPreparedStatement extends LockstepStatement implements RefusedPara
 
   @Override
   public void setDate(int index, Date value) throws SQLException {
-    set(index, Parameters.date(value, null));
+    set(index, value, Parameters.date(value, null), null);
   }
 
   @Override
   public void setDate(int index, Date value, Calendar calendar) throws SQLException {
-    set(index, Parameters.date(value, calendar));
+    set(index, value, Parameters.date(value, calendar), calendar);
   }
 
   @Override
   public void setTime(int index, Time value) throws SQLException {
-    set(index, Parameters.time(value, null));
+    set(index, value, Parameters.time(value, null), null);
   }
 
   @Override
   public void setTime(int index, Time value, Calendar calendar) throws SQLException {
-    set(index, Parameters.time(value, calendar));
+    set(index, value, Parameters.time(value, calendar), calendar);
   }
 
   @Override
   public void setTimestamp(int index, Timestamp value) throws SQLException {
-    set(index, Parameters.timestamp(value, null));
+    set(index, value, Parameters.timestamp(value, null), null);
   }
 
   @Override
   public void setTimestamp(int index, Timestamp value, Calendar calendar) throws SQLException {
-    set(index, Parameters.timestamp(value, calendar));
+    set(index, value, Parameters.timestamp(value, calendar), calendar);
   }
 
   @Override
   public void setObject(int index, Object value) throws SQLException {
-    set(index, Parameters.of(value));
+    set(index, value, Parameters.of(value), value instanceof Calendar calendar ? calendar : null);
   }
 
   @Override
@@ -235,7 +237,7 @@ class LockstepPreparedStatement extends LockstepStatement implements RefusedPara
     if (scaled && parameter.valueOrNull() instanceof BigDecimal decimal) {
       parameter = new SqlParameter(decimal.setScale(scale, java.math.RoundingMode.HALF_UP), type);
     }
-    set(index, parameter);
+    set(index, value, parameter, null);
   }
 
   @Override

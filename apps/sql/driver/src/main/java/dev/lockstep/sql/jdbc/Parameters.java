@@ -31,7 +31,9 @@ final class Parameters {
   /** An object whose class says what it is. */
   static SqlParameter of(Object valueOrNull) throws SQLException {
     Object value = valueOrNull(valueOrNull);
-    return SqlParameter.of(value);
+    return valueOrNull != null && PgObjects.isOne(valueOrNull.getClass())
+        ? new SqlParameter(value, Types.OTHER)
+        : SqlParameter.of(value);
   }
 
   /** An object as a type of {@link Types}. */
@@ -51,10 +53,12 @@ final class Parameters {
       return new BigDecimal(integer);
     } else if (object instanceof Character character) {
       return character.toString();
+    } else if (object instanceof java.util.Date date && Temporals.infinity(date) != 0) {
+      return date instanceof Date ? Temporals.date(date) : Temporals.dateTime(date);
     } else if (object instanceof Date date) {
       return date.toLocalDate();
     } else if (object instanceof Time time) {
-      return time.toLocalTime();
+      return Temporals.zoned(time.getTime(), null).toLocalTime();
     } else if (object instanceof Timestamp timestamp) {
       return timestamp.toLocalDateTime();
     } else if (object instanceof java.util.Date date) {
@@ -75,6 +79,8 @@ final class Parameters {
       return bytes(stream, -1);
     } else if (object instanceof Reader reader) {
       return text(reader, -1);
+    } else if (object instanceof LockstepArray array) {
+      return valueOrNull(array.elements());
     } else if (object instanceof Array array) {
       return valueOrNull(array.getArray());
     } else if (object.getClass().isArray()) {
@@ -83,6 +89,8 @@ final class Parameters {
         values[i] = valueOrNull(java.lang.reflect.Array.get(object, i));
       }
       return values;
+    } else if (PgObjects.isOne(object.getClass())) {
+      return PgObjects.value(object);
     }
     try {
       SqlValues.check(object);
@@ -102,7 +110,7 @@ final class Parameters {
 
   /** A date with the zone of a calendar. */
   static SqlParameter date(Date dateOrNull, Calendar calendarOrNull) throws SQLException {
-    return dateOrNull == null || calendarOrNull == null
+    return dateOrNull == null || calendarOrNull == null || Temporals.infinity(dateOrNull) != 0
         ? of(dateOrNull, Types.DATE)
         : of(Temporals.zoned(dateOrNull.getTime(), calendarOrNull).toLocalDate());
   }
@@ -117,7 +125,9 @@ final class Parameters {
   /** A timestamp with the zone of a calendar. */
   static SqlParameter timestamp(Timestamp timestampOrNull, Calendar calendarOrNull)
       throws SQLException {
-    return timestampOrNull == null || calendarOrNull == null
+    return timestampOrNull == null
+            || calendarOrNull == null
+            || Temporals.infinity(timestampOrNull) != 0
         ? of(timestampOrNull, Types.TIMESTAMP)
         : of(
             OffsetDateTime.ofInstant(

@@ -20,6 +20,8 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Time;
 import java.sql.Timestamp;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
 import java.util.Calendar;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +59,7 @@ abstract class ResultColumns implements LabelledColumns, ReadOnlyRows {
   }
 
   private <T> T get(int column, Class<T> type, T ifNull) throws SQLException {
-    T value = Conversions.to(type, value(column));
+    T value = ColumnValues.to(type, value(column), columns.get(column - 1));
     return value == null ? ifNull : value;
   }
 
@@ -175,25 +177,26 @@ abstract class ResultColumns implements LabelledColumns, ReadOnlyRows {
   @Override
   public Date getDate(int column, Calendar calendar) throws SQLException {
     Object value = value(column);
-    if (value == null || calendar == null) {
+    if (value == null || calendar == null || Temporals.infinity(value) != 0) {
       return Conversions.to(Date.class, value);
     }
-    return new Date(Temporals.instant(Temporals.date(value), calendar).toEpochMilli());
+    LocalDate date =
+        value instanceof OffsetDateTime point
+            ? point.atZoneSameInstant(Temporals.zone(calendar)).toLocalDate()
+            : Temporals.date(value);
+    return new Date(Temporals.instant(date, calendar).toEpochMilli());
   }
 
   @Override
   public Time getTime(int column, Calendar calendar) throws SQLException {
     Object value = value(column);
-    if (value == null || calendar == null) {
-      return Conversions.to(Time.class, value);
-    }
-    return new Time(Temporals.instant(Temporals.time(value), calendar).toEpochMilli());
+    return value == null ? null : Temporals.sqlTime(value, calendar);
   }
 
   @Override
   public Timestamp getTimestamp(int column, Calendar calendar) throws SQLException {
     Object value = value(column);
-    if (value == null || calendar == null) {
+    if (value == null || calendar == null || Temporals.infinity(value) != 0) {
       return Conversions.to(Timestamp.class, value);
     }
     return Timestamp.from(Temporals.instant(value, calendar));
@@ -201,9 +204,7 @@ abstract class ResultColumns implements LabelledColumns, ReadOnlyRows {
 
   @Override
   public Object getObject(int column) throws SQLException {
-    Object value = value(column);
-    SqlColumn described = columns.get(column - 1);
-    return Conversions.toObject(value, described.className(), described.jdbcType());
+    return ColumnValues.toObject(value(column), columns.get(column - 1));
   }
 
   @Override
@@ -211,7 +212,7 @@ abstract class ResultColumns implements LabelledColumns, ReadOnlyRows {
     if (type == Object.class) {
       return type.cast(getObject(column));
     }
-    return Conversions.to(type, value(column));
+    return get(column, type, null);
   }
 
   @Override
@@ -239,7 +240,7 @@ abstract class ResultColumns implements LabelledColumns, ReadOnlyRows {
 
   @Override
   public NClob getNClob(int column) throws SQLException {
-    throw Refusal.because("Use getClob or getString: a replicated database has no NClob.");
+    return get(column, NClob.class, null);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.lockstep.sql.jdbc;
 
+import java.sql.Date;
 import java.sql.SQLException;
+import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -34,7 +36,46 @@ final class Temporals {
           .append(TIME)
           .toFormatter(java.util.Locale.ROOT);
 
+  /** The milliseconds with which PostgreSQL's driver stands for 'infinity' and '-infinity'. */
+  private static final long INFINITY_MILLIS = 9223372036825200000L;
+
+  private static final long MINUS_INFINITY_MILLIS = -9223372036832400000L;
+
   private Temporals() {}
+
+  /** 1 for PostgreSQL's 'infinity', -1 for '-infinity', 0 for any other value. */
+  static int infinity(Object value) {
+    if (value instanceof java.util.Date date) {
+      return date.getTime() == INFINITY_MILLIS
+          ? 1
+          : date.getTime() == MINUS_INFINITY_MILLIS ? -1 : 0;
+    } else if (value instanceof OffsetDateTime dateTime) {
+      return infinity(dateTime.toLocalDate());
+    } else if (value instanceof LocalDateTime dateTime) {
+      return infinity(dateTime.toLocalDate());
+    }
+    return LocalDate.MAX.equals(value) ? 1 : LocalDate.MIN.equals(value) ? -1 : 0;
+  }
+
+  private static long infinityMillis(Object value) {
+    return infinity(value) > 0 ? INFINITY_MILLIS : MINUS_INFINITY_MILLIS;
+  }
+
+  static Date sqlDate(Object value) throws SQLException {
+    return infinity(value) == 0 ? Date.valueOf(date(value)) : new Date(infinityMillis(value));
+  }
+
+  /** Keeps milliseconds, which {@link Time#valueOf} drops. */
+  static Time sqlTime(Object value, Calendar calendarOrNull) throws SQLException {
+    if (value instanceof OffsetTime time) {
+      return new Time(time.atDate(LocalDate.EPOCH).toInstant().toEpochMilli());
+    }
+    LocalTime time =
+        value instanceof OffsetDateTime point
+            ? point.atZoneSameInstant(zone(calendarOrNull)).toLocalTime()
+            : time(value);
+    return new Time(instant(time, calendarOrNull).toEpochMilli());
+  }
 
   /** As SQL writes it; null for what is neither a date nor a time. */
   static String textOrNull(Object value) {
@@ -51,7 +92,7 @@ final class Temporals {
   }
 
   private static String offset(ZoneOffset offset) {
-    return offset.equals(ZoneOffset.UTC) ? "+00" : offset.getId();
+    return offset.equals(ZoneOffset.UTC) ? "+00" : offset.getId().replaceFirst("^(...):00$", "$1");
   }
 
   static LocalDate date(Object value) throws SQLException {
@@ -83,6 +124,8 @@ final class Temporals {
       return date.atStartOfDay();
     } else if (value instanceof LocalTime time) {
       return LocalDate.EPOCH.atTime(time);
+    } else if (infinity(value) != 0) {
+      return infinity(value) > 0 ? LocalDateTime.MAX : LocalDateTime.MIN;
     } else if (value instanceof OffsetDateTime dateTime) {
       return dateTime.atZoneSameInstant(ZoneId.systemDefault()).toLocalDateTime();
     } else if (value instanceof Timestamp timestamp) {
@@ -122,6 +165,9 @@ final class Temporals {
   }
 
   static Timestamp timestamp(Object value) throws SQLException {
+    if (infinity(value) != 0) {
+      return new Timestamp(infinityMillis(value));
+    }
     return value instanceof OffsetDateTime dateTime
         ? Timestamp.from(dateTime.toInstant())
         : Timestamp.valueOf(dateTime(value));
@@ -139,7 +185,7 @@ final class Temporals {
     return LocalDateTime.ofInstant(Instant.ofEpochMilli(millis), zone(calendarOrNull));
   }
 
-  private static ZoneId zone(Calendar calendarOrNull) {
+  static ZoneId zone(Calendar calendarOrNull) {
     return calendarOrNull == null
         ? ZoneId.systemDefault()
         : calendarOrNull.getTimeZone().toZoneId();

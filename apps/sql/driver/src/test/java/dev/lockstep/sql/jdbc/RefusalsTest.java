@@ -31,6 +31,9 @@ class RefusalsTest {
 
   private static void allAreRefused(Object object, Class<?> refused) throws Exception {
     for (Method method : refused.getDeclaredMethods()) {
+      if (method.getName().matches("create(Blob|N?Clob)")) {
+        continue; // connections override these
+      }
       Object[] arguments = new Object[method.getParameterCount()];
       for (int i = 0; i < arguments.length; i++) {
         arguments[i] = zero(method.getParameterTypes()[i]);

@@ -17,12 +17,27 @@ import java.util.Set;
 public final class Clusters {
   private static final Set<SqlVariant> NAMED = EnumSet.noneOf(SqlVariant.class);
   private static LocalSqlCluster shared;
+  private static PostgresServer plain;
 
   private Clusters() {}
 
   /** Whether the tests were run with {@code -Dengine=postgres}. */
   public static boolean isOnPostgres() {
     return "postgres".equals(System.getProperty("engine"));
+  }
+
+  /**
+   * The URL of a plain database of the same engine, to compare with. It lives as long as the JVM.
+   */
+  public static synchronized String plainUrl() throws IOException {
+    if (!isOnPostgres()) {
+      return "jdbc:h2:mem:plain;DB_CLOSE_DELAY=-1";
+    }
+    if (plain == null) {
+      plain = PostgresServer.start(Path.of("target", "postgres-plain"), 0);
+      Runtime.getRuntime().addShutdownHook(new Thread(plain::close));
+    }
+    return plain.address();
   }
 
   private static Engine postgres(int replica) {
