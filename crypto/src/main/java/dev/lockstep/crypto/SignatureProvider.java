@@ -52,9 +52,16 @@ public final class SignatureProvider {
 
   private static final List<Supplier<Provider>> CANDIDATES =
       List.of(
-          () -> AmazonCorrettoCryptoProvider.INSTANCE,
+          () -> NativeProvider.instance(),
           BouncyCastleProvider::new,
           () -> Security.getProvider("SunEC"));
+
+  /** A class of its own, so that the outer one links where the provider's jar is left out. */
+  private static final class NativeProvider {
+    static Provider instance() {
+      return AmazonCorrettoCryptoProvider.INSTANCE;
+    }
+  }
 
   /** All that work here, the fastest first. */
   static List<SignatureProvider> all() {
