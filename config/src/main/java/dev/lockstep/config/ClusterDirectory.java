@@ -96,7 +96,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
         cluster,
         keys,
         cluster.members().stream()
-            .map(member -> ReplicaSettings.defaults(member, DATA, durability))
+            .map(member -> ReplicaSettings.defaults(member, DATA, durability).withRoomFor(cluster))
             .toList(),
         votes);
   }
@@ -321,7 +321,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     ClusterConfig changed = cluster.withJoined(member);
     Folders.refuseToOverwrite(replica(id));
     writeReplica(
-        ReplicaSettings.defaults(member, DATA, durability),
+        ReplicaSettings.defaults(member, DATA, durability).withRoomFor(cluster),
         credentials,
         cluster.configurationDigest(),
         votes);

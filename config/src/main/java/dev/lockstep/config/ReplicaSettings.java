@@ -84,6 +84,12 @@ public record ReplicaSettings(
     return new ReplicaSettingsBuilder(this);
   }
 
+  /** The same, with a budget for peers that holds two of the cluster's largest requests. */
+  ReplicaSettings withRoomFor(ClusterConfig cluster) {
+    long twoRequests = 2L * cluster.limits().requestBytes();
+    return twoRequests > budgets.peerBytes() ? toBuilder().peerBytes(twoRequests).build() : this;
+  }
+
   /** The same, but these clients are not let in. */
   ReplicaSettings withRevoked(RevokedClients clients) {
     return new ReplicaSettings(

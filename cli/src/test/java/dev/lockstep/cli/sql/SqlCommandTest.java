@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.cli.Commands;
+import dev.lockstep.config.ReplicaDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,6 +72,16 @@ class SqlCommandTest {
     assertThat(run("sql", "init", shop.toString(), join)).isZero();
     assertThat(Files.readString(shop.resolve("sql.yaml"))).contains("db0", "db3", "7003");
     assertThat(shop.resolve("replica-0")).doesNotExist();
+  }
+
+  @Test
+  void theSizeOfATransactionIsASetting() throws Exception {
+    Path shop = directory.resolve("shop");
+    assertThat(run("sql", "init", shop.toString(), "--transaction-size=33MiB")).isEqualTo(2);
+    assertThat(err).contains("1MiB to 32MiB");
+    assertThat(run("sql", "init", shop.toString(), "--transaction-size=32MiB")).isZero();
+    ReplicaDirectory replica = ReplicaDirectory.open(shop.resolve("replica-0"));
+    assertThat(replica.cluster().limits().requestBytes()).isEqualTo(32 << 20);
   }
 
   @Test

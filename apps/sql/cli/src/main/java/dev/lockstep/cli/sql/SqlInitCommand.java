@@ -4,6 +4,7 @@ import dev.lockstep.cli.InitOptions;
 import dev.lockstep.cli.Json;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.sql.client.SqlClusterFile;
@@ -39,8 +40,12 @@ public final class SqlInitCommand implements Callable<Integer> {
   /** Behind those for peers, for clients and for the admin endpoint. */
   private static final int SESSION_PORT_OFFSET = 3;
 
-  /** Most bytes of a transaction's statements and values. */
-  private static final int REQUEST_BYTES = 4 << 20;
+  private static final int TRANSACTION_BYTES_MIN = 1 << 20;
+
+  /** Half of the largest message between replicas. */
+  private static final int TRANSACTION_BYTES_MAX = 32 << 20;
+
+  private static final int BATCH_BYTES = 8 << 20;
 
   /** Databases that can be chosen. */
   enum Engine {
@@ -73,6 +78,15 @@ public final class SqlInitCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}).")
   private int faults;
 
+  @Option(
+      names = "--transaction-size",
+      paramLabel = "SIZE",
+      defaultValue = "4MiB",
+      description =
+          "Limit on the statements and values of one transaction, 1MiB to 32MiB (default:"
+              + " ${DEFAULT-VALUE}). It cannot be changed later.")
+  private String transactionSize;
+
   @Mixin private InitOptions options;
 
   @Option(names = "--json", description = "Print one JSON object that says what was made.")
@@ -102,8 +116,9 @@ public final class SqlInitCommand implements Callable<Integer> {
               + count
               + " replicas, with --engine postgres");
     }
+    Limits limits = limits();
     ClusterDirectory made =
-        options.create("sql", count, (builder, keys) -> builder.faults(faults).limits(limits()));
+        options.create("sql", count, (builder, keys) -> builder.faults(faults).limits(limits));
     SqlClusterFile sql = file(made.cluster());
     for (int id = 0; id < databases.size(); id++) {
       new DatabaseFile(databases.get(id)).write(made.replica(id));
@@ -117,12 +132,19 @@ public final class SqlInitCommand implements Callable<Integer> {
     return new ParameterException(spec.commandLine(), sentence);
   }
 
-  private static Limits limits() {
+  private Limits limits() {
+    long bytes = Units.SIZE.parse(transactionSize).orElse(0L);
+    if (bytes < TRANSACTION_BYTES_MIN || bytes > TRANSACTION_BYTES_MAX) {
+      throw bad(
+          "--transaction-size is '"
+              + transactionSize
+              + "' but must be 1MiB to 32MiB, such as 16MiB");
+    }
     Limits defaults = Limits.defaults(View.RequestAuthentication.VOUCHED);
     return new Limits(
         defaults.batchRequests(),
-        2 * REQUEST_BYTES,
-        REQUEST_BYTES,
+        (int) Math.max(BATCH_BYTES, bytes),
+        (int) bytes,
         defaults.sessionWindow(),
         defaults.clientInFlight(),
         defaults.sessionsPerClient(),
