@@ -2,13 +2,16 @@ package dev.lockstep.cli.sql;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.lockstep.cli.sql.script.ScriptOutput;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
+import java.sql.Blob;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +19,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Prints results as tables for people, or as JSON, an object on a line for each statement. */
-final class ResultPrinter {
+final class ResultPrinter implements ScriptOutput {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final PrintWriter out;
@@ -25,6 +28,11 @@ final class ResultPrinter {
   ResultPrinter(PrintWriter out, boolean json) {
     this.out = out;
     this.json = json;
+  }
+
+  @Override
+  public void rows(ResultSet rows) throws SQLException {
+    rows(rows, row -> true);
   }
 
   /**
@@ -54,7 +62,11 @@ final class ResultPrinter {
       for (int i = 0; i < row.length; i++) {
         Object value = rows.getObject(numbers.get(i));
         boolean plain = value == null || value instanceof Number || value instanceof Boolean;
-        row[i] = plain ? value : rows.getString(numbers.get(i));
+        if (value instanceof byte[] || value instanceof Blob) {
+          row[i] = HexFormat.of().formatHex(rows.getBytes(numbers.get(i)));
+        } else {
+          row[i] = plain ? value : rows.getString(numbers.get(i));
+        }
       }
       if (wanted.test(row)) {
         values.add(row);
@@ -68,7 +80,8 @@ final class ResultPrinter {
   }
 
   /** Prints how many rows a statement changed. */
-  void count(long count, double seconds) {
+  @Override
+  public void count(long count, double seconds) {
     if (json) {
       print(map("count", count));
     } else {
@@ -79,7 +92,8 @@ final class ResultPrinter {
   }
 
   /** Prints a sentence about what was done. */
-  void done(String what) {
+  @Override
+  public void done(String what) {
     if (json) {
       print(map("done", what));
     } else {

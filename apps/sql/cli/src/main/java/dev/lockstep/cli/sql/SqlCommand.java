@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
       SqlInitCommand.class,
       SqlUpCommand.class,
       SqlShellCommand.class,
+      SqlImportCommand.class,
       StatusCommand.class,
       SqlVerifyCommand.class,
       DownCommand.class,

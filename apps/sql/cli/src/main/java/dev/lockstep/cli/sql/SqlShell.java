@@ -1,15 +1,16 @@
 package dev.lockstep.cli.sql;
 
-import java.io.BufferedReader;
+import dev.lockstep.cli.sql.script.ScriptInput;
+import dev.lockstep.cli.sql.script.ScriptReport;
+import dev.lockstep.cli.sql.script.ScriptRunner;
+import dev.lockstep.cli.sql.script.ScriptSurvey;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.Reader;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -17,6 +18,7 @@ import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
+import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
@@ -41,74 +43,45 @@ final class SqlShell {
   private final Connection connection;
   private final ResultPrinter printer;
   private final PrintWriter out;
-  private final PrintWriter err;
+  private final ScriptReport report;
+  private long line;
 
-  SqlShell(Connection connection, boolean json, PrintWriter out, PrintWriter err) {
+  SqlShell(Connection connection, boolean json, PrintWriter out, ScriptReport report) {
     this.connection = connection;
     this.printer = new ResultPrinter(out, json);
     this.out = out;
-    this.err = err;
+    this.report = report;
   }
 
-  /**
-   * Executes all statements of a text and stops at the first that fails.
-   *
-   * @return whether none did
-   */
-  boolean runAll(Reader text) throws IOException {
-    BufferedReader lines = new BufferedReader(text);
-    SqlScript script = new SqlScript();
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      if (!script.isWithinStatement()) {
-        String word = word(line);
-        if (isEnd(word)) {
-          return true;
-        }
-        if (isWord(word)) {
-          if (!runWord(word)) {
-            return false;
-          }
-          continue;
-        }
-      }
-      for (String statement : script.add(line)) {
-        if (!run(statement)) {
-          return false;
-        }
-      }
+  /** Executes the statements of a script, until the report says to stop. */
+  void runAll(ScriptInput input) throws IOException, SQLException {
+    ScriptRunner runner = new ScriptRunner(connection, input, ScriptSurvey.none(), printer, report);
+    String text = input.next();
+    while (text != null && take(text, runner) && !report.isStopped()) {
+      text = input.next();
     }
-    for (String statement : script.end()) {
-      if (!run(statement)) {
-        return false;
-      }
-    }
-    return true;
+    runner.end();
   }
 
   /** Executes what somebody types, until he ends it; errors are shown and forgotten. */
-  void interact(Path history) throws IOException {
+  void interact(Path history) throws IOException, SQLException {
+    ScriptRunner runner = new ScriptRunner(connection, null, ScriptSurvey.none(), printer, report);
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       LineReader reader =
           LineReaderBuilder.builder()
               .terminal(terminal)
               .variable(LineReader.HISTORY_FILE, history)
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
+              .parser(new DefaultParser().escapeChars(null))
               .build();
       terminal.writer().println("Type 'help' for what there is, 'exit' to leave.");
-      SqlScript script = new SqlScript();
       while (true) {
         try {
-          String line = reader.readLine(prompt(script));
-          String word = word(line);
-          if (!script.isWithinStatement() && isEnd(word)) {
+          if (!take(reader.readLine(prompt(runner)), runner)) {
             return;
-          } else if (!script.isWithinStatement() && isWord(word)) {
-            runWord(word);
-          } else {
-            script.add(line).forEach(this::run);
           }
         } catch (UserInterruptException e) {
-          script.clear(); // Ctrl-C gives up the statement only.
+          runner.clear(); // Ctrl-C gives up the statement only.
         } catch (EndOfFileException e) {
           return;
         }
@@ -116,8 +89,22 @@ final class SqlShell {
     }
   }
 
-  private String prompt(SqlScript script) {
-    if (script.isWithinStatement()) {
+  /** Executes a line; returns false if it ends the shell. */
+  private boolean take(String text, ScriptRunner runner) throws IOException, SQLException {
+    line++;
+    String word = runner.isWithinStatement() ? "" : word(text);
+    if (isEnd(word)) {
+      return false;
+    } else if (isWord(word)) {
+      runWord(word);
+    } else {
+      runner.add(text, line);
+    }
+    return true;
+  }
+
+  private String prompt(ScriptRunner runner) {
+    if (runner.isWithinStatement()) {
       return "...> ";
     }
     try {
@@ -128,7 +115,7 @@ final class SqlShell {
   }
 
   private static String word(String line) {
-    return line.strip().replaceAll(";$", "").strip();
+    return line.replaceFirst("^\\x{FEFF}", "").strip().replaceAll(";$", "").strip();
   }
 
   private static boolean isEnd(String word) {
@@ -140,7 +127,7 @@ final class SqlShell {
     return List.of("help", "tables", "columns").contains(first);
   }
 
-  private boolean runWord(String word) {
+  private void runWord(String word) {
     String[] parts = word.split("\\s+");
     try {
       DatabaseMetaData meta = connection.getMetaData();
@@ -157,7 +144,8 @@ final class SqlShell {
         }
         case "columns" -> {
           if (parts.length != 2) {
-            return failed("Say of which table: columns TABLE");
+            report.error(line, line, "Say of which table: columns TABLE");
+            return;
           }
           String name =
               meta.storesUpperCaseIdentifiers() ? parts[1].toUpperCase(Locale.ROOT) : parts[1];
@@ -171,81 +159,8 @@ final class SqlShell {
           out.flush();
         }
       }
-      return true;
     } catch (SQLException e) {
-      return failed(e);
+      report.error(line, line, e);
     }
-  }
-
-  /** Executes one statement and prints what it came to. */
-  private boolean run(String sql) {
-    try {
-      switch (sql.strip().toLowerCase(Locale.ROOT).replaceAll("\\s+", " ")) {
-        case "begin", "begin transaction", "start transaction" -> {
-          connection.setAutoCommit(false);
-          printer.done("A transaction has begun.");
-        }
-        case "commit" -> {
-          end(true);
-          printer.done("Committed.");
-        }
-        case "rollback" -> {
-          end(false);
-          printer.done("Rolled back.");
-        }
-        default -> execute(sql);
-      }
-      return true;
-    } catch (SQLException e) {
-      return failed(e);
-    }
-  }
-
-  private void end(boolean commit) throws SQLException {
-    if (connection.getAutoCommit()) {
-      throw new SQLException("No transaction has begun.", "25000");
-    }
-    try {
-      if (commit) {
-        connection.commit();
-      } else {
-        connection.rollback();
-      }
-    } finally {
-      connection.setAutoCommit(true);
-    }
-  }
-
-  private void execute(String sql) throws SQLException {
-    long begin = System.nanoTime();
-    try (Statement statement = connection.createStatement()) {
-      if (statement.execute(sql)) {
-        printer.rows(statement.getResultSet());
-      } else {
-        printer.count(statement.getLargeUpdateCount(), (System.nanoTime() - begin) / 1e9);
-      }
-    }
-  }
-
-  private boolean failed(SQLException e) {
-    boolean within = false;
-    try {
-      within = !connection.getAutoCommit();
-    } catch (SQLException closed) {
-      e.addSuppressed(closed);
-    }
-    return failed(
-        e.getMessage().strip().replaceAll("\\s*\\R\\s*", " ")
-            + " [SQLSTATE "
-            + e.getSQLState()
-            + "]"
-            + (within ? " The transaction needs a rollback." : ""));
-  }
-
-  private boolean failed(String message) {
-    out.flush();
-    err.println("lockstep: " + message);
-    err.flush();
-    return false;
   }
 }

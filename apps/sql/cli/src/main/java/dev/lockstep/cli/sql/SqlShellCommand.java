@@ -1,8 +1,11 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.CommandFailure;
-import java.io.InputStreamReader;
-import java.io.StringReader;
+import dev.lockstep.cli.sql.script.ScriptException;
+import dev.lockstep.cli.sql.script.ScriptInput;
+import dev.lockstep.cli.sql.script.ScriptReport;
+import java.io.ByteArrayInputStream;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -43,6 +46,8 @@ public final class SqlShellCommand implements Callable<Integer> {
   @Option(names = "--read-only", description = "Refuse all changes.")
   private boolean readOnly;
 
+  @Mixin private ScriptOptions options;
+
   /** Made by picocli. */
   SqlShellCommand() {}
 
@@ -52,16 +57,25 @@ public final class SqlShellCommand implements Callable<Integer> {
       if (readOnly) {
         connection.setReadOnly(true);
       }
-      SqlShell shell =
-          new SqlShell(connection, json, spec.commandLine().getOut(), spec.commandLine().getErr());
-      if (sqlOrNull != null) {
-        return shell.runAll(new StringReader(sqlOrNull)) ? 0 : FAILED;
-      }
-      if (System.console() != null) {
-        shell.interact(Path.of(System.getProperty("user.home"), HISTORY));
+      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter err = spec.commandLine().getErr();
+      if (sqlOrNull == null && System.console() != null) {
+        new SqlShell(connection, json, out, new ScriptReport(err, false, true))
+            .interact(Path.of(System.getProperty("user.home"), HISTORY));
         return 0;
       }
-      return shell.runAll(new InputStreamReader(System.in, StandardCharsets.UTF_8)) ? 0 : FAILED;
+      boolean namesLines = sqlOrNull == null || sqlOrNull.strip().contains("\n");
+      ScriptReport report = new ScriptReport(err, namesLines, options.continuesOnError());
+      new SqlShell(connection, json, out, report)
+          .runAll(
+              sqlOrNull == null
+                  ? options.input(System.in)
+                  : new ScriptInput(
+                      new ByteArrayInputStream(sqlOrNull.getBytes(StandardCharsets.UTF_8)),
+                      StandardCharsets.UTF_8));
+      return report.errors() == 0 ? 0 : FAILED;
+    } catch (ScriptException e) {
+      throw new CommandFailure(e.getMessage());
     } catch (SQLException e) {
       throw new CommandFailure(e.getMessage());
     }

@@ -1,0 +1,160 @@
+package dev.lockstep.cli.sql.script;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lines of a script, which may be compressed with gzip. The first line decides what ends a
+ * line. After a plain line feed there, carriage returns are data, as in the strings of a dump.
+ */
+@NullMarked
+public final class ScriptInput {
+  private final Reader reader;
+
+  /** Whether {@link #reader} returns one character for each byte, to be decoded line by line. */
+  private final boolean undecoded;
+
+  /** Whether a byte order mark or the user named the encoding, which the script cannot change. */
+  private final boolean fixed;
+
+  private final char[] buffer = new char[1 << 16];
+  private int position;
+  private int limit;
+  private Charset charset;
+  private boolean returnEndsLine = true;
+  private boolean afterReturn;
+  private long line;
+
+  /**
+   * Starts to read.
+   *
+   * @param given the encoding; null for UTF-8, or what the script itself declares
+   */
+  public ScriptInput(InputStream source, @Nullable Charset given) throws IOException {
+    InputStream bytes = new BufferedInputStream(source);
+    if (magic(bytes).startsWith("1f8b")) {
+      bytes = new BufferedInputStream(new GZIPInputStream(bytes, buffer.length));
+    }
+    String magic = magic(bytes);
+    Charset marked = markedCharset(magic);
+    fixed = marked != null || given != null;
+    charset = marked != null ? marked : given != null ? given : UTF_8;
+    undecoded = !charset.name().contains("UTF-16") && !charset.name().contains("UTF-32");
+    reader = new InputStreamReader(bytes, (undecoded ? ISO_8859_1 : charset).newDecoder());
+  }
+
+  private static String magic(InputStream bytes) throws IOException {
+    bytes.mark(5);
+    String magic = HexFormat.of().formatHex(bytes.readNBytes(5));
+    bytes.reset();
+    return magic;
+  }
+
+  private static @Nullable Charset markedCharset(String magic) throws IOException {
+    if (magic.equals("5047444d50") || magic.equals("746f632e64")) {
+      throw new IOException(
+          "This is an archive of pg_dump, not SQL; convert it with 'pg_restore -f dump.sql FILE'");
+    } else if (magic.startsWith("504b0304")) {
+      throw new IOException("This is a ZIP archive; unpack it first");
+    } else if (magic.startsWith("fffe0000") || magic.startsWith("0000feff")) {
+      return Charset.forName("UTF-32");
+    } else if (magic.startsWith("fffe") || magic.startsWith("feff")) {
+      return UTF_16;
+    } else if (magic.matches("(?!00)..00..00.*")) {
+      return UTF_16LE;
+    } else if (magic.matches("00(?!00)..00.*")) {
+      return UTF_16BE;
+    }
+    return magic.startsWith("efbbbf") ? UTF_8 : null;
+  }
+
+  /** Follows {@code SET client_encoding}, which names the encoding as PostgreSQL does. */
+  void declareEncoding(String name) throws ScriptException {
+    String upper = name.toUpperCase(Locale.ROOT);
+    if (fixed || upper.equals("SQL_ASCII") || upper.equals("UNICODE")) {
+      return;
+    }
+    String java =
+        switch (upper) {
+          case "SJIS" -> "windows-31j";
+          case "LATIN7" -> "ISO-8859-13";
+          case "KOI8R", "KOI8U" -> "KOI8-" + upper.charAt(4);
+          case "WIN866" -> "IBM866";
+          default -> upper.replaceFirst("^WIN", "windows-").replace("ISO_8859_", "ISO-8859-");
+        };
+    try {
+      charset = Charset.forName(java);
+    } catch (IllegalArgumentException e) {
+      throw new ScriptException(
+          line, "the encoding " + name + " is not known; convert the script to UTF-8");
+    }
+  }
+
+  /** The number of the line that {@link #next} returned last, from 1. */
+  public long line() {
+    return line;
+  }
+
+  /** The next line without its ending, or null at the end. */
+  public @Nullable String next() throws IOException {
+    try {
+      StringBuilder text = new StringBuilder();
+      while (position < limit || fill()) {
+        char c = buffer[position++];
+        boolean secondHalf = afterReturn && c == '\n';
+        afterReturn = c == '\r' && returnEndsLine;
+        if (secondHalf) {
+          continue;
+        } else if (c == '\n' || afterReturn) {
+          returnEndsLine &= line > 0 || afterReturn;
+          return finished(text);
+        } else if (text.append(c).length() > StatementSplitter.CHARACTERS_MAX) {
+          throw new ScriptException(line + 1, "the line is longer than 64 MiB");
+        }
+      }
+      return text.isEmpty() ? null : finished(text);
+    } catch (CharacterCodingException e) {
+      throw new ScriptException(
+          line + 1,
+          "the text is not "
+              + charset
+              + "; save the file as UTF-8, or name its encoding, such as --encoding windows-1252");
+    } catch (EOFException | ZipException e) {
+      throw new ScriptException(line + 1, "the compressed file is damaged or incomplete");
+    }
+  }
+
+  private boolean fill() throws IOException {
+    position = 0;
+    limit = Math.max(0, reader.read(buffer));
+    return limit > 0;
+  }
+
+  private String finished(StringBuilder characters) throws CharacterCodingException {
+    String text = characters.toString();
+    if (undecoded) {
+      text = charset.newDecoder().decode(ByteBuffer.wrap(text.getBytes(ISO_8859_1))).toString();
+    }
+    line++;
+    return text;
+  }
+}

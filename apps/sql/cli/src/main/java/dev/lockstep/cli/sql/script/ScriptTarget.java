@@ -1,0 +1,16 @@
+package dev.lockstep.cli.sql.script;
+
+import dev.lockstep.sql.client.SqlSession;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.NullMarked;
+
+/** The kind of database that a script runs on. */
+@NullMarked
+record ScriptTarget(boolean replicated, boolean postgres) {
+  static ScriptTarget of(Connection connection) throws SQLException {
+    return new ScriptTarget(
+        connection.isWrapperFor(SqlSession.class),
+        "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName()));
+  }
+}

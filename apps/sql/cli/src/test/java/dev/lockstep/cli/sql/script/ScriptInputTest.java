@@ -1,0 +1,82 @@
+package dev.lockstep.cli.sql.script;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.Charset;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+
+class ScriptInputTest {
+  private static final String SCRIPT = "select 'ä\nb';\n\nselect 2;\n";
+  private static final List<String> STATEMENTS = List.of("1 select 'ä\nb'", "4 select 2");
+
+  private static List<String> read(byte[] bytes, Charset given) throws IOException, SQLException {
+    List<String> statements = new ArrayList<>();
+    ScriptInput input = new ScriptInput(new ByteArrayInputStream(bytes), given);
+    ScriptParser parser =
+        new ScriptParser(
+            new StatementSplitter(false), input, s -> statements.add(s.line() + " " + s.sql()));
+    for (String text = input.next(); text != null; text = input.next()) {
+      parser.add(text, input.line());
+    }
+    parser.end();
+    return statements;
+  }
+
+  @Test
+  void encodingsAndLineEndingsMakeNoDifference() throws Exception {
+    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      for (String mark : List.of("", Character.toString(0xfeff))) {
+        for (String ending : List.of("\n", "\r\n", "\r")) {
+          assertThat(read((mark + SCRIPT.replace("\n", ending)).getBytes(charset), null))
+              .isEqualTo(STATEMENTS);
+        }
+      }
+    }
+  }
+
+  @Test
+  void carriageReturnsInTheStringsOfAUnixFileAreData() throws Exception {
+    assertThat(read("--\nselect 'a\r\nb\r';".getBytes(UTF_8), null))
+        .containsExactly("2 select 'a\r\nb\r'");
+  }
+
+  @Test
+  void otherEncodingsMustBeNamed() throws Exception {
+    assertThatThrownBy(() -> read(("\n" + SCRIPT).getBytes(ISO_8859_1), null))
+        .hasMessageStartingWith("line 2: the text is not UTF-8");
+    assertThat(read(SCRIPT.getBytes(ISO_8859_1), ISO_8859_1)).isEqualTo(STATEMENTS);
+    assertThat(read("SET client_encoding = 'WIN1252';\nselect '€'".getBytes("windows-1252"), null))
+        .containsExactly("2 select '€'");
+  }
+
+  @Test
+  void gzipIsUnpacked() throws Exception {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(bytes)) {
+      out.write(SCRIPT.getBytes(UTF_8));
+    }
+    assertThat(read(bytes.toByteArray(), null)).isEqualTo(STATEMENTS);
+    assertThatThrownBy(() -> read(Arrays.copyOf(bytes.toByteArray(), bytes.size() - 9), null))
+        .hasMessageContaining("damaged or incomplete");
+  }
+
+  @Test
+  void archivesAndCutOffDumpsAreNamed() {
+    assertThatThrownBy(() -> read("PGDMP\1".getBytes(UTF_8), null))
+        .hasMessageContaining("pg_restore");
+    assertThatThrownBy(() -> read("\nCOPY t (a) FROM stdin;\n1\n".getBytes(UTF_8), null))
+        .hasMessageStartingWith("line 2: the rows of this COPY have no closing line");
+  }
+}
