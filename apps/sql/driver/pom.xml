@@ -107,6 +107,13 @@
                 </filter>
                 <!-- Licenses that are in the jar once already. -->
                 <filter>
+                  <artifact>dev.lockstep:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>org.bouncycastle:bcpkix-jdk18on</artifact>
                   <excludes>
                     <exclude>META-INF/LICENSE.md</exclude>
@@ -130,13 +137,16 @@
                   <manifestEntries>
                     <Implementation-Title>Lockstep JDBC Driver</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
-                    <Automatic-Module-Name>dev.lockstep.sql.jdbc</Automatic-Module-Name>
                   </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
                   <file>${project.basedir}/../../../LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE-lockstep</resource>
+                  <file>${project.basedir}/../../../NOTICE</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/NOTICE</resource>
