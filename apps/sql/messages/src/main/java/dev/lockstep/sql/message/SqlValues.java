@@ -26,7 +26,7 @@ import java.util.UUID;
  *   <tr><td>TIME</td><td>{@link LocalTime}</td></tr>
  *   <tr><td>TIME WITH TIME ZONE</td><td>{@link OffsetTime}</td></tr>
  *   <tr><td>TIMESTAMP</td><td>{@link LocalDateTime}</td></tr>
- *   <tr><td>TIMESTAMP WITH TIME ZONE</td><td>{@link OffsetDateTime}; of results in UTC</td></tr>
+ *   <tr><td>TIMESTAMP WITH TIME ZONE</td><td>{@link OffsetDateTime}</td></tr>
  *   <tr><td>UUID</td><td>{@link UUID}</td></tr>
  *   <tr><td>ARRAY</td><td>{@code Object[]} of such values, not to be changed</td></tr>
  * </table>

@@ -191,6 +191,23 @@ class DriverValuesTest {
   }
 
   @Test
+  void replicasWorkInUtcWhateverTheZoneOfTheirJvm() throws Exception {
+    String sql = "select cast(timestamp with time zone '2024-06-01 12:00:00+00' as timestamp)";
+    assertThat(run(lockstep, sql, statement -> {}, row -> row.getString(1)))
+        .containsExactly("2024-06-01 12:00:00");
+  }
+
+  @Test
+  void h2KeepsTheOffset() throws Exception {
+    OffsetDateTime point = OffsetDateTime.parse("2024-06-01T12:00+05:00");
+    stored(
+        "zoned",
+        statement -> statement.setObject(1, point),
+        row -> row.getObject(1, OffsetDateTime.class),
+        row -> row.getString(1));
+  }
+
+  @Test
   void aChangedColumnTypeIsNoticed() throws Exception {
     both("create table changing (at_ timestamp)");
     same("insert into changing values (?)", statement -> statement.setTimestamp(1, NOON));

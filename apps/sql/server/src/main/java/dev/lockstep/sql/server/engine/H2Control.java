@@ -79,6 +79,7 @@ final class H2Control implements EngineControl {
 
   @Override
   public void install() throws SQLException {
+    engine.followVersion2(true);
     install(engine);
   }
 

@@ -324,7 +324,7 @@ public final class H2Engine extends JdbcEngine {
   @Override
   public void clear() throws SQLException {
     control.forget();
-    dropIdle();
+    followVersion2(false);
     try (Connection connection = administrate();
         Statement statement = connection.createStatement()) {
       statement.execute("DROP ALL OBJECTS");

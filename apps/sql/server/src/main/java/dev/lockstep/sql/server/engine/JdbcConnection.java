@@ -116,7 +116,7 @@ final class JdbcConnection {
             columns = JdbcRows.columns(results.getMetaData());
             prepared.put(new Key(sql, keys), new Prepared(statement, columns));
           }
-          return SqlResult.ofRows(JdbcRows.read(results, columns));
+          return SqlResult.ofRows(read(results, columns));
         }
       }
       long count = Math.max(0, statement.getLargeUpdateCount());
@@ -124,7 +124,7 @@ final class JdbcConnection {
       if (keys.wanted()) {
         try (ResultSet results = statement.getGeneratedKeys()) {
           List<SqlColumn> columns = JdbcRows.columns(results.getMetaData());
-          generated = columns.isEmpty() ? null : JdbcRows.read(results, columns);
+          generated = columns.isEmpty() ? null : read(results, columns);
         }
       }
       return new SqlResult(null, count, generated);
@@ -166,6 +166,10 @@ final class JdbcConnection {
     return result;
   }
 
+  private SqlRows read(ResultSet results, List<SqlColumn> columns) throws SQLException {
+    return JdbcRows.read(results, columns, engine.followsVersion2());
+  }
+
   /** Takes a column of the current row. */
   interface Reader {
     Object read(ResultSet row, int column) throws SQLException;
@@ -186,6 +190,19 @@ final class JdbcConnection {
           consumer.accept(row);
         }
       }
+    } finally {
+      running = null;
+    }
+  }
+
+  /** Starts a query whose rows are read over several steps. Closing them closes the statement. */
+  ResultSet openCursor(String sql) throws SQLException {
+    Statement statement = jdbc.createStatement();
+    try {
+      running = statement;
+      statement.closeOnCompletion();
+      statement.setFetchSize(100);
+      return statement.executeQuery(sql);
     } finally {
       running = null;
     }
@@ -218,7 +235,7 @@ final class JdbcConnection {
           && each.getParameterCount() == arguments.size()) {
         try (ResultSet results =
             (ResultSet) each.invoke(jdbc.getMetaData(), arguments(each, arguments))) {
-          return JdbcRows.read(results, JdbcRows.columns(results.getMetaData()));
+          return read(results, JdbcRows.columns(results.getMetaData()));
         } catch (InvocationTargetException e) {
           throw e.getCause() instanceof SQLException cause
               ? cause

@@ -33,6 +33,19 @@ abstract class JdbcEngine implements Engine {
 
   private boolean closed;
 
+  private volatile boolean version2;
+
+  /** Whether values are treated as version 2 of the SQL rules says. */
+  final boolean followsVersion2() {
+    return version2;
+  }
+
+  /** No transaction is open. Connections that were set up for the other version are dropped. */
+  final void followVersion2(boolean follows) {
+    version2 = follows;
+    dropIdle();
+  }
+
   /** Makes a connection that does not commit by itself. */
   abstract Connection connect() throws SQLException;
 

@@ -63,11 +63,18 @@ final class JdbcRows {
     return text == null ? "" : text;
   }
 
-  static SqlRows read(ResultSet results, List<SqlColumn> columns) throws SQLException {
+  /**
+   * Reads all rows.
+   *
+   * @param offsets whether H2's timestamps keep their offset. Logged results of version 1 of the
+   *     SQL rules were hashed in UTC
+   */
+  static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean offsets)
+      throws SQLException {
     List<Object[]> rows = new ArrayList<>();
     long bytes = 0;
     while (results.next()) {
-      Object[] row = row(results, columns);
+      Object[] row = row(results, columns, offsets);
       bytes += ResultHash.encoded(row).length;
       if (bytes > RESULT_BYTES_MAX) {
         throw new SQLException(
@@ -81,15 +88,17 @@ final class JdbcRows {
     return new SqlRows(columns, rows);
   }
 
-  private static Object[] row(ResultSet results, List<SqlColumn> columns) throws SQLException {
+  private static Object[] row(ResultSet results, List<SqlColumn> columns, boolean offsets)
+      throws SQLException {
     Object[] row = new Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
-      row[i] = value(results, i + 1, columns.get(i).jdbcType(), columns.get(i).typeName());
+      row[i] = value(results, i + 1, columns.get(i).jdbcType(), columns.get(i).typeName(), offsets);
     }
     return row;
   }
 
-  private static Object value(ResultSet results, int index, int type, String typeName)
+  private static Object value(
+      ResultSet results, int index, int type, String typeName, boolean offsets)
       throws SQLException {
     Object value =
         switch (type) {
@@ -111,8 +120,9 @@ final class JdbcRows {
           case Types.TIME -> time(results, index, typeName);
           case Types.TIME_WITH_TIMEZONE -> results.getObject(index, OffsetTime.class);
           case Types.TIMESTAMP -> timestamp(results, index, typeName);
-          case Types.TIMESTAMP_WITH_TIMEZONE -> utc(results, index);
-          case Types.ARRAY -> array(results.getArray(index));
+          case Types.TIMESTAMP_WITH_TIMEZONE ->
+              offsets ? results.getObject(index, OffsetDateTime.class) : utc(results, index);
+          case Types.ARRAY -> array(results.getArray(index), offsets);
           default ->
               typeName.equalsIgnoreCase("uuid")
                   ? results.getObject(index, UUID.class)
@@ -157,7 +167,7 @@ final class JdbcRows {
   }
 
   /** Not by {@link Array#getArray}, with which H2 would make Java objects of a client's bytes. */
-  private static Object array(Array array) throws SQLException {
+  private static Object array(Array array, boolean offsets) throws SQLException {
     if (array == null) {
       return null;
     }
@@ -165,7 +175,7 @@ final class JdbcRows {
     try (ResultSet each = array.getResultSet()) {
       while (each.next()) {
         ResultSetMetaData of = each.getMetaData();
-        elements.add(value(each, 2, of.getColumnType(2), of.getColumnTypeName(2)));
+        elements.add(value(each, 2, of.getColumnType(2), of.getColumnTypeName(2), offsets));
       }
     }
     return elements.toArray();

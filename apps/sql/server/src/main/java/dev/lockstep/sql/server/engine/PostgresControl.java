@@ -132,6 +132,7 @@ final class PostgresControl implements EngineControl {
 
   @Override
   public void install() throws SQLException {
+    engine.followVersion2(true);
     transaction(
         connection -> {
           connection.run(INSTALL);

@@ -84,6 +84,13 @@ public final class PostgresEngine extends JdbcEngine {
     // differently then.
     QueryExecutor wire = connection.unwrap(BaseConnection.class).getQueryExecutor();
     List.copyOf(wire.getBinaryReceiveOids()).forEach(wire::removeBinaryReceiveOid);
+    if (followsVersion2()) {
+      // The driver sends this JVM's zone, which overrides the option. Logs of version 1 of the SQL
+      // rules were executed in that zone, and must be replayed in it.
+      try (Statement statement = connection.createStatement()) {
+        statement.execute("SET TIME ZONE 'UTC'");
+      }
+    }
     connection.setAutoCommit(false);
     connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
     return connection;
@@ -170,7 +177,7 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public void clear() throws SQLException {
-    dropIdle();
+    followVersion2(false);
     control.close();
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
