@@ -127,6 +127,25 @@ class SqlImportTest {
   }
 
   @Test
+  void anExportHasRowsKeysAndSequencePositions() throws Exception {
+    load(
+        """
+        create table part (id int generated always as identity primary key, whole int references part);
+        insert into part (whole) values (null), (null);
+        update part set whole = 2 where id = 1; -- refers to a later row
+        """);
+    String file = directory.resolve("export.sql").toString();
+    assertThat(Commands.run("sql", "export", URL, file).out()).startsWith("Exported ");
+    assertThat(Commands.run("sql", "export", URL, file).err()).contains("--force");
+    String plain = "jdbc:h2:mem:;INIT=runscript from '" + file + "'";
+    String script =
+        "insert into part (whole) values (1); table part order by id; delete from part where id = 2";
+    Commands.Output output = Commands.run("sql", "shell", plain, "--json", "-e", script);
+    assertThat(output.out()).as(output.err()).contains("[[1,2],[2,null],[3,1]]");
+    assertThat(output.err()).contains("23503");
+  }
+
+  @Test
   void theShellTakesWhatPeopleSave() {
     String script = Character.toString(0xfeff) + "select $$a;b$$;\r\n-- the end\r\n";
     assertThat(rows(script)).isEqualTo("[[\"a;b\"]]");

@@ -4,11 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.csv.CSVFormat;
@@ -22,7 +18,7 @@ final class ExportFile implements AutoCloseable {
   private final ExportOptions options;
   private final RecordType<?> type;
   private final CSVFormat delimited;
-  private final Path temporary;
+  private final PendingFile pending;
   private final Writer out;
   private final @Nullable PrintWriter terminal;
   private @Nullable ProgressBar progress;
@@ -33,16 +29,9 @@ final class ExportFile implements AutoCloseable {
   ExportFile(ExportOptions options, RecordType<?> type, @Nullable PrintWriter terminal)
       throws IOException {
     Path file = options.file();
-    Path folder = file.toAbsolutePath().getParent();
     if (options.format() == RecordFormat.LINES) {
       throw new IOException(
           file + ": the name must end in .jsonl, .csv or .tsv, or --format must be one of these");
-    } else if (folder == null || !Files.isDirectory(folder)) {
-      throw new IOException("There is no folder " + folder);
-    } else if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
-      throw new IOException(file + " is not a regular file");
-    } else if (Files.exists(file) && !options.force()) {
-      throw new IOException(file + " exists already; --force replaces it");
     }
     this.options = options;
     this.type = type;
@@ -52,9 +41,8 @@ final class ExportFile implements AutoCloseable {
             .builder()
             .setDelimiter(options.format() == RecordFormat.TSV ? '\t' : ',')
             .get();
-    temporary = Files.createTempFile(folder, ".export-", ".tmp");
-    temporary.toFile().deleteOnExit();
-    out = Files.newBufferedWriter(temporary);
+    pending = new PendingFile(file, options.force());
+    out = pending.writer();
     if (options.format() != RecordFormat.JSONL) {
       delimited.printRecord(out, type.header().toArray());
     }
@@ -108,15 +96,7 @@ final class ExportFile implements AutoCloseable {
 
   /** Gives the file its name, and returns the number of records. */
   long commit() throws IOException {
-    out.close();
-    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-      written.force(true);
-    }
-    if (options.force()) {
-      Files.move(temporary, options.file(), StandardCopyOption.ATOMIC_MOVE);
-    } else {
-      Files.move(temporary, options.file());
-    }
+    pending.commit();
     return records;
   }
 
@@ -125,8 +105,6 @@ final class ExportFile implements AutoCloseable {
     if (progress != null) {
       progress.end(steps, records);
     }
-    try (out) {
-      Files.deleteIfExists(temporary);
-    }
+    pending.close();
   }
 }

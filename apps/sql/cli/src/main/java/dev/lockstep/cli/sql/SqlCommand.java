@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
       SqlUpCommand.class,
       SqlShellCommand.class,
       SqlImportCommand.class,
+      SqlExportCommand.class,
       StatusCommand.class,
       SqlVerifyCommand.class,
       DownCommand.class,

@@ -27,6 +27,7 @@ final class Database implements Analyzer.Source {
   // Null under version 1 of the SQL rules.
   private volatile Sequences sequences;
   private volatile Analyzer analyzer;
+  private volatile ReplicatedState state;
 
   /** Held while a statement uses the engine's sequences. */
   private final ReentrantLock sequenceLock = new ReentrantLock(true);
@@ -61,7 +62,8 @@ final class Database implements Analyzer.Source {
   }
 
   /** Follows version 2 of the SQL rules from now on. No transaction is open. */
-  void followVersion2(Sequences positions) throws SQLException {
+  void followVersion2(Sequences positions, ReplicatedState replicated) throws SQLException {
+    state = replicated;
     engine.controlOrNull().install();
     sequences = positions;
     refresh();
@@ -78,6 +80,11 @@ final class Database implements Analyzer.Source {
 
   Sequences sequences() {
     return sequences;
+  }
+
+  /** Under version 2. A transaction may read its definitions, which change only between them. */
+  ReplicatedState state() {
+    return state;
   }
 
   ReentrantLock sequenceLock() {

@@ -158,7 +158,7 @@ final class SchemaChanges {
   }
 
   private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
-    database.followVersion2(version2.sequences);
+    database.followVersion2(version2.sequences, state);
     for (String change : database.analyzer().definitions().upgradeDefaults()) {
       control().redefine(new EngineControl.Change("", change, null, Map.of(), 0, 0));
     }

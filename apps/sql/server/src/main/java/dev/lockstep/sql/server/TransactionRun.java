@@ -72,6 +72,8 @@ final class TransactionRun {
   /** Executes statements under version 2 of the SQL rules; under version 1 this class does. */
   private final StepRunner runner;
 
+  private final Export export;
+
   /** Those that are set, oldest first. An engine may remember others, of steps that were undone. */
   private final List<String> savepoints = new ArrayList<>();
 
@@ -93,6 +95,7 @@ final class TransactionRun {
     this.circumstances = circumstances;
     readOnly = role == Role.READ_ONLY;
     runner = new StepRunner(database, transaction, circumstances, role);
+    export = new Export(database, transaction, role);
   }
 
   EngineTransaction transaction() {
@@ -260,7 +263,8 @@ final class TransactionRun {
         && (step instanceof SqlStep.Checked
             || step instanceof SqlStep.Execute
             || step instanceof SqlStep.Batch)) {
-      return runner.run(schema, step, steps, ids);
+      String request = Export.requestOf(step);
+      return request == null ? runner.run(schema, step, steps, ids) : export.answer(request);
     }
     if (step instanceof SqlStep.Execute execute) {
       return execute(execute, ids);

@@ -67,7 +67,11 @@ public final class ScriptRunner {
     this.report = report;
     target = ScriptTarget.of(connection);
     batch = new InsertBatch(connection, target, report);
-    StatementSplitter splitter = new StatementSplitter(target.replicated() && target.postgres());
+    StatementSplitter splitter =
+        new StatementSplitter(
+            target.replicated() && target.postgres()
+                ? StatementSplitter.QuestionMarks.ESCAPE
+                : StatementSplitter.QuestionMarks.KEEP);
     parser = new ScriptParser(splitter, input, new Handler());
   }
 

@@ -37,7 +37,9 @@ public final class ScriptSurvey {
   /** Reads a script to its end. */
   public static ScriptSurvey of(ScriptInput input) throws IOException, SQLException {
     ScriptSurvey survey = new ScriptSurvey();
-    ScriptParser parser = new ScriptParser(new StatementSplitter(false), input, survey::note);
+    ScriptParser parser =
+        new ScriptParser(
+            new StatementSplitter(StatementSplitter.QuestionMarks.KEEP), input, survey::note);
     boolean isDump = false;
     for (String text = input.next(); text != null; text = input.next()) {
       isDump |= input.line() <= 3 && text.strip().equals("-- PostgreSQL database dump");

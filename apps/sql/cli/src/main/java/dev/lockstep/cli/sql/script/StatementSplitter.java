@@ -21,7 +21,14 @@ final class StatementSplitter {
   /** A statement without its semicolon, and the line on which it begins. */
   record Statement(String sql, long line) {}
 
-  private final boolean escapesQuestionMarks;
+  /** What becomes of PostgreSQL's operators with a question mark, which JDBC writes with two. */
+  enum QuestionMarks {
+    KEEP,
+    ESCAPE,
+    UNESCAPE
+  }
+
+  private final QuestionMarks questionMarks;
   private final StringBuilder sql = new StringBuilder();
   private long firstLine;
 
@@ -35,13 +42,8 @@ final class StatementSplitter {
   private String lastWord = "";
   private boolean standardStrings = true;
 
-  /**
-   * Creates a splitter.
-   *
-   * @param escapesQuestionMarks whether to double them, as JDBC needs for PostgreSQL's operators
-   */
-  StatementSplitter(boolean escapesQuestionMarks) {
-    this.escapesQuestionMarks = escapesQuestionMarks;
+  StatementSplitter(QuestionMarks questionMarks) {
+    this.questionMarks = questionMarks;
   }
 
   /** Follows {@code SET standard_conforming_strings}. If off, strings become escape strings. */
@@ -123,8 +125,8 @@ final class StatementSplitter {
         open(quote.group(), false, line);
         end = quote.end();
       }
-    } else if (c == '?' && escapesQuestionMarks) {
-      sql.append("??");
+    } else if (c == '?' && questionMarks != QuestionMarks.KEEP) {
+      sql.append(questionMarks == QuestionMarks.ESCAPE ? "??" : "?");
       return text.startsWith("??", at) ? at + 2 : end;
     } else if (isWordPart(c)) {
       while (end < text.length() && (isWordPart(text.charAt(end)) || text.charAt(end) == '$')) {

@@ -26,7 +26,9 @@ class ScriptInputTest {
     ScriptInput input = new ScriptInput(new ByteArrayInputStream(bytes), given);
     ScriptParser parser =
         new ScriptParser(
-            new StatementSplitter(false), input, s -> statements.add(s.line() + " " + s.sql()));
+            new StatementSplitter(StatementSplitter.QuestionMarks.KEEP),
+            input,
+            s -> statements.add(s.line() + " " + s.sql()));
     for (String text = input.next(); text != null; text = input.next()) {
       parser.add(text, input.line());
     }

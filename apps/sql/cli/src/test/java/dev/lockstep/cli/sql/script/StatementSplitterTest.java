@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StatementSplitterTest {
-  private StatementSplitter splitter = new StatementSplitter(false);
+  private StatementSplitter splitter = new StatementSplitter(StatementSplitter.QuestionMarks.KEEP);
 
   private List<Statement> statements(String script) throws ScriptException {
     List<Statement> all = new ArrayList<>();
@@ -60,7 +60,7 @@ class StatementSplitterTest {
 
   @Test
   void questionMarksAreOperatorsOnPostgres() throws ScriptException {
-    splitter = new StatementSplitter(true);
+    splitter = new StatementSplitter(StatementSplitter.QuestionMarks.ESCAPE);
     assertThat(texts("select a ? '?', a ?? 'b', a ?| c"))
         .containsExactly("select a ?? '?', a ?? 'b', a ??| c");
   }
