@@ -205,10 +205,14 @@ class ClusterCommandsTest {
     String zero = cluster().resolve("replica-0").toString();
     assertBad("no folder of a cluster", "up", folder.toString());
     assertBad("no folder of a cluster", "status", folder.toString());
-    assertBad("no folder of a replica", "replica", dir());
+    assertBad("not a replica folder", "replica", dir());
     assertBad("there is no service or class 'nope'", "replica", zero, "--service", "nope");
     assertBad(
-        "class java.lang.Object is no service", "replica", zero, "--service", "java.lang.Object");
+        "class java.lang.Object is not a service",
+        "replica",
+        zero,
+        "--service",
+        "java.lang.Object");
     assertBad("needs a public constructor", "replica", zero, "--service", "java.lang.Integer");
     assertBad(
         "--classpath names",

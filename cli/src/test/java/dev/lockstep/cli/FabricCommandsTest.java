@@ -89,7 +89,7 @@ class FabricCommandsTest {
     badInput(init("genesis/raftsig10.block", 4, "--host-list", "a,b"), "--host-list names 2");
     badInput(init("genesis/raftsig10.block", 4, "--base-port", "99999"), "--base-port");
     badInput(run("fabric", "up", temp.resolve("nowhere").toString()), "'lockstep fabric init'");
-    badInput(run("fabric", "node", temp.toString()), "no folder of a replica");
+    badInput(run("fabric", "node", temp.toString()), "not a replica folder");
     badInput(run("fabric", "block", "verify", temp.toString()), "no folder of a chain");
     badInput(run("fabric"), "Missing command");
   }

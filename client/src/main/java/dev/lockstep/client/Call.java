@@ -136,7 +136,8 @@ final class Call extends Invocation {
       case FORGOTTEN ->
           new InvocationException(
               Outcome.EXECUTED,
-              "the operation was executed, but its result is not held: it is too large, too old, or not the same at all replicas");
+              "the operation was executed, but its result is not available: it is too"
+                  + " large, too old, or differs between replicas");
       case CONFLICT ->
           new InvocationException(
               Outcome.NOT_EXECUTED,
@@ -145,8 +146,8 @@ final class Call extends Invocation {
       case LOST ->
           new InvocationException(
               Outcome.MAY_HAVE_EXECUTED,
-              "the session is over; the operation may have been executed before, but will not be"
-                  + " from here on");
+              "the session is over; the operation may have been executed before, but"
+                  + " will not be from now on");
       case BUSY ->
           new InvocationException(
               Outcome.BUSY, "too much is in flight; the operation was not sent");

@@ -102,7 +102,7 @@ final class KnownGroup {
     try {
       remembered.update(chain); // small, and rare: it may hold up the loop
     } catch (IOException e) {
-      LOG.warn("what the group is now cannot be noted: {}", e.toString());
+      LOG.warn("the current view cannot be saved: {}", e.toString());
     }
     view = client.view();
   }

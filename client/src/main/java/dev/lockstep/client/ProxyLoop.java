@@ -197,7 +197,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     try {
       event.run();
     } catch (Throwable e) {
-      LOG.error("the client failed; all its calls end, and it takes no more", e);
+      LOG.error("the client failed; all pending and future calls fail", e);
       closing = true;
       end();
     }

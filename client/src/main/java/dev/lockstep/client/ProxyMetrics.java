@@ -47,7 +47,7 @@ final class ProxyMetrics {
       live.add(
           FunctionCounter.builder(
                   "lockstep.proxy.network.events", network, each -> each.total(event))
-              .description("What happened on the connections to the replicas, by kind")
+              .description("Events on the connections to the replicas, by kind")
               .tags(tags.and("event", lower(event)))
               .register(registry));
     }

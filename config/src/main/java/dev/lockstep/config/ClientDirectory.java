@@ -49,9 +49,9 @@ public record ClientDirectory(
     Folders.require(
         file,
         path
-            + " is no folder of a client: it has no "
+            + " is not a client folder: it has no "
             + FILE
-            + "; 'lockstep init' and 'lockstep client-cert' make some");
+            + "; 'lockstep init' and 'lockstep client-cert' create one");
     ClientFile read = ClientFile.read(file);
     ClusterConfig cluster = ClusterFile.read(read.cluster());
     ClientCredentials credentials = ClientCredentials.load(path);
@@ -64,7 +64,7 @@ public record ClientDirectory(
               + " an endorsement, but "
               + read.cluster()
               + (cluster.isOpen() ? " is open to everybody" : " wants one")
-              + "; 'lockstep client-cert' makes fitting ones");
+              + "; 'lockstep client-cert' creates a matching client");
     }
     if (!cluster.isOpen()
         && !cluster.trust().isClient(new X509Certificate[] {credentials.certificate()})) {
@@ -72,8 +72,8 @@ public record ClientDirectory(
           path
               + " holds a certificate that the client authority of "
               + read.cluster()
-              + " did not issue, or that is not in force; 'lockstep client-cert DIR NAME --renew'"
-              + " renews it");
+              + " did not issue, or that has expired or is not valid yet; 'lockstep"
+              + " client-cert DIR NAME --renew' renews it");
     }
     return new ClientDirectory(
         path,

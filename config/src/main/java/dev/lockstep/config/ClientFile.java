@@ -55,8 +55,8 @@ record ClientFile(Path cluster, ClientSettings settings) {
   String write() {
     Timing timing = settings.timing();
     return """
-        # One client of a Lockstep cluster. Its key and certificate are beside this file; whoever
-        # has the key is this client. Paths are relative to this file.
+        # One client of a Lockstep cluster. Its key and certificate are beside this file; anybody
+        # with the key can act as this client. Paths are relative to this file.
 
         %s
         %s
@@ -73,7 +73,7 @@ record ClientFile(Path cluster, ClientSettings settings) {
             line(
                 "queued-calls",
                 settings.queuedCalls(),
-                "calls of one session that may wait; one more is refused at once"),
+                "calls of one session that may wait; further calls fail with BUSY"),
             line(
                 "  retransmit",
                 Units.DURATION.format(timing.retransmitMicros()),
@@ -81,7 +81,7 @@ record ClientFile(Path cluster, ClientSettings settings) {
             line(
                 "  retransmit-cap",
                 Units.DURATION.format(timing.retransmitCapMicros()),
-                "the most that it doubles to"),
+                "the longest such wait"),
             line(
                 "  read-timeout",
                 Units.DURATION.format(timing.readTimeoutMicros()),
@@ -89,7 +89,7 @@ record ClientFile(Path cluster, ClientSettings settings) {
             line(
                 "  call-timeout",
                 Units.DURATION.format(timing.callTimeoutMicros()),
-                "until a call ends with the answer that its outcome is not known"),
+                "until a call fails with a timeout"),
             line(
                 "  open-deadline",
                 Units.DURATION.format(timing.openDeadlineMicros()),

@@ -43,7 +43,10 @@ public final class Clients {
     ClientCertificate old = ClientCertificate.load(folder);
     if (isRevoked(directory, old)) {
       throw new ConfigException(
-          "client " + name + " is revoked, and would stay so; make a new one under another name");
+          "client "
+              + name
+              + " is revoked, and renewal would not change that; create a new client under"
+              + " another name");
     }
     ClientCertificate renewed =
         directory

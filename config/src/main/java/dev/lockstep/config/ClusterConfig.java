@@ -115,7 +115,8 @@ public record ClusterConfig(
     restored = List.copyOf(restored);
     joined = joined.stream().sorted(Comparator.comparingInt(Member::id)).toList();
     Rule.require(
-        joined.isEmpty() || managers.needed() > 0, "joined is there although nobody can join");
+        joined.isEmpty() || managers.needed() > 0,
+        "joined is set, but a cluster without managers cannot gain replicas");
     ClusterRules.checkDistinct(Stream.concat(members.stream(), joined.stream()).toList());
     clientAuthorities = List.copyOf(clientAuthorities);
     ClusterRules.checkAuthorities(clientAuthorities);

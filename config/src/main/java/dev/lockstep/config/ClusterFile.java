@@ -138,7 +138,8 @@ final class ClusterFile {
 
   /** What a replica tells those who make a cluster with it. */
   static String write(Member member) {
-    return "# One replica of a cluster to be. Public: for 'lockstep init --join'.\n\nreplicas:\n"
+    return "# One replica of a future cluster. Public: for 'lockstep init"
+        + " --join'.\n\nreplicas:\n"
         + replicas(List.of(member));
   }
 
@@ -259,36 +260,34 @@ final class ClusterFile {
             line(
                 "requests",
                 key(AUTHENTICATION, limits.authentication()),
-                "passed-on requests count when signed by their clients, or vouched for by faults + 1"
-                    + " replicas"),
+                "forwarded requests count when signed by their clients, or vouched for by"
+                    + " faults + 1 replicas"),
             line(
                 "tls",
                 cluster.tls(),
-                "false: nobody is who he says, anybody can listen; for experiments"),
+                "false: no authentication and no encryption; for experiments"),
             clients(cluster),
             replicas(cluster.members()),
             line(
                 "  batch-requests",
                 limits.batchRequests(),
-                "most requests in a batch; in bundles, four times as many commands"),
+                "maximum requests in a batch; in bundles, four times as many commands"),
             line(
-                "  batch-bytes",
-                Units.SIZE.format(limits.batchBytes()),
-                "most bytes of operations in a batch"),
+                "  batch-bytes", Units.SIZE.format(limits.batchBytes()), "maximum size of a batch"),
             line(
                 "  request-bytes",
                 Units.SIZE.format(limits.requestBytes()),
-                "most bytes of one operation"),
+                "maximum size of one command"),
             line(
                 "  session-window",
                 limits.sessionWindow(),
-                "requests that a session may have outstanding"),
+                "requests that a session may have in flight"),
             cluster.legacyRules()
                 ? "  # No client-in-flight: this cluster was made by release 7ce7ce7, and keeps its rules."
                 : line(
                     "  client-in-flight",
                     limits.clientInFlight(),
-                    "commands that a client may have outstanding"),
+                    "commands that a client may have in flight"),
             line(
                 "  sessions-per-client", limits.sessionsPerClient(), "live sessions of one client"),
             line("  sessions", limits.sessions(), "live sessions in total"),
@@ -345,7 +344,7 @@ final class ClusterFile {
     }
     StringBuilder out =
         new StringBuilder(
-            "\n# By 'lockstep restore': nothing counts that was signed later before.\n");
+            "\n# By 'lockstep restore': signatures of the discarded history are invalid.\n");
     out.append("restored:\n");
     for (Domains.Restored each : all) {
       out.append("  - after: %d%n    id: \"%s\"%n".formatted(each.after(), hex(each.id())));
@@ -370,7 +369,7 @@ final class ClusterFile {
       return "";
     }
     StringBuilder out =
-        new StringBuilder("\n# With so many of these keys the group is changed while it runs.\n");
+        new StringBuilder("\n# A view change needs this many signatures by these keys.\n");
     out.append("managers:\n  needed: %d%n  keys:%n".formatted(managers.needed()));
     managers
         .keys()
@@ -381,7 +380,7 @@ final class ClusterFile {
   private static String joined(List<Member> members) {
     return members.isEmpty()
         ? ""
-        : "\n# Where those are that joined later.\njoined:\n" + replicas(members);
+        : "\n# Replicas that joined later.\njoined:\n" + replicas(members);
   }
 
   private static String clients(ClusterConfig cluster) {

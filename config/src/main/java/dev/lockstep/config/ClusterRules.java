@@ -132,7 +132,7 @@ final class ClusterRules {
     Set<Object> keys = new HashSet<>();
     for (ClusterConfig.Member member : members) {
       String which = "replicas[" + member.id() + "]";
-      Rule.require(ids.add(member.id()), "replicas.id " + member.id() + " is there twice");
+      Rule.require(ids.add(member.id()), "replicas.id " + member.id() + " appears twice");
       for (int port : new int[] {member.peerPort(), member.clientPort()}) {
         Rule.require(
             port == 0 || addresses.add(member.host().toLowerCase(Locale.ROOT) + " port " + port),
@@ -159,8 +159,7 @@ final class ClusterRules {
       throw new ConfigException(
           "requests of "
               + file
-              + " are signed, so its authorities decide what is valid, and cannot change while it"
-              + " lives");
+              + " are signed, so its authorities decide what is valid, and can never change");
     }
   }
 

@@ -73,7 +73,7 @@ public final class Contact {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "nobody says where replica " + member.replica() + " is"));
+                    "the address of replica " + member.replica() + " is unknown"));
   }
 
   /**

@@ -31,8 +31,7 @@ final class Folders {
     } catch (NoSuchFileException e) {
       throw new ConfigException(otherwise, e);
     } catch (AccessDeniedException e) {
-      throw new ConfigException(
-          file + " cannot be read: this user may not look into that folder", e);
+      throw new ConfigException(file + " cannot be read: permission denied for that folder", e);
     } catch (FileSystemException e) {
       if (!(e instanceof NotDirectoryException) && !"Not a directory".equals(e.getReason())) {
         throw new ConfigException(file + " cannot be read: " + e.getReason(), e);
@@ -47,8 +46,8 @@ final class Folders {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new ConfigException(
           target
-              + " exists already and a cluster is never overwritten; choose another folder, or"
-              + " remove the old cluster if it is of no use any more");
+              + " exists already and a cluster is never overwritten; choose another"
+              + " folder, or remove the old cluster");
     }
   }
 

@@ -79,7 +79,7 @@ public final class KnownViews {
       return List.of();
     } catch (DecodeException e) {
       throw new ConfigException(
-          file + " holds no views of a group (" + e.getMessage() + "); it may be removed", e);
+          file + " is not a valid file of views (" + e.getMessage() + "); it may be removed", e);
     }
   }
 

@@ -71,7 +71,7 @@ public record ReplicaDirectory(
     Path file = path.resolve(FILE);
     Folders.require(
         file,
-        path + " is no folder of a replica: it has no " + FILE + "; 'lockstep init' makes some");
+        path + " is not a replica folder: it has no " + FILE + "; 'lockstep init' creates one");
     ReplicaFile read = ReplicaFile.read(file);
     ClusterConfig cluster = ClusterFile.read(read.cluster());
     ReplicaSettings settings = read.settings();

@@ -105,8 +105,8 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
     Timing timing = settings.timing();
     Budgets budgets = settings.budgets();
     return """
-        # One replica of a Lockstep cluster, and its own business. Keys of this replica are beside
-        # this file; nobody else may have them. Paths are relative to this file.
+        # One replica of a Lockstep cluster. Its private keys are beside
+        # this file; keep them secret. Paths are relative to this file.
 
         %s
         %s
@@ -117,7 +117,7 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
         %s
         %s
 
-        # durable: on disk before it matters; nothing is lost even if all machines lose power.
+        # durable: synced before each vote; nothing is lost even if all machines lose power.
         # memory:  written but not synced; a killed process forgets nothing, a machine may.
         # async:   like memory, and synced in the background.
         %s
@@ -139,14 +139,14 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
             line("cluster", quoted(cluster.toString()), ""),
             line("id", settings.id(), "which of the cluster's replicas"),
             line("data", quoted(data.toString()), "the folder for log and checkpoints"),
-            line("bind", quoted(settings.bind()), "where peers and clients are listened to"),
+            line("bind", quoted(settings.bind()), "listen address for peers and clients"),
             line("  host", quoted(settings.adminHost()), ""),
             line("  port", settings.adminPort(), ""),
             line("durability", settings.durability().name().toLowerCase(Locale.ROOT), ""),
             line(
                 "  request-timeout",
                 Units.DURATION.format(timing.requestTimeout()),
-                "then a request is passed on, and after as long again the leader deposed"),
+                "until a request is forwarded; as long again until a leader change"),
             line(
                 "  timeout-doublings",
                 timing.timeoutDoublings(),
@@ -154,15 +154,15 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
             line(
                 "  status-period",
                 Units.DURATION.format(timing.statusPeriod()),
-                "how often replicas tell each other where they are"),
+                "interval of the heartbeat"),
             line(
                 "  fetch-period",
                 Units.DURATION.format(timing.fetchPeriod()),
-                "then somebody else is asked for what is missing"),
+                "until another replica is asked for missing data"),
             line(
                 "  batch-pause",
                 Units.DURATION.format(timing.batchPause()),
-                "how long a leader lets a batch fill while another is under way"),
+                "how long a leader lets a batch fill while another is in flight"),
             line("  peer-requests", budgets.peerRequests(), ""),
             line("  peer-bytes", Units.SIZE.format(budgets.peerBytes()), ""),
             line(
@@ -172,6 +172,6 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
             line(
                 "  transfer-rate",
                 Units.SIZE.format(budgets.transferBytes()),
-                "per second that one peer can have of decisions and checkpoints"));
+                "decisions and checkpoints that one peer may fetch per second"));
   }
 }

@@ -84,13 +84,13 @@ public final class RevokedClients {
                                   + at
                                   + ": '"
                                   + text
-                                  + "' is no identity of a client, like c12ab-34cd")));
+                                  + "' is not a client identity like c12ab-34cd")));
         }
       }
     } catch (NoSuchFileException e) {
       return Set.of();
     } catch (CharacterCodingException e) {
-      throw new ConfigException(file + " is no text in UTF-8", e);
+      throw new ConfigException(file + " is not valid UTF-8", e);
     }
     return read;
   }

@@ -90,7 +90,7 @@ final class Section {
   String string(String key) throws ConfigException {
     JsonNode value = required(key);
     if (!value.isTextual()) {
-      throw wrong(key, "a text (in quotes if it looks like a number)");
+      throw wrong(key, "a string (in quotes if it looks like a number)");
     }
     return value.textValue();
   }

@@ -88,7 +88,7 @@ public final class YamlDocument {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.indexOf(0xfeff) == 0 ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
-      throw new ConfigException(file + " is no text in UTF-8", e);
+      throw new ConfigException(file + " is not valid UTF-8", e);
     }
   }
 

@@ -225,7 +225,7 @@ class FilesTest {
     assertThat(revoked.contains(new ClientId(0x12ab, 0x34cd))).isTrue();
     refused("'bob' is no identity", () -> made.revokeClient("bob"));
     Files.writeString(file, "somebody\n");
-    refused("line 1: 'somebody' is no identity", revoked::refresh);
+    refused("line 1: 'somebody' is not a client identity", revoked::refresh);
     assertThat(revoked.contains(alice)).isTrue();
     refused("line 1: 'somebody'", () -> ReplicaDirectory.open(made.replica(0)));
   }
@@ -308,7 +308,7 @@ class FilesTest {
         "mode: bft",
         "mode is \"bft\" but must be one of byzantine, crash");
     wrong(made, "mode: byzantine", "mode: [", "is not valid YAML");
-    wrong(made, "name: \"test\"", "name: 17", "name is 17 but must be a text (in quotes if");
+    wrong(made, "name: \"test\"", "name: 17", "name is 17 but must be a string (in quotes if");
     wrong(made, "tls: true", "tls: maybe", "tls is \"maybe\" but must be true or false");
     wrong(
         made,
@@ -328,7 +328,7 @@ class FilesTest {
         "there is no key replicas[0].peer-prt; did you mean peer-port?");
     wrong(
         made, "host: \"b\"", "host: \"b c\"", "replicas[1].host is 'b c' but must be a host name");
-    wrong(made, "id: 3", "id: 2", "replicas.id 2 is there twice");
+    wrong(made, "id: 3", "id: 2", "replicas.id 2 appears twice");
     wrong(
         made,
         "tls-pin: \"",

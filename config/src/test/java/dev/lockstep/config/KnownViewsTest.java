@@ -59,7 +59,7 @@ class KnownViewsTest {
     Path file = Files.write(folder.resolve("views"), new byte[] {1, 0, 0, 0, 7});
     assertThatThrownBy(() -> KnownViews.in(file, CLUSTER))
         .isInstanceOf(ConfigException.class)
-        .hasMessageStartingWith(file + " holds no views of a group");
+        .hasMessageStartingWith(file + " is not a valid file of views");
   }
 
   @Test

@@ -75,7 +75,7 @@ public record ClientAuthority(PrivateKey key, X509Certificate certificate) {
       signature.update(endorsement(cluster, client));
       return new Bytes(signature.sign());
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("the authority's key is no P-256 key", e);
+      throw new IllegalArgumentException("the authority's key is not a P-256 key", e);
     }
   }
 

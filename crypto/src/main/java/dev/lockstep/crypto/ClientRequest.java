@@ -36,7 +36,7 @@ public final class ClientRequest {
         | IOException
         | IllegalArgumentException e) {
       throw new IOException(
-          file + " is no request for a certificate of a P-256 key: " + e.getMessage(), e);
+          file + " is not a certificate signing request for a P-256 key: " + e.getMessage(), e);
     }
     throw new IOException(file + " is not signed with the key that it names");
   }

@@ -116,7 +116,9 @@ public final class Pem {
     File plain = file.toFile();
     if (!(plain.setReadable(false, false) && plain.setReadable(true, true))) {
       throw new IOException(
-          file + " cannot be kept from other users on this file system; choose another");
+          file
+              + " cannot be protected from other users on this file system; choose another"
+              + " file system");
     }
     writeSynced(file, text(type, bytes));
   }
@@ -156,7 +158,7 @@ public final class Pem {
   }
 
   private static String reason(Exception e) {
-    return e instanceof MalformedInputException ? "it is no text" : e.getMessage();
+    return e instanceof MalformedInputException ? "it is not a text file" : e.getMessage();
   }
 
   static PrivateKey readPrivateKey(Path file, String algorithm) throws IOException {

@@ -33,7 +33,7 @@ public final class ReplicaSigner implements Signer {
     try {
       return provider.ed25519Signer(key);
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("the signing key is no Ed25519 key", e);
+      throw new IllegalArgumentException("the signing key is not an Ed25519 key", e);
     }
   }
 

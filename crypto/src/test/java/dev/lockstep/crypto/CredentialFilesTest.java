@@ -76,7 +76,7 @@ class CredentialFilesTest {
     Files.writeString(key, "-----BEGIN PRIVATE KEY-----\nA===\n-----END PRIVATE KEY-----\n");
     assertRefused("tls-key.pem");
     Files.write(key, new byte[] {(byte) 0xff, (byte) 0xfe, (byte) 0x80});
-    assertRefused("tls-key.pem cannot be read: it is no text");
+    assertRefused("tls-key.pem cannot be read: it is not a text file");
     Files.write(key, new byte[1 << 17]);
     assertRefused("tls-key.pem is too long");
     Files.delete(key);

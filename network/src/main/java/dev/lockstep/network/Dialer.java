@@ -242,7 +242,7 @@ final class Dialer {
         answer = Greeting.decode(payload, versions);
         certified = ssl == null ? endpoint.replica() : setup.trust.replicaOf(Tls.peerKey(ssl));
       } catch (DecodeException | SSLException e) {
-        end(Event.BAD_GREETING, "sent no proper greeting: " + e.getMessage());
+        end(Event.BAD_GREETING, "sent an invalid greeting: " + e.getMessage());
         return;
       }
       int answered = Greeting.version(payload);

@@ -160,7 +160,10 @@ final class Doorman {
     Channel evicted = strangers.enter(remote.getAddress(), channel);
     if (evicted != null) {
       complaints.count(
-          Event.EVICTED, NetworkCounters.NOBODY, evicted.remoteAddress(), "had to make room");
+          Event.EVICTED,
+          NetworkCounters.NOBODY,
+          evicted.remoteAddress(),
+          "was dropped to make room for newer connections");
       evicted.close();
     }
     Door door = new Door(channel, remote.getAddress());
@@ -224,7 +227,7 @@ final class Doorman {
       if (counted) {
         connection.close();
       } else if (!connection.isClosed()) {
-        end(Event.HANDSHAKE_TIMEOUT, "did not say in time who it is");
+        end(Event.HANDSHAKE_TIMEOUT, "did not authenticate in time");
       }
     }
 
@@ -249,7 +252,7 @@ final class Doorman {
     @Override
     public void onFrame(byte[] payload) {
       if (judged) {
-        end(Event.BAD_GREETING, "went on talking although its hello was refused");
+        end(Event.BAD_GREETING, "kept sending after its hello was refused");
         return;
       }
       judged = true;
@@ -262,7 +265,7 @@ final class Doorman {
                 ? Greeting.Reason.VERSION
                 : judge.refuse(hello, ssl == null ? null : Tls.peerKey(ssl));
       } catch (DecodeException | SSLException e) {
-        end(Event.BAD_GREETING, "sent no proper greeting: " + e.getMessage());
+        end(Event.BAD_GREETING, "sent an invalid greeting: " + e.getMessage());
         return;
       }
       int version =

@@ -114,7 +114,7 @@ final class Tls {
       }
       if (!trusted.test(chain)) {
         throw new CertificateException(
-            "not the certificate of anybody known: " + chain[0].getSubjectX500Principal());
+            "unknown certificate: " + chain[0].getSubjectX500Principal());
       }
     }
 

@@ -242,7 +242,7 @@ final class AdminHttp implements AutoCloseable {
       } else if (decoded.isFailure() || !version.text().startsWith("HTTP/1.")) {
         bad(channel, 400, "not understood\n");
       } else if (!isMeant(hostOrNull(request))) {
-        bad(channel, 403, "ask by address, or by the name in cluster.yaml\n");
+        bad(channel, 403, "use an IP address, or the host name in cluster.yaml\n");
       } else if (!request.method().equals(HttpMethod.GET)) {
         bad(channel, 405, "not understood\n");
       } else {
@@ -259,7 +259,7 @@ final class AdminHttp implements AutoCloseable {
       try {
         workers.execute(() -> answer(channel, path));
       } catch (RejectedExecutionException e) {
-        send(channel, new Answer(503, "text/plain", "too many questions at once\n"));
+        send(channel, new Answer(503, "text/plain", "too many concurrent requests\n"));
       }
     }
 

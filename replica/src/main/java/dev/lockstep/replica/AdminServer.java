@@ -57,7 +57,7 @@ final class AdminServer implements AutoCloseable {
   void bindTo(MeterRegistry registry) {
     for (AdminHttp.Event event : AdminHttp.Event.values()) {
       FunctionCounter.builder("lockstep.admin.events", server, counts -> counts.count(event))
-          .description("What happened at the administrator's endpoint, by kind")
+          .description("Events at the admin endpoint, by kind")
           .tag("event", event.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }

@@ -48,7 +48,8 @@ final class DiskLog implements VoteLog {
   public StartState start(Checkpoint checkpoint) throws IOException {
     if (log.loss() != null) {
       LOG.warn(
-          "replica {}: its votes are lost ({}); it learns from the others before it votes again",
+          "replica {}: its votes are lost ({}); it recovers from the other replicas"
+              + " before it votes again",
           self,
           log.loss());
     }

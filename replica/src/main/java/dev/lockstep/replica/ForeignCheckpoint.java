@@ -64,7 +64,7 @@ final class ForeignCheckpoint {
     instance = checkpoint.instance();
     later(
         checkpoint.instance(),
-        "making room for a checkpoint of others",
+        "making room for a transferred checkpoint",
         () -> {
           CheckpointManifest manifest =
               new CheckpointManifest(
@@ -84,7 +84,7 @@ final class ForeignCheckpoint {
   void store(long of, int piece, Bytes bytes) {
     later(
         of,
-        "storing a piece of a checkpoint of others",
+        "storing a piece of a transferred checkpoint",
         () -> {
           CheckpointReceiver into = receiver;
           if (into == null || into.manifest().instance() != of) {
@@ -162,8 +162,8 @@ final class ForeignCheckpoint {
     try (CheckpointReader checkpoint = receiver.read()) {
       return restore(checkpoint, service);
     } catch (IOException e) {
-      LOG.error("replica {}: what was received of a checkpoint cannot be read", self, e);
-      onFatal.accept("what was received of a checkpoint cannot be read: " + e);
+      LOG.error("replica {}: the transferred checkpoint cannot be read", self, e);
+      onFatal.accept("the transferred checkpoint cannot be read: " + e);
       return false;
     }
   }
@@ -176,7 +176,9 @@ final class ForeignCheckpoint {
       service.from(content);
       if (content.read() >= 0) {
         LOG.warn(
-            "replica {} instance {}: the service did not read the whole state of others", self, at);
+            "replica {} instance {}: the service did not read the whole transferred state",
+            self,
+            at);
         return false;
       }
       return true;
@@ -187,7 +189,7 @@ final class ForeignCheckpoint {
         throw content.failureOrNull();
       }
       LOG.warn(
-          "replica {} instance {}: the service cannot take up the state of others", self, at, e);
+          "replica {} instance {}: the service cannot restore the transferred state", self, at, e);
       return false;
     }
   }

@@ -40,19 +40,19 @@ final class FreeSpace {
     try {
       bytes = measure.bytes();
     } catch (IOException e) {
-      LOG.warn(
-          "replica {}: how much room there is on its disk cannot be seen: {}", self, e.toString());
+      LOG.warn("replica {}: its free disk space cannot be determined: {}", self, e.toString());
       return;
     }
     if (!low && bytes < LOW_BYTES) {
       low = true;
       LOG.error(
-          "replica {}: only {} MiB are left on its disk: clients are told BUSY; make room",
+          "replica {}: only {} MiB are left on its disk: requests are answered with"
+              + " BUSY; free some space",
           self,
           bytes >> 20);
     } else if (low && bytes >= 2 * LOW_BYTES) {
       low = false;
-      LOG.info("replica {}: there is room on its disk again", self);
+      LOG.info("replica {}: its disk has enough free space again", self);
     }
   }
 

@@ -58,7 +58,7 @@ final class LogReplay {
       underWay = part.size();
       if (System.nanoTime() - toldAt > NEWS_NANOS) {
         toldAt = System.nanoTime();
-        LOG.info("replica {} instance {}: executes its log again, up to {}", self, next, last);
+        LOG.info("replica {} instance {}: replaying its log up to {}", self, next, last);
       }
     }
     await(underWay);
@@ -67,7 +67,7 @@ final class LogReplay {
   private void await(int instances) throws IOException, InterruptedException {
     while (!executed.tryAcquire(instances, LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
       if (failStop.hasStopped()) {
-        throw new IOException("its log cannot be executed again: " + failStop.reasonOrNull());
+        throw new IOException("its log cannot be replayed: " + failStop.reasonOrNull());
       }
     }
   }

@@ -289,7 +289,7 @@ final class LoopPorts implements Actions {
 
   @Override
   public void retired() {
-    LOG.info("replica {}: it was removed from the group, and nobody needs it any more", self);
+    LOG.info("replica {}: it was removed from the group, and is no longer needed", self);
     contacts.retired().completeAsync(() -> null);
   }
 

@@ -419,8 +419,9 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
           event == Event.INSTALLED_REGENCY ? "installed the regency" : "suspects the leader");
     } else if (event == Event.DIVERGED) {
       LOG.error(
-          "replica {} instance {}: the service gives other results here than on other replicas: it"
-              + " or its Replier is not deterministic, or this machine fails",
+          "replica {} instance {}: the service's results diverge from those of other"
+              + " replicas: it or its Replier is not deterministic, or this machine is"
+              + " faulty",
           self,
           instance);
     }

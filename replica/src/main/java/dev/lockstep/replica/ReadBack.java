@@ -43,10 +43,10 @@ final class ReadBack {
     try {
       second.restore(content);
     } catch (IOException | RuntimeException | Error e) {
-      throw new IOException("the service cannot read what it wrote itself: " + e, e);
+      throw new IOException("the service cannot restore its own snapshot: " + e, e);
     }
     if (content.read() >= 0) {
-      throw new IOException("the service does not read to the end of what it wrote itself");
+      throw new IOException("the service's restore() does not read its own snapshot to the end");
     }
     Comparing again = new Comparing(checkpoint);
     try (Snapshot snapshot = second.snapshot()) {
@@ -88,8 +88,7 @@ final class ReadBack {
       }
       if (differsAt >= 0) {
         throw new IOException(
-            "a second instance of the service that read what the first one wrote writes something"
-                + " else, from byte "
+            "after restore(), the service writes a different snapshot, from byte "
                 + differsAt
                 + " on");
       }

@@ -436,8 +436,8 @@ final class ReplicaAssembly {
     } else {
       // It may still rename and delete files, and with the log the folder would be let go.
       LOG.error(
-          "replica {}: its checkpoint thread does not end, so its folder stays in use until this"
-              + " process ends",
+          "replica {}: its checkpoint thread does not stop, so its folder stays in"
+              + " use until this process ends",
           self);
     }
     ending("threads", () -> threads.end(2));
@@ -453,7 +453,7 @@ final class ReplicaAssembly {
     try {
       of.end();
     } catch (Throwable e) {
-      LOG.error("replica {}: its {} cannot be ended cleanly", self, part, e);
+      LOG.error("replica {}: its {} cannot be stopped cleanly", self, part, e);
     }
   }
 

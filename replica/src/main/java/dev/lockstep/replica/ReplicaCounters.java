@@ -133,17 +133,16 @@ final class ReplicaCounters {
         .description("Requests that were answered BUSY because the disk is nearly full")
         .register(registry);
     counter("lockstep.client.held", clientsHeld)
-        .description("Times that a client over its budget was not read for a while")
+        .description("Pauses in reading from a client that exceeded its budget")
         .register(registry);
     counter("lockstep.client.unread", clientsUnread)
-        .description("Times that a client was not read until it had read its replies")
+        .description("Pauses in reading from a client that left replies unread")
         .register(registry);
     counter("lockstep.client.paused", clientsPaused)
-        .description("Times that all clients were not read because the protocol was behind")
+        .description("Pauses in reading from all clients while the protocol was behind")
         .register(registry);
     counter("lockstep.client.reads.dropped", events[Event.READ_DROPPED.ordinal()][0])
-        .description(
-            "Reads that were refused, not executed, because too many of the client's waited")
+        .description("Reads refused because too many of the client's reads were waiting")
         .register(registry);
     counter("lockstep.service.exceptions", serviceExceptions)
         .description("Exceptions that the service threw")

@@ -21,12 +21,12 @@ final class ReplicaMetrics implements AutoCloseable {
     counters.bindTo(registry);
     for (NetworkCounters.Event event : NetworkCounters.Event.values()) {
       FunctionCounter.builder("lockstep.network.events", network, counts -> counts.total(event))
-          .description("What happened on the network, by kind")
+          .description("Network events, by kind")
           .tag("event", event.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
     Gauge.builder("lockstep.disk.free.bytes", space, FreeSpace::bytes)
-        .description("Room that is left where the replica keeps its data")
+        .description("Free space in the data folder")
         .register(registry);
     Gauge.builder("lockstep.regency", protocol, loop -> loop.status().regency()).register(registry);
     Gauge.builder("lockstep.last.delivered", protocol, loop -> loop.status().lastDelivered())

@@ -49,7 +49,7 @@ final class ReplicaThreads {
     if (e instanceof Error) {
       failStop.failed(e);
     } else {
-      LOG.error("replica {}: a task for a stranger's connection failed", self, e);
+      LOG.error("replica {}: a task for an unauthenticated connection failed", self, e);
     }
   }
 
@@ -91,7 +91,7 @@ final class ReplicaThreads {
     reader.shutdown();
     try {
       if (!reader.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("replica {}: its reader thread does not end", self);
+        LOG.warn("replica {}: its reader thread does not stop", self);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -26,8 +26,8 @@ public final class ServiceClass {
       throw new IllegalArgumentException(
           "class "
               + type.getName()
-              + " is no service: it must implement dev.lockstep.api.Service (or Executable and"
-              + " Recoverable)");
+              + " is not a service: it must implement dev.lockstep.api.Service (or"
+              + " Executable and Recoverable)");
     }
     try {
       return new ServiceClass(type.getConstructor(ServiceHost.class));
@@ -59,7 +59,7 @@ public final class ServiceClass {
     } catch (ReflectiveOperationException | LinkageError e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IllegalArgumentException(
-          "class " + constructor.getName() + " cannot be made: " + cause, e);
+          "class " + constructor.getName() + " cannot be instantiated: " + cause, e);
     }
   }
 }

@@ -394,12 +394,8 @@ final class ServiceExecutor {
       taking.onFixed(state.snapshot());
     } catch (Throwable e) {
       LOG.error(
-          "replica {} instance {}: the service cannot fix its state", self, taking.instance(), e);
-      onFatal.accept(
-          "the service cannot fix its state of instance "
-              + taking.instance()
-              + " for a checkpoint: "
-              + e);
+          "replica {} instance {}: the service's snapshot() failed", self, taking.instance(), e);
+      onFatal.accept("the service's snapshot() failed at instance " + taking.instance() + ": " + e);
     }
   }
 
@@ -485,7 +481,7 @@ final class ServiceExecutor {
     hand(List.of(new Stop()));
     thread.join(10_000);
     if (thread.isAlive()) {
-      LOG.warn("replica {}: the service is busy and does not end", self);
+      LOG.warn("replica {}: the service is busy and does not stop", self);
     }
   }
 }

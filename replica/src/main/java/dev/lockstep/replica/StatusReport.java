@@ -184,13 +184,14 @@ final class StatusReport {
 
   private static String clockRemarkOrNull(CoreStatus core) {
     if (!core.hasRightClock()) {
-      return "its clock differs from those of the others: it neither proposes nor judges proposals";
+      return "its clock differs from those of the others: it neither proposes nor votes"
+          + " on new proposals; set the clock";
     }
     long ahead = core.timeAheadMicros();
     return ahead <= core.view().limits().clockBoundMicros()
         ? null
         : "the group's time is "
             + ahead / 1_000_000
-            + " s ahead of its clock, since clocks were wrong; it comes back by itself";
+            + " s ahead of its clock, since clocks were wrong; this corrects itself";
   }
 }

@@ -36,19 +36,19 @@ final class TransferProgress {
         since = System.nanoTime();
         nextLine = since + PERIOD;
         LOG.info(
-            "replica {} instance {}: the logs of others do not reach back to it; takes the state"
-                + " of others",
+            "replica {} instance {}: too far behind the other replicas' logs; starting"
+                + " a state transfer",
             self,
             lastDelivered);
       }
       case TRANSFER_INSTALLED ->
           LOG.info(
-              "replica {}: took up the state of others after {} ms; it is compared with more of"
-                  + " them before it counts",
+              "replica {}: installed the transferred state after {} ms; verifying it"
+                  + " with the other replicas",
               self,
               millis());
       case TRANSFER_BLAMED ->
-          LOG.warn("replica {}: replica {} gave a wrong part or hash of its state", self, peer);
+          LOG.warn("replica {}: replica {} sent a wrong piece or hash of its state", self, peer);
       case TRANSFER_DONE -> proved = true;
       default -> {
         // Nothing that belongs to a transfer.
@@ -68,7 +68,7 @@ final class TransferProgress {
           "replica {} instance {}: {} after {} ms; {} bytes of its service's state were received",
           self,
           lastDelivered,
-          proved ? "has the state of others" : "needs the state of others no more",
+          proved ? "state transfer complete" : "state transfer no longer needed",
           millis(),
           bytes);
     } else if (System.nanoTime() >= nextLine) {

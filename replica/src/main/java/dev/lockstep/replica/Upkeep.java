@@ -84,7 +84,10 @@ final class Upkeep {
         LOG.info("replica {}: more clients are revoked", self);
       }
     } catch (IOException e) {
-      LOG.error("replica {}: no more clients are revoked: {}", self, e.getMessage());
+      LOG.error(
+          "replica {}: revoked-clients cannot be read, so the earlier list stays in force: {}",
+          self,
+          e.getMessage());
     }
     int revoked = trust.revokedAuthorities();
     if (revoked == authorities) {
@@ -102,9 +105,10 @@ final class Upkeep {
     if (lost == LOOKS) {
       List<Integer> others = status.ask().alsoLost();
       LOG.error(
-          "replica {}: it has lost its votes{}, and the members that kept theirs are no quorum: the"
-              + " group CANNOT go on by itself. If the data still exists, stop the replica and put it"
-              + " back; else restore a backup on all (lockstep restore --help)",
+          "replica {}: it has lost its votes{}, and the members that kept theirs are"
+              + " not a quorum: the group CANNOT recover by itself. If the data still"
+              + " exists, stop the replica and put it back; else restore a backup on all"
+              + " (lockstep restore --help)",
           self,
           others.isEmpty() ? "" : ", as have replicas " + others);
     }

@@ -206,7 +206,7 @@ class ServiceExecutorTest {
             fatal::add);
     executor.start();
     executor.submit(List.of(new ServiceExecutor.Fix(checkpoints.take(4))));
-    assertThat(fatal.poll(20, TimeUnit.SECONDS)).contains("state of instance 4");
+    assertThat(fatal.poll(20, TimeUnit.SECONDS)).contains("snapshot() failed at instance 4");
     checkpoints.end();
   }
 

@@ -49,7 +49,7 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
           pieces.size()
               + " pieces and a head of "
               + head.length()
-              + " bytes are no checkpoint of "
+              + " bytes do not form a checkpoint of "
               + totalBytes
               + " bytes at instance "
               + instance);

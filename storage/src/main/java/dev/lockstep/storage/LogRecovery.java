@@ -78,9 +78,9 @@ final class LogRecovery {
                 + found.configuration()
                 + ", and cluster.yaml is "
                 + config.configuration()
-                + " now: another cluster's, or changed since; bring back the cluster.yaml that it was"
-                + " written with, since replicas that differ in it, or replay under another one what"
-                + " they decided, do not agree any more");
+                + " now, so it was edited or belongs to another cluster; put back the"
+                + " original cluster.yaml, because replaying the log under another"
+                + " configuration could make replicas diverge");
       }
     }
     sameBoot = found != null && found.bootId().equals(config.bootId());

@@ -85,7 +85,7 @@ public final class ReplicaLog implements Closeable {
     try {
       if (Files.exists(directory.resolve(LogHeader.NAME))) {
         throw new LogException(
-            directory + " holds the log of a replica already; choose another directory");
+            directory + " already holds a replica's log; choose another directory");
       }
       new LogHeader(
               configuration,

@@ -84,8 +84,7 @@ public final class StateCopy {
    */
   public Result to(Path target, int replica) throws IOException {
     if (!isUnused(target)) {
-      throw new LogException(
-          target + " holds the data of a replica already; nothing is ever overwritten");
+      throw new LogException(target + " already holds a replica's data; move it away first");
     }
     for (int attempt = 1; ; attempt++) {
       try {
@@ -203,14 +202,14 @@ public final class StateCopy {
     log.finish();
     if (log.next == 1) {
       throw new LogException(
-          source + " holds no checkpoint that is whole and no decision from the first on");
+          source + " holds neither an intact checkpoint nor a log that starts at instance 1");
     }
     LogVerifier.Report report = LogVerifier.verify(target, configuration, views);
     if (!report.isInOrder()) {
       throw new LogException(
           "what was copied from "
               + source
-              + " is not in order ("
+              + " failed verification ("
               + report.summary()
               + "); take it from another replica");
     }

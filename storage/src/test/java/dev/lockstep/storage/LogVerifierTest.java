@@ -188,9 +188,10 @@ class LogVerifierTest {
     StateCopy.Result result = copy(directory).to(copy, 2);
     assertThat(result).isEqualTo(new StateCopy.Result(30, 5000, 40, 30));
     assertThat(verify(copy).firstDecision()).isEqualTo(31);
-    assertThatThrownBy(() -> copy(directory).to(copy, 2)).hasMessageContaining("holds the data");
+    assertThatThrownBy(() -> copy(directory).to(copy, 2))
+        .hasMessageContaining("already holds a replica's data");
     assertThatThrownBy(() -> copy(directory).to(directory, 1))
-        .hasMessageContaining("holds the data");
+        .hasMessageContaining("already holds a replica's data");
 
     Path again = temporary.resolve("again");
     ReplicaLog.create(again, LogFixture.CLUSTER, 3);

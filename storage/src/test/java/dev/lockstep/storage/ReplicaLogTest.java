@@ -195,7 +195,7 @@ class ReplicaLogTest {
         .hasMessageContaining("in use by another replica process");
     log.close();
     assertThatThrownBy(() -> ReplicaLog.create(directory, LogFixture.CLUSTER, 2))
-        .hasMessageContaining("holds the log of a replica already");
+        .hasMessageContaining("already holds a replica's log");
     LogConfig foreign =
         LogConfig.of(
             LogFixture.CLUSTER, LogFixture.CLUSTER, 3, LogMode.MEMORY, LogFixture.MEMORY.limits());

@@ -149,7 +149,7 @@ class LocalClusterTest {
         assertThat(value(proxy.invokeOrdered(add(1)))).isEqualTo(i);
       }
       assertThat(cluster.replica(1).whenStopped().get(20, TimeUnit.SECONDS))
-          .contains("the service cannot fix its state of instance", "nothing to fix");
+          .contains("the service's snapshot() failed at instance", "nothing to fix");
       assertThat(cluster.replica(2).whenStopped().get(20, TimeUnit.SECONDS))
           .contains("the service cannot write its state of instance", "nothing to write");
     }

@@ -65,17 +65,17 @@ public sealed interface Greeting {
     /** The dialler belongs to another cluster. */
     CLUSTER("belongs to another cluster"),
     /** A client at the port for replicas, or a replica at the port for clients. */
-    ROLE("expects clients where we are a replica, or the other way round"),
+    ROLE("was dialed at the wrong port: the peer and client ports are swapped"),
     /** The hello does not agree with the certificate. */
-    IDENTITY("finds that our certificate is not that of who we say we are"),
+    IDENTITY("reports that our certificate does not match our identity"),
     /** No such replica is a member, or none is expected to dial here. */
     MEMBERSHIP("does not expect a connection from us"),
     /** There are too many connections, in total or of this client. */
     FULL("has too many connections"),
     /** The dialler's cluster.yaml is not the same. */
-    CONFIGURATION("has another cluster.yaml than we"),
+    CONFIGURATION("has a different cluster.yaml"),
     /** The client may not connect any more. */
-    REVOKED("was told that our certificate is revoked");
+    REVOKED("reports that our certificate is revoked");
 
     private final String text;
 
