@@ -275,7 +275,7 @@ class ClusterCommandsTest {
     }
     Result asked = run("restore", backup, dir());
     assertThat(asked.code).isEqualTo(2);
-    assertThat(asked.out).contains("forgotten for ever", "--forget-later-decisions");
+    assertThat(asked.out).contains("would be discarded", "--forget-later-decisions");
     Result restored = run("restore", backup, dir(), "--forget-later-decisions");
     assertThat(restored.err).isEmpty();
     assertThat(restored.out).contains("Restored replica 0", "Restored replica 3");

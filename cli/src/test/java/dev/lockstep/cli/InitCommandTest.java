@@ -173,7 +173,7 @@ class InitCommandTest {
   void warnsOfWhatIsForExperiments() {
     assertThat(run("init", dir(), "--open", "--no-tls").out)
         .contains("WARNING: anybody may be a client")
-        .contains("anybody can listen");
+        .contains("neither authenticated nor encrypted");
   }
 
   @Test
@@ -181,7 +181,7 @@ class InitCommandTest {
     assertBad("faults is 2 but 4 replicas tolerate at most 1", "--replicas", "4", "--faults", "2");
     assertBad("--replicas is 3 but --host-list names 2", "--replicas", "3", "--host-list", "a,b");
     assertBad("--replicas is 65 but must be 1 to 64", "--replicas", "65");
-    assertBad("that takes 67 replicas", "--faults", "22");
+    assertBad("that needs 67 replicas", "--faults", "22");
     assertBad("--faults is -1 but must be", "--faults", "-1");
     assertBad("--base-port is 65500 but must be 1 to 65496", "--base-port", "65500");
     assertBad("window is 0 but must be", "--window", "0");

@@ -170,7 +170,7 @@ final class OperatorSequence implements AutoCloseable {
     GroupModel next = model.copy();
     effect.accept(next);
     if (!next.works()) {
-      assertThat(refused("view @g " + command + BRIEFLY)).containsAnyOf("refuses", "no quorum");
+      assertThat(refused("view @g " + command + BRIEFLY)).containsAnyOf("refused", "no quorum");
       return true;
     }
     ok("view @g " + command);
@@ -272,7 +272,7 @@ final class OperatorSequence implements AutoCloseable {
     if (model.alive().stream().allMatch(id -> model.canSpare(id) || model.isEssential(id))) {
       ok("roll @g");
     } else {
-      assertThat(refused("roll @g" + BRIEFLY)).contains("no quorum");
+      assertThat(refused("roll @g" + BRIEFLY)).contains("not form a quorum");
     }
     return true;
   }

@@ -96,7 +96,7 @@ class ServiceCommandTest {
     assertThat(entry.get("key").asText()).isEqualTo("kgreet");
     assertThat(entry.get("value").asText()).isEqualTo("hello world");
     long version = entry.get("version").asLong();
-    assertFails(kv("cas", "kgreet", "x"), 2, "Say what to expect");
+    assertFails(kv("cas", "kgreet", "x"), 2, "Give a condition");
     assertFails(
         kv("cas", "kgreet", "x", "--if-absent", "--if-value", "y"), 2, "Only one of --if-absent");
     assertFails(kv("cas", "kgreet", "x", "--if-absent"), 1, "it has version " + version);

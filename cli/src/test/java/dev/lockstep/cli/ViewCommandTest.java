@@ -214,7 +214,8 @@ class ViewCommandTest {
     assertThat(replica(1).ask().statusOrNull().path("leader").asInt()).isEqualTo(3);
     assertThat(replica(1).ask().statusOrNull().path("regency").asLong()).isZero();
     assertThat(Commands.run("leader", cluster(), "move", "7").err())
-        .startsWith("lockstep: the group refuses: replica 7 is no member, so it cannot lead");
+        .startsWith(
+            "lockstep: the group refused the change: replica 7 is no member, so it cannot lead");
   }
 
   /** The others are told by the view alone; so is a client that was away. */
@@ -248,7 +249,9 @@ class ViewCommandTest {
   private void whatCannotBeIsRefusedInWords() {
     Commands.Output refused = Commands.run("view", cluster(), "remove", "3");
     assertThat(refused.code()).isEqualTo(Main.FAILED);
-    assertThat(refused.err()).startsWith("lockstep: the group refuses: ").hasLineCount(1);
+    assertThat(refused.err())
+        .startsWith("lockstep: the group refused the change: ")
+        .hasLineCount(1);
     assertThat(Commands.run("view", cluster(), "remove", "9").err()).contains("no replica 9");
     assertThat(Commands.run("view", cluster(), "add", "--service", "kv").err())
         .contains("the group runs the service map, not kv");

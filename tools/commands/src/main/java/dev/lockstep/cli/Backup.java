@@ -42,7 +42,7 @@ record Backup(Path path, ClusterConfig cluster, ProvenViews views, long instance
     LogVerifier.Report report =
         LogVerifier.verify(path.resolve(STATE), cluster.storageDigest(), views);
     if (!report.isInOrder()) {
-      throw new IOException(path + " is not in order: " + report.summary());
+      throw new IOException(path + " failed verification: " + report.summary());
     }
     long checkpoint = report.checkpoints().stream().mapToLong(Long::longValue).max().orElse(0);
     long instance = Math.max(checkpoint, report.lastDecision());

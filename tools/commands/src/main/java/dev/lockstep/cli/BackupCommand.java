@@ -21,10 +21,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Copy the state of the group from the folder of one replica, which may run meanwhile.",
-      "The copy has the newest checkpoint, the decisions behind it and the chain of views, and is"
-          + " checked: every certificate, and the chain of the decisions. That the checkpoint itself is right rests on"
-          + " this one replica: take the copy from one that you trust. It holds no key and no vote."
+      "Back up the group's state from one replica's folder. The replica may be running.",
+      "The backup holds the newest checkpoint, the decisions after it and the"
+          + " chain of views, but no keys or votes. All certificates and the chain of"
+          + " decisions are verified. The checkpoint's content cannot be verified, so"
+          + " use a replica that you trust."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -50,7 +51,7 @@ final class BackupCommand implements Callable<Integer> {
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
     if (Files.exists(target)) {
-      throw new IOException(target + " exists already, and nothing is ever overwritten");
+      throw new IOException(target + " exists already; choose a new folder");
     }
     ClusterDirectory.createPrivate(target);
     StateCopy.Result made;

@@ -75,18 +75,18 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--in-flight",
       paramLabel = "N",
-      description = "Calls that each client has outstanding.")
+      description = "Calls that each client keeps in flight.")
   private int inFlight = 1;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "Open loop: start N operations per second by the clock. Latency counts from when an"
-              + " operation was to start.")
+          "Open-loop load: start N operations per second. Latency counts from each"
+              + " operation's scheduled start.")
   private Integer rate;
 
-  @Option(names = "--unordered", description = "Operations are reads that are not ordered.")
+  @Option(names = "--unordered", description = "Send unordered reads only.")
   private boolean unordered;
 
   @Option(
@@ -112,16 +112,16 @@ final class BenchCommand implements Callable<Integer> {
       names = "--processes",
       paramLabel = "N",
       description =
-          "1 to have everything in one process with nothing on disk; default: a process for each"
-              + " replica.")
+          "1 runs everything in one process with nothing on disk; default: a process"
+              + " for each replica.")
   private Integer processes;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
       description =
-          "Most seconds under load before anything is measured: it begins when the compilers of"
-              + " all processes have little left to do; default: 120, and 3 in a suite.")
+          "Longest warm-up in seconds; measuring starts earlier when JIT compilation"
+              + " has settled; default: 120, and 3 in a suite.")
   private Integer warmup;
 
   @Option(

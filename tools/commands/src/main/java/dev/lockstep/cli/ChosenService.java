@@ -114,11 +114,12 @@ record ChosenService(ServiceRecord named, boolean isChange) {
               + service
               + "'; services are "
               + String.join(", ", Services.names())
-              + ", and classes are looked for where --classpath says",
+              + ", and your own class needs --classpath",
           e);
     } catch (LinkageError e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new IllegalArgumentException("class " + service + " cannot be made: " + cause, e);
+      throw new IllegalArgumentException(
+          "class " + service + " cannot be instantiated: " + cause, e);
     }
   }
 
@@ -134,7 +135,8 @@ record ChosenService(ServiceRecord named, boolean isChange) {
       try {
         urls.add(place.toUri().toURL());
       } catch (MalformedURLException e) {
-        throw new IllegalArgumentException("--classpath names " + place + ", which is no path", e);
+        throw new IllegalArgumentException(
+            "--classpath names " + place + ", which is not a valid path", e);
       }
     }
     return new URLClassLoader(urls.toArray(URL[]::new), ChosenService.class.getClassLoader());

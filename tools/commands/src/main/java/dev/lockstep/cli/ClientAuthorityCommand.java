@@ -15,10 +15,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "client-authority",
     description = {
-      "Make a new client authority, beside the one before.",
-      "Its certificate is added to DIR/cluster.yaml. When all replicas have this file and were"
-          + " restarted, one after the other, clients of both are let in. With --only the others are"
-          + " removed from the file: after that, in the same way, their clients are shut out."
+      "Add a new client authority, or drop the old ones.",
+      "Its certificate is added to DIR/cluster.yaml. Copy that file to all"
+          + " replicas and restart them one at a time; clients of both authorities can"
+          + " then connect. Do the same after --only to lock out the clients of the"
+          + " old authorities."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -26,7 +27,9 @@ import picocli.CommandLine.Spec;
 final class ClientAuthorityCommand implements Callable<Integer> {
   @Mixin private ClusterArgument folder;
 
-  @Option(names = "--only", description = "Make none; remove all but the newest.")
+  @Option(
+      names = "--only",
+      description = "Remove all authorities but the newest, instead of adding one.")
   private boolean only;
 
   @Spec private CommandSpec spec;
@@ -43,7 +46,7 @@ final class ClientAuthorityCommand implements Callable<Integer> {
     } else {
       Path before = cluster.renewAuthority();
       out.printf(
-          "The new authority is in %s/, the one before in %s/.%n",
+          "The new authority is in %s/, the previous one in %s/.%n",
           before.resolveSibling("authority"), before);
     }
     out.printf(

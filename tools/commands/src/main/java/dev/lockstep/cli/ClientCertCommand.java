@@ -22,10 +22,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "client-cert",
     description = {
-      "Make a new client of a cluster: a key and a certificate, in DIR/client-NAME.",
-      "Needs the key of the client authority, which 'lockstep init' put into DIR/authority. No"
-          + " replica has to be told. With --csr the client makes its key itself, and nobody else"
-          + " ever has it."
+      "Create a client's key and certificate in DIR/client-NAME.",
+      "Needs the key of the client authority, which 'lockstep init' put into"
+          + " DIR/authority. The replicas need no change. With --csr the client"
+          + " generates its own key."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -42,15 +42,15 @@ final class ClientCertCommand implements Callable<Integer> {
       names = "--csr",
       paramLabel = "FILE",
       description =
-          "A certificate signing request for a P-256 key, in PEM: what is made is all but the key,"
-              + " which the client puts into the folder as key.pem.")
+          "A certificate signing request for a P-256 key, in PEM. The client adds"
+              + " its key to the new folder as key.pem.")
   private Path request;
 
   @Option(
       names = "--days",
       paramLabel = "N",
       defaultValue = "7300",
-      description = "How long the client may connect (default: ${DEFAULT-VALUE}).")
+      description = "Days until the certificate expires (default: ${DEFAULT-VALUE}).")
   private int days;
 
   @Option(
@@ -60,7 +60,7 @@ final class ClientCertCommand implements Callable<Integer> {
               + " means the first client.")
   private boolean renew;
 
-  @Option(names = "--json", description = "Print one JSON object that says what was made.")
+  @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -79,7 +79,8 @@ final class ClientCertCommand implements Callable<Integer> {
     ClientId id;
     if (renew && request != null) {
       throw new ParameterException(
-          spec.commandLine(), "--renew keeps the client's key, so it does not go with --csr");
+          spec.commandLine(),
+          "--renew keeps the client's key, so it cannot be combined with --csr");
     } else if (renew) {
       id = Clients.renew(cluster, name, life).id();
     } else if (request == null) {
@@ -98,7 +99,7 @@ final class ClientCertCommand implements Callable<Integer> {
     } else {
       out.printf(
           "Client %s (%s) is in %s/%s.%n",
-          name, id, made, request == null ? "" : "; it lacks only key.pem, which its owner has");
+          name, id, made, request == null ? "" : "; its owner must add key.pem");
       out.flush();
     }
     return 0;

@@ -13,9 +13,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "client-revoke",
     description = {
-      "Shut a client out: no replica that knows of it lets it connect any more.",
-      "Adds a line to DIR/revoked-clients. Replicas look at that file every few seconds, so there"
-          + " is nothing to restart; each machine needs a copy beside its cluster.yaml."
+      "Revoke a client, so that replicas refuse its connections.",
+      "Adds a line to DIR/revoked-clients. Replicas read that file every 5 s, so"
+          + " no restart is needed. Each machine needs a copy beside its cluster.yaml."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

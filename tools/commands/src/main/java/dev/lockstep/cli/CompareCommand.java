@@ -23,9 +23,9 @@ import picocli.CommandLine.Spec;
     name = "compare",
     description = {
       "Measure Lockstep beside other systems and beside the bare message pattern, on this machine.",
-      "Each side is started, warmed, measured, and ended, before the next has its turn; then all of"
-          + " it again. Prints medians. docs/performance.md says what the"
-          + " figures mean."
+      "The systems run interleaved: in each round, one after the other is"
+          + " started, warmed up, measured and stopped. Prints medians."
+          + " docs/performance.md says what the figures mean."
     },
     sortOptions = false,
     showDefaultValues = true,
@@ -39,8 +39,9 @@ final class CompareCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description =
-          "Whom to compare with: floor (the bare message pattern), aeron, jraft, ratis, or none."
-              + " All but floor are fetched by Maven when they are first needed.")
+          "Systems to compare with: floor (the bare message pattern), aeron, jraft,"
+              + " ratis, or none. All but floor are fetched by Maven when they are first"
+              + " needed.")
   private Set<String> peers = new LinkedHashSet<>(Plan.PEERS);
 
   @Option(
@@ -57,13 +58,13 @@ final class CompareCommand implements Callable<Integer> {
       names = "--in-flight",
       split = ",",
       paramLabel = "N",
-      description = "Calls that each client has outstanding. All combinations are run.")
+      description = "Calls that each client keeps in flight. All combinations are run.")
   private Set<Integer> inFlight = new LinkedHashSet<>(List.of(1, 20));
 
   @Option(
       names = "--fsync",
       paramLabel = "no|yes|both",
-      description = "Whether what is acknowledged has to be on the disk.")
+      description = "Whether to fsync before acknowledging.")
   private Plan.Fsync fsync = Plan.Fsync.NO;
 
   @Option(
@@ -83,7 +84,7 @@ final class CompareCommand implements Callable<Integer> {
       names = "--warmup",
       paramLabel = "S",
       description =
-          "How long a side is loaded before at most, until its compilers are done;"
+          "Longest warm-up of a system, which ends when JIT compilation has settled;"
               + " half as long again for each further fault that it tolerates.")
   private int warmup = 90;
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "demo",
     description = {
-      "See a cluster live through a crash, a liar and a lost disk.",
+      "Watch a cluster survive a crash, a Byzantine replica and a lost disk.",
       "Starts four replicas and thirty clients on this machine, kills the leader, brings it back,"
           + " makes another replica lie, wipes its disk, and checks at the end that every client's"
           + " history is linearizable and that nothing acknowledged was lost. Takes about a minute;"
@@ -45,7 +45,7 @@ final class DemoCommand implements Callable<Integer> {
       description = "Where to write the chart (default: ${DEFAULT-VALUE}).")
   private Path svg;
 
-  @Option(names = "--json", description = "Print nothing but one JSON object at the end.")
+  @Option(names = "--json", description = "Print only one JSON object at the end.")
   private boolean json;
 
   @Spec private CommandSpec spec;

@@ -16,9 +16,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "down",
     description = {
-      "End the replicas of a cluster that 'lockstep up' started.",
-      "Each is asked first, and killed if it does not end in time; nothing is lost by that. No other"
-          + " process is touched: the exit code is 1 if a replica runs that something else started."
+      "Stop the replicas of a cluster that 'lockstep up' started.",
+      "A replica that does not stop in time is killed, which loses no data."
+          + " Other processes are left alone: the exit code is 1 if a replica is"
+          + " running that 'up' did not start."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -30,7 +31,7 @@ public final class DownCommand implements Callable<Integer> {
       names = "--replica",
       paramLabel = "ID",
       split = ",",
-      description = "Only these (default: all that are in this folder).")
+      description = "Stop only these replicas (default: all that are in this folder).")
   private List<Integer> only;
 
   @Option(
@@ -63,7 +64,8 @@ public final class DownCommand implements Callable<Integer> {
     for (int id : only) {
       if (!here.contains(id)) {
         throw new ParameterException(
-            spec.commandLine(), "--replica names " + id + " but here are the replicas " + here);
+            spec.commandLine(),
+            "--replica names " + id + " but this folder has the replicas " + here);
       }
     }
     return all.stream().filter(replica -> only.contains(replica.id())).toList();

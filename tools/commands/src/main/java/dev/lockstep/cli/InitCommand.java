@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "init",
     description = {
-      "Make a new cluster: configuration, keys and certificates, in a new folder.",
+      "Create a cluster's configuration, keys and certificates in a new folder.",
       "The folder holds cluster.yaml, which is public, and a folder for each replica, for a first"
           + " client, and for the authority that certifies clients. A replica on a machine of its"
           + " own needs its folder there, and cluster.yaml beside it. Nothing that exists is"
@@ -48,7 +48,7 @@ final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      description = "Number of replicas (default: as few as tolerate the faults).")
+      description = "Number of replicas (default: the fewest that tolerate the faults).")
   private Integer replicas;
 
   @Option(
@@ -69,7 +69,8 @@ final class InitCommand implements Callable<Integer> {
       names = "--window",
       paramLabel = "W",
       defaultValue = "8",
-      description = "Instances of consensus open at a time (default: ${DEFAULT-VALUE}).")
+      description =
+          "Consensus instances that may be open concurrently (default: ${DEFAULT-VALUE}).")
   private int window;
 
   @Option(
@@ -92,7 +93,7 @@ final class InitCommand implements Callable<Integer> {
 
   @Option(
       names = "--no-tls",
-      description = "Nothing is encrypted, and nobody proves who he is. For experiments.")
+      description = "Turn off encryption and authentication. For experiments.")
   private boolean noTls;
 
   @Option(
@@ -102,7 +103,7 @@ final class InitCommand implements Callable<Integer> {
       description = "A name for the cluster (default: ${DEFAULT-VALUE}).")
   private String name;
 
-  @Option(names = "--json", description = "Print one JSON object that says what was made.")
+  @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -154,7 +155,7 @@ final class InitCommand implements Callable<Integer> {
               ? "--replicas is " + count + " but must be 1 to " + MAX_REPLICAS
               : "--faults is "
                   + faults
-                  + " but that takes "
+                  + " but that needs "
                   + count
                   + " replicas, and there are at most "
                   + MAX_REPLICAS);
@@ -248,7 +249,7 @@ final class InitCommand implements Callable<Integer> {
     }
     rows.put(made.firstClient() + "/", "a first client");
     if (!cluster.isOpen()) {
-      rows.put(made.path().resolve("authority") + "/", "makes clients; keep it safe");
+      rows.put(made.path().resolve("authority") + "/", "certifies clients; keep it safe");
     }
     rows.put(made.path().resolve("manager") + "/", "changes the group; keep it safe");
     int width = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
@@ -256,14 +257,14 @@ final class InitCommand implements Callable<Integer> {
         (path, what) -> out.println("  " + path + " ".repeat(width - path.length() + 2) + what));
     if (cluster.faults() == 0) {
       out.printf(
-          "WARNING: this group stands still when any of its replicas is down: take at least %d.%n",
+          "WARNING: this group stalls when any of its replicas is down; use at least %d.%n",
           cluster.mode() == View.Mode.CRASH ? 3 : 4);
     }
     if (cluster.isOpen() || !cluster.tls()) {
       out.println(
           "WARNING: "
               + (cluster.isOpen() ? "anybody may be a client of this cluster. " : "")
-              + (cluster.tls() ? "" : "Nobody has to prove who he is, and anybody can listen. ")
+              + (cluster.tls() ? "" : "Connections are neither authenticated nor encrypted. ")
               + "For experiments only.");
     }
     out.flush();

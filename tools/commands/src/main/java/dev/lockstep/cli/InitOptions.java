@@ -27,8 +27,8 @@ public final class InitOptions extends PlacementOptions {
       paramLabel = "FILE",
       split = ",",
       description =
-          "Make the cluster of replicas that 'lockstep replica-keygen' made, perhaps on other"
-              + " machines: their files public.yaml.")
+          "Form the cluster from the public.yaml files that 'lockstep"
+              + " replica-keygen' wrote, possibly on other machines.")
   private @Nullable List<Path> join;
 
   /** Called by picocli. */
@@ -45,7 +45,7 @@ public final class InitOptions extends PlacementOptions {
   public void refuseWithJoin(String... options) {
     for (String option : options) {
       if (joins() && spec.commandLine().getParseResult().hasMatchedOption(option)) {
-        throw bad(option + " does not go with --join: the replicas are made already");
+        throw bad(option + " cannot be combined with --join: the replicas already exist");
       }
     }
   }

@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
     name = "kv",
     description = {
       "Use the key-value store of a cluster (service kv).",
-      "Without a command it opens a shell, or reads commands from a file or pipe, one a line, and"
-          + " stops at the first that fails. Keys and values are texts; put -- before one that"
-          + " begins with a dash."
+      "Without a command it opens a shell, or reads commands from a file or"
+          + " pipe, one per line, and stops at the first that fails. Keys and values"
+          + " are text; put -- before one that begins with a dash."
     },
     sortOptions = false,
     synopsisSubcommandLabel = "[COMMAND]",
@@ -115,7 +115,7 @@ final class KvCommand extends ServiceCommand {
     Expectation expected =
         options
             .expectation(ifAbsent)
-            .orElseThrow(() -> bad("Say what to expect: --if-absent, --if-value or --if-version"));
+            .orElseThrow(() -> bad("Give a condition: --if-absent, --if-value or --if-version"));
     return calling(
         invoker -> {
           Outcome outcome =
@@ -144,7 +144,7 @@ final class KvCommand extends ServiceCommand {
               names = "--limit",
               paramLabel = "N",
               defaultValue = "100",
-              description = "Print at most so many (default: ${DEFAULT-VALUE}).")
+              description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
           int limit)
       throws IOException, InterruptedException {
     if (limit < 1) {
@@ -181,7 +181,7 @@ final class KvCommand extends ServiceCommand {
                         + "\t"
                         + Text.printable(Text.of(entry.value()))));
     if (more) {
-      err().println("There are more: give a larger --limit, or begin behind the last key.");
+      err().println("There are more: give a larger --limit, or start after the last key.");
       err().flush();
     }
   }

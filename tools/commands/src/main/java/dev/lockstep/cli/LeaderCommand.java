@@ -23,8 +23,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "leader",
     description = {
-      "Have another replica lead a group while it runs.",
-      "'lockstep status' shows who leads. A leader that is ended hands over by itself."
+      "Change the leader of a running group.",
+      "'lockstep status' shows the leader. A leader that is shut down hands over"
+          + " automatically."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -47,8 +48,8 @@ final class LeaderCommand implements Runnable {
   @Command(
       name = "move",
       description = {
-        "Hand over to another replica. Nothing stops meanwhile, and no timeout is waited for.",
-        "That is a change of the group, so it needs the key in DIR/manager."
+        "Hand the leadership to another replica, without a pause.",
+        "This is a view change, so it needs the key in DIR/manager."
       },
       mixinStandardHelpOptions = true)
   int move(
@@ -119,6 +120,7 @@ final class LeaderCommand implements Runnable {
         return order.get((now + 1) % order.size());
       }
     }
-    throw new CommandFailure("no replica here says who leads: say who shall");
+    throw new CommandFailure(
+        "no local replica reports the current leader; give the id of the new one");
   }
 }

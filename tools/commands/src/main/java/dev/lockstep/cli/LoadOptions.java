@@ -25,7 +25,7 @@ final class LoadOptions {
       names = "--delimiter",
       paramLabel = "CHAR",
       converter = DelimiterConverter.class,
-      description = "What separates fields: a character, or 'tab' (default: detected).")
+      description = "The field separator: a character, or 'tab' (default: detected).")
   private @Nullable Character delimiter;
 
   @Option(
@@ -44,7 +44,9 @@ final class LoadOptions {
       names = "--encoding",
       paramLabel = "CHARSET",
       converter = CharsetConverter.class,
-      description = "Of a file without a byte order mark, such as windows-1252 (default: UTF-8).")
+      description =
+          "The encoding of a file without a byte order mark, such as windows-1252"
+              + " (default: UTF-8).")
   private @Nullable Charset encoding;
 
   Charset encoding() {

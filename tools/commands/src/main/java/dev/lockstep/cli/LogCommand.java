@@ -29,15 +29,16 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "log",
     description = {
-      "Look at the log and the checkpoints of a replica.",
-      "list: the files, and what is in them. show: every record, in order. verify: checksums, the"
-          + " chains of views and decisions, and every certificate, from the cluster's first view alone; the exit"
-          + " code is 1 if anything is wrong. None of them changes anything, and the replica may run"
-          + " meanwhile; then its last record may look torn.",
-      "drop: remove the newest checkpoint, so that a start takes up the one before it and"
-          + " does again what was decided since. For a replica whose service does not go on from the"
-          + " newest one as it should; one that refuses it makes the start go back by itself. The"
-          + " replica must not run."
+      "Inspect the log and the checkpoints of a replica.",
+      "list: the files and their contents. show: every record, in order. verify:"
+          + " checksums, the chains of views and decisions, and every certificate,"
+          + " from the cluster's first view alone; the exit code is 1 if anything is"
+          + " wrong. None of them changes anything, and the replica may run meanwhile;"
+          + " then its last record may look torn.",
+      "drop: delete the newest checkpoint, so that the next start restores the"
+          + " previous one and replays the log. Use it if the service accepts the"
+          + " newest checkpoint but misbehaves afterwards; a checkpoint that it"
+          + " refuses is skipped automatically. The replica must be stopped."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -73,7 +74,7 @@ final class LogCommand implements Callable<Integer> {
 
   @Option(
       names = "--json",
-      description = "Print one JSON object; for show, what is found as text is in its lines.")
+      description = "Print one JSON object; for show, it holds the records as lines of text.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -107,7 +108,7 @@ final class LogCommand implements Callable<Integer> {
             .data()
             .orElseThrow(() -> new IOException(replica.path() + " keeps nothing on disk"));
     if (!Files.isDirectory(data)) {
-      throw new IOException(data + " is not there: the replica has no log");
+      throw new IOException(data + " does not exist: the replica has no log");
     }
     return data;
   }

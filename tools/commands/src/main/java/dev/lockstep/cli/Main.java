@@ -94,7 +94,7 @@ public final class Main implements Runnable {
             command,
             "The argument '"
                 + Text.printable(arg)
-                + "' is no text in the charset of the locale, "
+                + "' is not valid text in the locale's charset, "
                 + System.getProperty("sun.jnu.encoding")
                 + "; set LC_ALL=C.UTF-8, or give it in a file or through a pipe, as UTF-8.");
         return false;
@@ -185,7 +185,7 @@ public final class Main implements Runnable {
       return BAD_INPUT;
     }
     if (e instanceof InvocationTimeoutException) {
-      report(command, e.getMessage() + ". Do enough replicas run? See 'lockstep status'.");
+      report(command, e.getMessage() + ". Are enough replicas running? See 'lockstep status'.");
       return FAILED;
     }
     if (e instanceof CommandFailure
@@ -207,10 +207,10 @@ public final class Main implements Runnable {
       return "No such file: " + missing.getFile();
     }
     if (e instanceof FileAlreadyExistsException existing) {
-      return "File exists already: " + existing.getFile();
+      return "File already exists: " + existing.getFile();
     }
     if (e instanceof AccessDeniedException denied) {
-      return "Not permitted: " + denied.getFile();
+      return "Permission denied: " + denied.getFile();
     }
     String message = e.getMessage();
     return message == null ? e.getClass().getSimpleName() : message;

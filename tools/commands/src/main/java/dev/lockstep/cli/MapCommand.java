@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
     name = "map",
     description = {
       "Use the map of lists of a cluster (service map, the papers' BFTMapList).",
-      "A table is a list of texts under a name. Without a command it opens a shell, or reads"
-          + " commands from a file or pipe, one a line, and stops at the first that fails. Put --"
-          + " before a text that begins with a dash."
+      "A table is a named list of strings. Without a command it opens a shell,"
+          + " or reads commands from a file or pipe, one per line, and stops at the"
+          + " first that fails. Put -- before a text that begins with a dash."
     },
     sortOptions = false,
     synopsisSubcommandLabel = "[COMMAND]",
@@ -52,7 +52,7 @@ final class MapCommand extends ServiceCommand {
 
   @Command(
       name = "put",
-      description = "Make a table, or replace all its entries.",
+      description = "Create a table, or replace all its entries.",
       mixinStandardHelpOptions = true)
   int put(
       @Parameters(index = "0", paramLabel = "TABLE", description = "Its name.") String table,
@@ -76,7 +76,7 @@ final class MapCommand extends ServiceCommand {
 
   @Command(
       name = "add",
-      description = "Append an entry to a table, which is made if there is none.",
+      description = "Append an entry to a table, creating the table if needed.",
       mixinStandardHelpOptions = true)
   int add(
       @Parameters(paramLabel = "TABLE", description = "The table's name.") String table,
@@ -99,7 +99,7 @@ final class MapCommand extends ServiceCommand {
       @Parameters(
               paramLabel = "INDEX",
               arity = "0..1",
-              description = "Which one, from 0 (default: all).")
+              description = "The entry's index, from 0 (default: all).")
           Long index)
       throws IOException, InterruptedException {
     if (index == null) {
@@ -122,7 +122,7 @@ final class MapCommand extends ServiceCommand {
       mixinStandardHelpOptions = true)
   int set(
       @Parameters(paramLabel = "TABLE", description = "The table's name.") String table,
-      @Parameters(paramLabel = "INDEX", description = "Which one, from 0.") long index,
+      @Parameters(paramLabel = "INDEX", description = "The entry's index, from 0.") long index,
       @Parameters(paramLabel = "ENTRY", description = "The new entry.") String entry)
       throws IOException, InterruptedException {
     return calling(
@@ -138,7 +138,7 @@ final class MapCommand extends ServiceCommand {
 
   @Command(
       name = "entries",
-      description = "Print the entries of a table, one a line.",
+      description = "Print the entries of a table, one per line.",
       mixinStandardHelpOptions = true)
   int entries(
       @Parameters(paramLabel = "TABLE", description = "The table's name.") String table,
@@ -146,12 +146,12 @@ final class MapCommand extends ServiceCommand {
               names = "--from",
               paramLabel = "INDEX",
               defaultValue = "0",
-              description = "Begin with this one (default: ${DEFAULT-VALUE}).")
+              description = "The index of the first entry (default: ${DEFAULT-VALUE}).")
           long from,
       @Option(
               names = "--limit",
               paramLabel = "N",
-              description = "Print at most so many (default: all).")
+              description = "Maximum number of entries (default: all).")
           Long limit)
       throws IOException, InterruptedException {
     if (from < 0) {
@@ -191,7 +191,7 @@ final class MapCommand extends ServiceCommand {
 
   @Command(
       name = "tables",
-      description = "Print the names of all tables, one a line.",
+      description = "Print the names of all tables, one per line.",
       mixinStandardHelpOptions = true)
   int tables() throws IOException, InterruptedException {
     return calling(
@@ -268,7 +268,7 @@ final class MapCommand extends ServiceCommand {
       @Option(
               names = "--table",
               paramLabel = "TABLE",
-              description = "Where lines go (default: the table that is named as the file is).")
+              description = "The table that receives the lines (default: the file's name).")
           String table,
       @Mixin LoadOptions options)
       throws IOException, InterruptedException {

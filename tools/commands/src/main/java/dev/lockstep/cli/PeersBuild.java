@@ -64,8 +64,8 @@ final class PeersBuild {
 
   private static void build(Path root, PrintWriter err) throws IOException {
     err.println(
-        "Building what runs the other systems; Maven fetches their libraries the first time"
-            + " (about a minute)…");
+        "Building the adapters for the other systems; Maven fetches their"
+            + " libraries the first time (about a minute)…");
     err.flush();
     Path log = Files.createDirectories(root.resolve("target")).resolve("peers-build.log");
     Process maven;
@@ -97,7 +97,7 @@ final class PeersBuild {
                 .filter(line -> line.startsWith("[ERROR]"))
                 .findFirst()
                 .map(line -> line.substring("[ERROR]".length()).strip())
-                .orElse("it says no reason");
+                .orElse("it gave no reason");
         throw new CommandFailure(
             "Maven could not fetch or build the other systems: "
                 + (why.length() > 300 ? why.substring(0, 300) + "…" : why)

@@ -22,7 +22,7 @@ public class PlacementOptions {
   private static final int PORTS_PER_REPLICA = 10;
   private static final int MAX_PORT = 65_535;
 
-  @Parameters(paramLabel = "DIR", description = "The folder to make.")
+  @Parameters(paramLabel = "DIR", description = "The folder to create.")
   private Path directory;
 
   @Option(

@@ -9,14 +9,14 @@ final class RangeArguments {
       index = "0",
       paramLabel = "FROM",
       arity = "0..1",
-      description = "The first key (default: the first of all).")
+      description = "The first key (default: the smallest).")
   private String from;
 
   @Parameters(
       index = "1",
       paramLabel = "TO",
       arity = "0..1",
-      description = "The first key that does not belong to it any more (default: none).")
+      description = "The end of the range, exclusive (default: none).")
   private String to;
 
   /** Made by picocli. */

@@ -28,11 +28,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replica",
     description = {
-      "Run one replica of a cluster, until it is told to stop (Ctrl-C, SIGTERM).",
-      "The replicas of a cluster may be started in any order. The exit code is 1 if the replica"
-          + " stopped by itself, 2 for bad input, and 3 if the Java machine has no memory left. A"
-          + " replica that is removed from the group erases its signing key and ends with 0; started"
-          + " again, it ends with 4."
+      "Run one replica of a cluster, until it is stopped (Ctrl-C, SIGTERM).",
+      "The replicas of a cluster may be started in any order. The exit code is 1"
+          + " if the replica stopped by itself, 2 for bad input, and 3 if the JVM ran"
+          + " out of memory. A replica that is removed from the group erases its"
+          + " signing key and exits with 0; started again, it exits with 4."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -41,7 +41,7 @@ final class ReplicaCommand implements Callable<Integer> {
   private static final int STOPPED_BY_ITSELF = 1;
 
   /** A code of its own, so that a supervisor can be told not to try again. */
-  private static final int RETIRED = 4;
+  static final int RETIRED = 4;
 
   /** How long a removed replica tells clients where the group is now. */
   private static final int GRACE_SECONDS = 10;
@@ -55,7 +55,7 @@ final class ReplicaCommand implements Callable<Integer> {
 
   @Option(
       names = "--print-config",
-      description = "Print the configuration in force, defaults included, and end.")
+      description = "Print the configuration in force, including defaults, and exit.")
   private boolean printConfig;
 
   @Spec private CommandSpec spec;

@@ -18,9 +18,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replica-keygen",
     description = {
-      "Make one replica of a cluster to be, with keys that never leave this machine.",
-      "The replica is in DIR/replica-ID. Its public.yaml goes to whoever makes the cluster of all"
-          + " of them, with 'lockstep init --join'; the cluster.yaml that comes back goes into DIR."
+      "Create one replica for a future cluster, with keys that never leave this machine.",
+      "The replica is written to DIR/replica-ID. Send its public.yaml to the"
+          + " person who runs 'lockstep init --join', and put the resulting"
+          + " cluster.yaml into DIR."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -28,13 +29,10 @@ import picocli.CommandLine.Spec;
 final class ReplicaKeygenCommand implements Callable<Integer> {
   private static final int MOST_PORT = 65_533;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the cluster to be.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the future cluster.")
   private Path directory;
 
-  @Parameters(
-      index = "1",
-      paramLabel = "ID",
-      description = "The number of the replica, from 0; each needs one of its own.")
+  @Parameters(index = "1", paramLabel = "ID", description = "The replica's unique id, from 0.")
   private int id;
 
   @Option(

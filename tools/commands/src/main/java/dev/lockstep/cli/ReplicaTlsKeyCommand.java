@@ -14,9 +14,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replica-tls-key",
     description = {
-      "Give a replica a new TLS key, and DIR/cluster.yaml its digest.",
-      "The others take it for the replica when they have the new cluster.yaml and were restarted. Its"
-          + " signing key cannot change: what it signed is in the logs of all."
+      "Replace a replica's TLS key, and its pin in DIR/cluster.yaml.",
+      "The other replicas accept the key after a restart with the new"
+          + " cluster.yaml. The signing key cannot change, because its signatures are"
+          + " in all logs."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

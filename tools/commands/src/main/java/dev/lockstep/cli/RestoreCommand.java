@@ -26,25 +26,27 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Give a stopped group the state of a backup.",
-      "THIS FORGETS everything that was decided after the backup, also what clients were told was"
-          + " done. Every replica of the group must be stopped and be given the same backup, before any"
-          + " is started: one that goes on from its old data can split the group. Only for a group that"
-          + " cannot come back by itself because more than f disks are gone for ever; one that lost up"
-          + " to f needs nothing but a start.",
-      "cluster.yaml then names a new generation of the group, in which nothing counts that was signed"
-          + " in the one that is forgotten: every client and every machine must be given the new"
-          + " file. The certificates in the backup are checked with the keys in cluster.yaml; of the"
-          + " checkpoint nothing can be checked, so take the backup from a replica that you trust.",
+      "Restore a stopped group from a backup.",
+      "THIS DISCARDS everything decided after the backup, including acknowledged"
+          + " writes. Stop all replicas and restore the same backup on each before you"
+          + " start any: a replica with its old data can split the group. A group that"
+          + " lost at most f disks needs no restore, only a restart.",
+      "The restore adds a new generation to cluster.yaml, in which the discarded"
+          + " history's signatures are invalid. Copy the new file to every machine and"
+          + " client. The backup's certificates are verified, but its checkpoint"
+          + " cannot be, so use a backup from a replica that you trust.",
       "The group continues with the members, limits and revocations of the newest view in"
           + " DIR/views, also when the backup is older than that view.",
-      "Data folders must be new, or not there: move old ones away first, and keep them."
+      "Data folders must be new or absent: move old ones away first, and keep them."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class RestoreCommand implements Callable<Integer> {
-  @Parameters(index = "0", paramLabel = "OUT", description = "What 'lockstep backup' made.")
+  @Parameters(
+      index = "0",
+      paramLabel = "OUT",
+      description = "The folder that 'lockstep backup' wrote.")
   private Path backup;
 
   @Parameters(
@@ -55,7 +57,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--forget-later-decisions",
-      description = "Do it. Without this option it is only said what would be done.")
+      description = "Perform the restore. Without this option the command is a dry run.")
   private boolean confirmed;
 
   @Option(
@@ -94,7 +96,7 @@ final class RestoreCommand implements Callable<Integer> {
           directory
               + " holds no folder of replicas "
               + today.everybody().map(View.Member::replica).toList()
-              + "; put them there, or say --replace for those that are lost with their keys");
+              + "; put them there, or use --replace for those that are lost with their keys");
     }
     if (!plan.isBegun() && !plan.unknownReplicas().isEmpty()) {
       out.printf(
@@ -104,9 +106,9 @@ final class RestoreCommand implements Callable<Integer> {
     }
     if (!confirmed) {
       out.printf(
-          "Would give replicas %s the state in %s, in a group of %s%s. What was decided after it is"
-              + " forgotten for ever, also what clients were told was done. Say"
-              + " --forget-later-decisions to do it.%n",
+          "Would give replicas %s the state in %s, in a group of %s%s. Everything"
+              + " decided after it would be discarded, including acknowledged writes. Add"
+              + " --forget-later-decisions to restore.%n",
           here.stream().map(each -> each.settings().id()).toList(),
           backup,
           describe(today),
@@ -140,7 +142,8 @@ final class RestoreCommand implements Callable<Integer> {
       ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));
       LocalReplica local = new LocalReplica(replica);
       if (local.process().isPresent() || local.isInUse()) {
-        throw new IOException("replica " + id + " runs; stop all replicas of the group first");
+        throw new IOException(
+            "replica " + id + " is running; stop all replicas of the group first");
       }
       if (!StateCopy.isUnused(data(replica))) {
         throw new IOException(
@@ -187,8 +190,8 @@ final class RestoreCommand implements Callable<Integer> {
       out.printf("This machine joined the restore that %s names.%n", target.clusterFile());
     } else {
       out.printf(
-          "%s names a new generation of the group, in which nothing counts that the forgotten one"
-              + " signed: give it%s to every client.%n",
+          "%s names a new generation of the group, in which the discarded history is"
+              + " invalid: give it%s to every client.%n",
           target.clusterFile(), view.id() == 0 ? "" : ", and the file 'views' beside it,");
     }
     List<Integer> elsewhere = new ArrayList<>();

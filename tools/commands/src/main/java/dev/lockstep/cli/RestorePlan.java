@@ -69,8 +69,8 @@ final class RestorePlan {
     if (begun && last().after() != backup.instance()) {
       throw new IOException(
           String.format(
-              "%s was restored to instance %d, and %s holds instance %d: use the same backup on all"
-                  + " machines, or say --new-generation to begin another restore",
+              "%s was restored to instance %d, and %s holds instance %d: use the same"
+                  + " backup on all machines, or use --new-generation to begin another restore",
               target.path(), last().after(), backup.path(), backup.instance()));
     }
     if (known.chain().isEmpty() && !unknownReplicas().isEmpty()) {
@@ -129,8 +129,8 @@ final class RestorePlan {
     if (begun) {
       throw new IOException(
           target.clusterFile()
-              + " already names a restore of this backup and its replicas: leave out --replace to"
-              + " finish it, or say --new-generation to begin another one");
+              + " already names a restore of this backup and its replicas: leave out"
+              + " --replace to finish it, or use --new-generation to begin another one");
     }
     if (today().managers().needed() == 0) {
       throw new IOException(
@@ -143,7 +143,7 @@ final class RestorePlan {
         throw new IOException(
             "there is no replica "
                 + id
-                + " in the group, but "
+                + " in the group; it has "
                 + today().everybody().map(View.Member::replica).toList());
       }
     }

@@ -26,11 +26,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "roll",
     description = {
-      "Restart the replicas of a cluster that are in this folder, one after the other, with this"
-          + " version of Lockstep.",
-      "Clients go on meanwhile: each replica takes part again before the next one is ended, and the"
-          + " leader hands over first. A replica is stopped only while the others, on all machines,"
-          + " form a quorum without it. Stops at the first replica that does not come back."
+      "Restart this folder's replicas one at a time, with this version of Lockstep.",
+      "Clients keep working: each replica is ready again before the next one"
+          + " stops, and the leader hands over first. A replica is stopped only while"
+          + " the others, on all machines, form a quorum without it. Stops at the"
+          + " first replica that does not come back."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -74,13 +74,13 @@ final class RollCommand implements Callable<Integer> {
         throw new CommandFailure(
             "replica "
                 + replica.id()
-                + " was not started by 'lockstep up': restart it where it was");
+                + " was not started by 'lockstep up': restart it where it was started");
       } else {
-        say("replica %d: does not run, and is left so; 'lockstep up' starts it", replica.id());
+        say("replica %d: does not run and is skipped; 'lockstep up' starts it", replica.id());
       }
     }
     if (replicas.isEmpty()) {
-      throw new CommandFailure("no replica runs here; use 'lockstep up'");
+      throw new CommandFailure("no replica is running here; use 'lockstep up'");
     }
     for (LocalReplica replica : replicas) {
       awaitRedundancy(replica, directory);
@@ -99,12 +99,12 @@ final class RollCommand implements Callable<Integer> {
           ReplicaProcesses.of(
               replica.directory(), chosen.get(replica.id()).command(replica.directory()));
       if (!processes.stop(process, Duration.ofSeconds(timeout))) {
-        throw new CommandFailure("replica " + replica.id() + " does not end");
+        throw new CommandFailure("replica " + replica.id() + " does not stop");
       }
       if (!processes.up(List.of(process), Duration.ofSeconds(timeout))
           || !hasCaughtUp(replica, before)) {
         throw new CommandFailure(
-            "replica " + replica.id() + " does not take part again; the others were left alone");
+            "replica " + replica.id() + " did not become ready again; the others were left alone");
       }
     }
     return 0;
@@ -123,9 +123,9 @@ final class RollCommand implements Callable<Integer> {
       if (System.nanoTime() > deadline) {
         throw new CommandFailure(
             now == null
-                ? "replica " + replica.id() + " runs but does not take part. See 'lockstep status'"
-                : "replica %d is not restarted: replicas %s are down or behind, and the rest would be no quorum"
-                    .formatted(replica.id(), now.unavailable()));
+                ? "replica " + replica.id() + " is running but not ready. See 'lockstep status'"
+                : "replica %d is not restarted: replicas %s are down or behind, and the rest"
+                    + " would not form a quorum".formatted(replica.id(), now.unavailable()));
       }
       Thread.sleep(POLL_MILLIS);
     }

@@ -235,7 +235,8 @@ abstract class ServiceCommand implements Callable<Integer> {
       name = "quota",
       description = {
         "Print the size of the state and its quota, or set the quota.",
-        "Writes that would take the state above the quota are refused; reads and deletes go on."
+        "Writes that would take the state above the quota are refused; reads and"
+            + " deletes still work."
       },
       mixinStandardHelpOptions = true)
   final int quota(@Mixin QuotaOptions options) throws IOException, InterruptedException {

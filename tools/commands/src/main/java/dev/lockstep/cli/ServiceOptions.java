@@ -19,16 +19,14 @@ final class ServiceOptions {
       names = "--service",
       paramLabel = "NAME|CLASS",
       description =
-          "What is replicated: map, kv, counter, echo, or a class with a constructor without"
-              + " parameters (default: the one recorded with the data; map in a new group).")
+          "The service: map, kv, counter, echo, or the name of a class (default: the"
+              + " one recorded with the data; map in a new group).")
   private String service;
 
   @Option(
       names = "--classpath",
       paramLabel = "PATH",
-      description =
-          "Where that class is: jars and folders, separated as in a class path (default: the one"
-              + " recorded with the data).")
+      description = "The class path of that class (default: the one recorded with the data).")
   private String classpath;
 
   @Option(
@@ -63,8 +61,8 @@ final class ServiceOptions {
     if (!isNewGroup && !anyHoldsMap(replica, others)) {
       throw new IOException(
           replica.folder()
-              + " has no record of the group's service, and a wrong one would damage the data; say"
-              + " --service once, and it is recorded");
+              + " has no record of the group's service, and a wrong one would damage the"
+              + " data; give --service once, and it is recorded");
     }
     return chosen(FOR_NEW_GROUPS, "");
   }

@@ -43,8 +43,9 @@ import picocli.CommandLine.Spec;
     name = "sim",
     description = {
       "Run simulated clusters under faults and attacks, and check every step.",
-      "Each run is drawn from its seed: group, workload, faults, adversaries. The exit code is 0 if"
-          + " all runs are clean, 1 if one violates an invariant or stalls, 2 for bad input."
+      "Each run is generated from its seed: group, workload, faults,"
+          + " adversaries. The exit code is 0 if all runs are clean, 1 if one violates"
+          + " an invariant or stalls, 2 for bad input."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -94,10 +95,10 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
-  @Option(names = "--small", description = "Draw small, fast runs.")
+  @Option(names = "--small", description = "Generate small, fast runs.")
   private boolean small;
 
-  @Option(names = "--changes", description = "Replicas come and go while the group works.")
+  @Option(names = "--changes", description = "Add view changes to the runs.")
   private boolean changes;
 
   @Option(names = "--bundles", description = "Clients send several calls as one request.")
@@ -127,16 +128,19 @@ final class SimCommand implements Callable<Integer> {
       description = "The one kind of fault to use, or 'none'.")
   private String fault;
 
-  @Option(names = "--threads", paramLabel = "N", description = "Default: one per processor.")
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Number of threads (default: one per core).")
   private Integer threads;
 
   @Option(
       names = "--resume",
       paramLabel = "FILE",
-      description = "Keep the state of a long run in FILE, and go on from there.")
+      description = "Keep the state of a long run in FILE, and resume from it.")
   private Path resume;
 
-  @Option(names = "--list", description = "Name all adversaries, faults and mutants.")
+  @Option(names = "--list", description = "List all adversaries, faults and mutants.")
   private boolean list;
 
   @Option(

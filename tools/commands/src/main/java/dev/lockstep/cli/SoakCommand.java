@@ -29,9 +29,10 @@ import picocli.CommandLine.Spec;
     name = "soak",
     description = {
       "Open and drop connections at a cluster as fast as possible, while clients use it.",
-      "Starts four replicas on this machine, loads them, floods their ports, and says what is left"
-          + " of the clients' throughput and what memory the replicas use.",
-      "Exit code 0 if the cluster goes on and what the clients saw is linearizable, 1 if not."
+      "Starts four replicas on this machine, loads them, floods their ports, and"
+          + " reports the clients' remaining throughput and the replicas' memory use.",
+      "Exit code 0 if the cluster keeps working and the clients' history is"
+          + " linearizable, 1 if not."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

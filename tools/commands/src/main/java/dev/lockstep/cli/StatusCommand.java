@@ -29,9 +29,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Show what each replica of a cluster says of itself.",
-      "Asks those whose folders are here, at their admin endpoints. The exit code is 0 if all of them"
-          + " are healthy, and 1 if not."
+      "Show the status of each replica of a cluster.",
+      "Queries the admin endpoints of the replicas whose folders are here. The"
+          + " exit code is 0 if all of them are healthy, and 1 if not."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -188,16 +188,16 @@ public final class StatusCommand implements Callable<Integer> {
       // Replicas of release 1e4b0723 do not report needsRestore.
       if (row.path("needsRestore").asBoolean(alsoLost.size() + 1 > Math.max(1, faults))) {
         out.printf(
-            "Replica %s has lost its votes%s: the group cannot go on by itself."
-                + " Put the data back, or restore a backup.%n",
+            "Replica %s has lost its votes%s: the group cannot recover by itself. Put"
+                + " the data back, or restore a backup.%n",
             row.path("replica").asText(),
             alsoLost.isEmpty() ? "" : ", and so have replicas " + alsoLost);
       }
       JsonNode transfer = row.path("transfer");
       if (transfer.isObject()) {
         out.printf(
-            "Replica %s takes the state of others (%s): %s of %s pieces of instance %s, offered by"
-                + " replica %s.%n",
+            "Replica %s is in a state transfer (%s): %s of %s pieces of instance %s,"
+                + " offered by replica %s.%n",
             row.path("replica").asText(),
             transfer.path("phase").asText(),
             text(transfer.path("piecesDone")),

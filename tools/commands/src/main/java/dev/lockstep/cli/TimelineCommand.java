@@ -22,11 +22,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "timeline",
     description = {
-      "Measure what it costs to change a group, and to lose its leader.",
-      "The ten minutes of figure 7 of the DSN'14 paper: thirty clients use a map of lists; a replica"
-          + " is added after 120 s, the leader killed 120 s later and started again 130 s after that, a"
-          + " replica removed 140 s later. Says how long nobody was answered after each, and writes the"
-          + " throughput as a picture.",
+      "Measure the effect of view changes and of a leader crash on clients.",
+      "The ten minutes of figure 7 of the DSN'14 paper: thirty clients use a map"
+          + " of lists; a replica is added after 120 s, the leader killed 120 s later"
+          + " and started again 130 s after that, a replica removed 140 s later."
+          + " Reports the longest pause after each event, and plots the throughput.",
       "Exit code 0 if nothing was lost and everything is linearizable, 1 if not."
     },
     sortOptions = false,
@@ -39,17 +39,17 @@ final class TimelineCommand implements Callable<Integer> {
       names = "--speed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "So many times as quick (default: ${DEFAULT-VALUE}).")
+      description = "The speed-up factor (default: ${DEFAULT-VALUE}).")
   private double speed;
 
   @Option(
       names = "--svg",
       paramLabel = "FILE",
       defaultValue = "lockstep-timeline.svg",
-      description = "Where to write the picture (default: ${DEFAULT-VALUE}).")
+      description = "Where to write the chart (default: ${DEFAULT-VALUE}).")
   private Path svg;
 
-  @Option(names = "--json", description = "Print nothing but one JSON object at the end.")
+  @Option(names = "--json", description = "Print only one JSON object at the end.")
   private boolean json;
 
   @Spec private CommandSpec spec;

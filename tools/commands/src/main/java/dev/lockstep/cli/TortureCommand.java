@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "torture",
     description = {
-      "Kill all replicas of a durable cluster at once, again and again, and look for what is lost.",
+      "Repeatedly kill all replicas of a durable cluster, and check that nothing is lost.",
       "Each round: four replicas under load, all killed with SIGKILL at a random moment, started"
           + " again in any order; then everything that was acknowledged is read back, and what the"
           + " clients saw must be linearizable.",
@@ -34,17 +34,14 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 final class TortureCommand implements Callable<Integer> {
-  @Option(
-      names = "--kill-all",
-      required = true,
-      description = "All replicas at once; says that you mean it.")
+  @Option(names = "--kill-all", required = true, description = "Kill all replicas simultaneously.")
   private boolean killAll;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "100",
-      description = "How often (default: ${DEFAULT-VALUE}).")
+      description = "Number of rounds (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(names = "--wipe-one", description = "Empty the disk of one replica each time.")
@@ -59,9 +56,7 @@ final class TortureCommand implements Callable<Integer> {
 
   @Option(
       names = "--lose-unsynced",
-      description =
-          "What a replica had not synced is lost with it, as when the power fails; SIGKILL alone"
-              + " leaves it to the operating system.")
+      description = "Discard unsynced writes, as a power failure would. SIGKILL alone keeps them.")
   private boolean loseUnsynced;
 
   @Option(
@@ -72,10 +67,10 @@ final class TortureCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Of what is chosen at random (default: another one each time).")
+      description = "The random seed (default: a new one each time).")
   private Long seed;
 
-  @Option(names = "--json", description = "Print nothing but one JSON object at the end.")
+  @Option(names = "--json", description = "Print only one JSON object at the end.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -92,8 +87,8 @@ final class TortureCommand implements Callable<Integer> {
     if (withLiar && (wipeOne || flipBytes)) {
       throw new ParameterException(
           spec.commandLine(),
-          "--with-liar does not go with --wipe-one or --flip-bytes: of four replicas one may be"
-              + " faulty");
+          "--with-liar cannot be combined with --wipe-one or --flip-bytes: only one"
+              + " of four replicas may be faulty");
     }
     Links.quiet();
     PrintWriter out = spec.commandLine().getOut();

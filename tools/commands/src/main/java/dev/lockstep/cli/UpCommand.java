@@ -17,9 +17,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "up",
     description = {
-      "Start all replicas of a cluster that are in this folder, each in a process of its own.",
-      "They run on in the background; 'lockstep down DIR' ends them. Each logs to replica.log in its"
-          + " folder. Those that run already are left alone. Waits until all of them take part."
+      "Start this folder's replicas as background processes.",
+      "Waits until all of them are ready. Running replicas are left alone. Each"
+          + " logs to replica.log in its folder. 'lockstep down DIR' stops them."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -35,7 +35,7 @@ final class UpCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "How long to wait until all take part (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
   @Spec private CommandSpec spec;

@@ -31,10 +31,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "view",
     description = {
-      "Show who is in a group, and change it while it runs.",
-      "Clients notice nothing. Changes need the key in DIR/manager. A replica that is removed serves"
-          + " others as long as they need it, and then ends by itself. An interrupted command is"
-          + " finished by running it again."
+      "Show or change the members and limits of a running group.",
+      "Clients follow changes automatically. Changes need the key in"
+          + " DIR/manager. A replica that is removed serves others as long as they"
+          + " need it, and then exits. An interrupted command is finished by running"
+          + " it again."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -76,10 +77,7 @@ final class ViewCommand implements Runnable {
 
   // -------- who it is
 
-  @Command(
-      name = "show",
-      description = "Show who is in the group now.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "show", description = "Show the current view.", mixinStandardHelpOptions = true)
   int show(@Option(names = "--json", description = "Print one JSON object.") boolean json)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
@@ -105,8 +103,8 @@ final class ViewCommand implements Runnable {
   @Command(
       name = "add",
       description = {
-        "Add a replica: make its folder and its keys, start it, and make it a member when it has the"
-            + " state.",
+        "Add a replica: create its folder and keys, start it, and make it a member"
+            + " when it has the state.",
         "With --host it is not started: put DIR/replica-N and cluster.yaml on its machine, start it"
             + " there with 'lockstep replica', then 'lockstep view DIR promote N'."
       },
@@ -115,7 +113,7 @@ final class ViewCommand implements Runnable {
       @Mixin ServiceOptions service,
       @Option(
               names = "--learner",
-              description = "It follows for good, without a vote: a standby, or for reading.")
+              description = "Keep it a learner: it holds the state but does not vote.")
           boolean learner,
       @Option(
               names = "--host",
@@ -164,7 +162,7 @@ final class ViewCommand implements Runnable {
       throws IOException, InterruptedException {
     ChosenService service =
         chosen.orElseThrow(
-            () -> new IOException("no replica here knows the group's service: say --service"));
+            () -> new IOException("no replica here knows the group's service; give --service"));
     service.requireLoadable();
     Joiner joiner = Joiner.prepare(group, command, null, basePort);
     joiner.catchUp(BackgroundProcesses.printingTo(out()), service::command);
@@ -200,7 +198,7 @@ final class ViewCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "Remove replicas, all at once.",
+      description = "Remove replicas, in one view change.",
       mixinStandardHelpOptions = true)
   int remove(
       @Parameters(paramLabel = "ID", arity = "1..*", description = "Numbers of replicas.")
@@ -228,7 +226,7 @@ final class ViewCommand implements Runnable {
     requireThere(group, left);
     ids.stream()
         .filter(group::wasRemoved)
-        .forEach(id -> group.say("Replica %d has left the group already.", id));
+        .forEach(id -> group.say("Replica %d has already left the group.", id));
     return left;
   }
 
@@ -240,7 +238,7 @@ final class ViewCommand implements Runnable {
             spec.commandLine(),
             "there is no replica "
                 + id
-                + " in the group, but "
+                + " in the group; it has "
                 + view.everybody().map(View.Member::replica).toList());
       }
     }
@@ -250,13 +248,16 @@ final class ViewCommand implements Runnable {
       name = "replace",
       aliases = "rotate-key",
       description = {
-        "Put new replicas on this machine in the place of others, one after the other.",
-        "That is also how a replica gets another signing key, or a new disk: a number has one key for"
-            + " ever, so it comes back under another one."
+        "Replace replicas with new ones on this machine, one at a time.",
+        "Use this to change a replica's signing key too. An id keeps its key"
+            + " forever, so the new replica gets a new id."
       },
       mixinStandardHelpOptions = true)
   int replace(
-      @Parameters(paramLabel = "ID", arity = "1..*", description = "Numbers of those that go.")
+      @Parameters(
+              paramLabel = "ID",
+              arity = "1..*",
+              description = "The ids of the replicas to replace.")
           List<Integer> ids,
       @Mixin ServiceOptions service)
       throws IOException, InterruptedException {
@@ -274,9 +275,9 @@ final class ViewCommand implements Runnable {
   @Command(
       name = "set-address",
       description = {
-        "Say that a replica is at another place: replicas and clients look for it there from now on.",
-        "End it before, and start it at the new place afterwards. There it needs its folder and"
-            + " DIR/cluster.yaml, which names the new place too."
+        "Change the address at which replicas and clients reach a replica.",
+        "Stop the replica first, and start it at the new address afterwards, with"
+            + " its folder and the updated DIR/cluster.yaml."
       },
       mixinStandardHelpOptions = true)
   int setAddress(
@@ -305,11 +306,11 @@ final class ViewCommand implements Runnable {
   @Command(
       name = "revoke",
       description = {
-        "Shut clients out, everywhere at once: from the next view on nothing that they want is"
-            + " ordered, and no replica lets them connect.",
-        "A client that an authority certifies afterwards is another one. To shut out all of an"
-            + " authority's clients, for instance because its key was stolen, revoke the authority;"
-            + " they are kept from connecting."
+        "Revoke clients at all replicas: from the next view on, they can neither"
+            + " connect nor have commands executed.",
+        "A new certificate with a new key is a different client. If an authority's"
+            + " key was stolen, revoke the authority; its clients can then no longer"
+            + " connect."
       },
       mixinStandardHelpOptions = true)
   int revoke(
@@ -340,7 +341,7 @@ final class ViewCommand implements Runnable {
       }
     }
     if (identities.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "say which client, or --authority");
+      throw new ParameterException(spec.commandLine(), "name a client, or give --authority");
     }
     try (GroupSession group = open()) {
       group.change(
@@ -369,7 +370,10 @@ final class ViewCommand implements Runnable {
       description = "Change how many replicas may be faulty.",
       mixinStandardHelpOptions = true)
   int setFaults(
-      @Parameters(paramLabel = "F", description = "At most a third of the others.") int faults)
+      @Parameters(
+              paramLabel = "F",
+              description = "The new f. The group needs 3f+1 members, or 2f+1 in crash mode.")
+          int faults)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
       group.change(now -> now.withFaults(faults));
@@ -379,13 +383,13 @@ final class ViewCommand implements Runnable {
 
   @Command(
       name = "set-limits",
-      description = "Change what the whole group goes by. What is not said stays as it is.",
+      description = "Change group-wide limits. Limits that are not given stay unchanged.",
       mixinStandardHelpOptions = true)
   int setLimits(
       @Option(
               names = "--batch-bytes",
               paramLabel = "SIZE",
-              description = "Most bytes of operations that are agreed on at a time, like 1MiB.")
+              description = "The maximum size of a batch, like 1MiB.")
           String batchBytes,
       @Option(
               names = "--clock-bound",
@@ -396,19 +400,19 @@ final class ViewCommand implements Runnable {
               names = "--request-timeout",
               paramLabel = "DURATION",
               description =
-                  "How long all replicas wait for a leader, like 300ms; 0s: as each has it in its"
-                      + " replica.yaml.")
+                  "How long all replicas wait for a leader, like 300ms; 0s uses each"
+                      + " replica's replica.yaml.")
           String requestTimeout)
       throws IOException, InterruptedException {
     if (batchBytes == null && clockBound == null && requestTimeout == null) {
-      throw new ParameterException(spec.commandLine(), "say which limit, see --help");
+      throw new ParameterException(spec.commandLine(), "give at least one limit");
     }
     try (GroupSession group = open()) {
       Limits old = group.manager().view().limits();
       long bytes = quantity("--batch-bytes", Units.SIZE, batchBytes, old.batchBytes());
       if (bytes > Integer.MAX_VALUE) {
         throw new ParameterException(
-            spec.commandLine(), "--batch-bytes is too much: " + batchBytes);
+            spec.commandLine(), "--batch-bytes is too large: " + batchBytes);
       }
       Limits wanted =
           old.with(
@@ -435,20 +439,20 @@ final class ViewCommand implements Runnable {
 
   @Command(
       name = "set-weights",
-      description = "Change how much votes weigh.",
+      description = "Change the weights of the members' votes.",
       mixinStandardHelpOptions = true)
   int setWeights(
       @Parameters(
               paramLabel = "ID=WEIGHT",
               arity = "1..*",
-              description = "For each replica whose vote shall weigh something else.")
+              description = "A member and its new weight.")
           Map<Integer, Integer> weights)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
       View view = group.manager().view();
       for (int id : weights.keySet()) {
         if (!view.contains(id)) {
-          throw new ParameterException(spec.commandLine(), "replica " + id + " is no member");
+          throw new ParameterException(spec.commandLine(), "replica " + id + " is not a member");
         }
       }
       group.change(

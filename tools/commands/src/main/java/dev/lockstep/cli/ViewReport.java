@@ -34,7 +34,7 @@ final class ViewReport {
         Units.SIZE.format(limits.batchBytes()),
         Units.DURATION.format(limits.clockBoundMicros()),
         limits.requestTimeoutMicros() == 0
-            ? "as each replica has it"
+            ? "set per replica"
             : Units.DURATION.format(limits.requestTimeoutMicros()));
     for (View.Member member : view.everybody().toList()) {
       ClusterConfig.Member contact = group.contact(member);

@@ -55,7 +55,11 @@ public final class AdminClient {
       connection = (HttpURLConnection) uri.toURL().openConnection();
     } catch (URISyntaxException e) {
       throw new IOException(
-          replica.path() + ": admin.host is " + settings.adminHost() + ", which is no host", e);
+          replica.path()
+              + ": admin.host is "
+              + settings.adminHost()
+              + ", which is not a valid host",
+          e);
     }
     connection.setConnectTimeout(TIMEOUT_MILLIS);
     connection.setReadTimeout(TIMEOUT_MILLIS);

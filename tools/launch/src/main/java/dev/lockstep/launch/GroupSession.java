@@ -63,8 +63,7 @@ public final class GroupSession implements AutoCloseable {
     this.timeoutSeconds = timeoutSeconds;
     if (directory.cluster().managers().needed() == 0) {
       throw new IOException(
-          directory.clusterFile()
-              + " names no managers: the replicas of this group were settled when it was made");
+          directory.clusterFile() + " names no managers: this group cannot be changed");
     }
     keys = directory.managerKeys();
     ClientDirectory client = Clients.forManagement(directory);
@@ -82,7 +81,7 @@ public final class GroupSession implements AutoCloseable {
     } catch (TimeoutException e) {
       close();
       throw new GroupException(
-          "too few replicas answer to say who the group is. See 'lockstep status'");
+          "too few replicas answer to determine the current view. See 'lockstep status'");
     }
   }
 
@@ -173,7 +172,7 @@ public final class GroupSession implements AutoCloseable {
   }
 
   private static GroupException refusal(RuntimeException reason) {
-    return new GroupException("the group refuses: " + reason.getMessage());
+    return new GroupException("the group refused the change: " + reason.getMessage());
   }
 
   /** Throws {@link IllegalStateException} if it is certain that nothing has changed. */

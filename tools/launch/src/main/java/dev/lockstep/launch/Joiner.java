@@ -205,7 +205,7 @@ public final class Joiner {
   public void promote() throws IOException, InterruptedException {
     View view = group.manager().view();
     if (view.contains(id)) {
-      group.say("Replica %d is a member already.", id);
+      group.say("Replica %d is already a member.", id);
     } else {
       group.change(now -> now.withMember(view.anyOrNull(id)));
     }

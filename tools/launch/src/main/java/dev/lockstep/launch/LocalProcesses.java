@@ -155,7 +155,7 @@ public final class LocalProcesses {
         // Looked up again: it may have exited meanwhile, and its id may have been reused.
         launcher.find(process).ifPresent(ProcessHandle::destroyForcibly);
         if (!exits(each.getValue(), timeout.toNanos())) {
-          throw new IOException(process.name() + " cannot be ended");
+          throw new IOException(process.name() + " cannot be stopped");
         }
       }
       new PidFile(process.pidFile()).forget();

@@ -47,7 +47,8 @@ public record PidFile(Path path) {
                   ? process -> start(process).equals(words[1] + " " + words[2])
                   : startedAround(Long.parseLong(words[words.length - 1])));
     } catch (NumberFormatException e) {
-      throw new IOException(path + " is damaged; end the process by hand, and remove the file", e);
+      throw new IOException(
+          path + " is damaged; stop the process manually, and remove the file", e);
     }
   }
 

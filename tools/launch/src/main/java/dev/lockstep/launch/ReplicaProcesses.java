@@ -78,8 +78,7 @@ public final class ReplicaProcesses {
     }
     if (replicas.isEmpty()) {
       throw new IOException(
-          cluster.path()
-              + " holds no folder of a replica; they are called replica-0, replica-1, ...");
+          cluster.path() + " holds no replica folder; their names are replica-0, replica-1, ...");
     }
     return replicas;
   }
