@@ -50,7 +50,7 @@ final class SessionLinks implements AutoCloseable {
 
   private static final long CONNECTED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  private final EventLoopGroup group = Transports.loops(1, "lockstep-sql-client");
+  private final EventLoopGroup group = Transports.daemonLoops(1, "lockstep-sql-client");
   private final EventLoop loop = group.next();
   private final ReplicaLinks links;
   private final Map<Long, Listener> listeners = new ConcurrentHashMap<>();
