@@ -155,7 +155,7 @@ final class Dialer {
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, Transports.readSizes())
+        .option(Transports.READ_SIZES, Transports.readSizes())
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, setup.limits.handshakeMillis())
         .handler(
             new ChannelInitializer<>() {

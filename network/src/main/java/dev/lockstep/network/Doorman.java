@@ -121,7 +121,7 @@ final class Doorman {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
-            .childOption(ChannelOption.RECVBUF_ALLOCATOR, Transports.readSizes())
+            .childOption(Transports.READ_SIZES, Transports.readSizes())
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override

@@ -2,6 +2,7 @@ package dev.lockstep.network;
 
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
@@ -23,6 +24,10 @@ public final class Transports {
   /** Netty's own idea of being writable is not used: the budgets of connections are. */
   static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(Integer.MAX_VALUE - 1, Integer.MAX_VALUE);
+
+  /** The option for {@link #readSizes}, by the name that Netty 4.1 has too. */
+  @SuppressWarnings("deprecation")
+  static final ChannelOption<RecvByteBufAllocator> READ_SIZES = ChannelOption.RCVBUF_ALLOCATOR;
 
   private Transports() {}
 
