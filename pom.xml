@@ -519,7 +519,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <doclint>all,-missing</doclint>
+            <doclint>all,-missing,-reference</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <legacyMode>true</legacyMode>
@@ -750,12 +750,11 @@
                   <goal>flatten</goal>
                 </goals>
                 <configuration>
-                  <flattenMode>resolveCiFriendliesOnly</flattenMode>
+                  <flattenMode>ossrh</flattenMode>
                   <pomElements>
                     <url>expand</url>
                     <scm>expand</scm>
                     <developers>expand</developers>
-                    <licenses>expand</licenses>
                   </pomElements>
                 </configuration>
               </execution>
