@@ -48,6 +48,13 @@ final class AgreedRows {
         .anyMatch(each -> transaction.control().needsExclusiveAccess(each));
   }
 
+  /** Whether others have drawn from a sequence that this transaction would move back over them. */
+  boolean haveStaleSequences() {
+    return changes.values().stream()
+        .flatMap(each -> each.sequencesBefore().entrySet().stream())
+        .anyMatch(each -> !database.sequences().isStill(each.getKey(), each.getValue()));
+  }
+
   /** See {@link TransactionControl#conflicts}. */
   boolean conflict(EngineTransaction unchanged) throws SQLException {
     if (isEmpty()) {

@@ -48,6 +48,13 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
         || !analyses.stream().allMatch(each -> each.plain().limited());
   }
 
+  /**
+   * Whether it can fail on only one row, so that its error does not depend on the order of rows.
+   */
+  boolean failsAlike() {
+    return analyses.stream().allMatch(Analysis::listed);
+  }
+
   boolean writes() {
     return analyses.stream().anyMatch(Analysis::writes);
   }

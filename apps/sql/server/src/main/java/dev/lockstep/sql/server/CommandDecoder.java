@@ -27,7 +27,8 @@ final class CommandDecoder {
         && !(command instanceof SqlCommand.Upgrade upgrade
             && verification.allowsUpgrade(
                 upgrade, replicas, state.definitions().isEmpty(), instance))) {
-      throw new RefusedException(Status.MALFORMED, "The group follows version 1 of the SQL rules.");
+      // In the words of older releases, because replies are compared.
+      throw new RefusedException(Status.MALFORMED, "There is no command " + bytes[1] + ".");
     }
     return command;
   }

@@ -100,6 +100,7 @@ final class Commit {
     if (run == null) {
       return again();
     }
+    run.runner().enterOrder();
     try {
       return goOn(run) && finishOrNull(run) == null ? committed(run) : again();
     } catch (TransactionRun.Disturbed e) {
@@ -155,11 +156,11 @@ final class Commit {
   /** Does the steps that are left; returns why the transaction fails, if it does. */
   private Verdict restOrNull(TransactionRun run) throws TransactionRun.Disturbed {
     try {
-      if (overtaken && agreed.conflict(run.transaction())) {
+      if (agreed.haveStaleSequences() || overtaken && agreed.conflict(run.transaction())) {
         return Verdict.CONFLICT;
       }
       for (int i = run.steps(); i < claims.size(); i++) {
-        Verdict failure = agreed.apply(i, run) ? null : executeOrNull(run, claims.get(i));
+        Verdict failure = agreed.apply(i, run) ? null : executeOrNull(run, i);
         if (failure != null) {
           return failure;
         }
@@ -187,8 +188,8 @@ final class Commit {
    * Executes a step; returns why the transaction fails, if it does. What replicas have vouched for
    * is not read again, because another physical order of rows could give another answer.
    */
-  private Verdict executeOrNull(TransactionRun run, SqlCommand.Claim claim)
-      throws TransactionRun.Disturbed {
+  private Verdict executeOrNull(TransactionRun run, int index) throws TransactionRun.Disturbed {
+    SqlCommand.Claim claim = claims.get(index);
     AnalyzedStep step = vouched ? analyzedOrNull(run, claim.step()) : null;
     if (step != null && step.onlyReads()) {
       run.skip();
@@ -202,6 +203,9 @@ final class Commit {
     }
     if (failure != null && failure.sqlState().equals("40001")) {
       return Verdict.CONFLICT;
+    }
+    if (step != null && failure != null && Weights.isUndone(claims, index)) {
+      return null; // it has met another bad row first
     }
     LOG.info(
         "step {} of {} does not give the result that the client was shown{}",

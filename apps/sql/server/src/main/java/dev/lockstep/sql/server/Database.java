@@ -10,6 +10,7 @@ import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy;
 import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
@@ -62,9 +63,11 @@ final class Database implements Analyzer.Source {
   }
 
   /** Follows version 2 of the SQL rules from now on. No transaction is open. */
-  void followVersion2(Sequences positions, ReplicatedState replicated) throws SQLException {
+  void followVersion2(
+      Sequences positions, ReplicatedState replicated, List<EngineControl.Change> earlier)
+      throws SQLException {
     state = replicated;
-    engine.controlOrNull().install();
+    engine.controlOrNull().install(earlier);
     sequences = positions;
     refresh();
   }
@@ -89,6 +92,11 @@ final class Database implements Analyzer.Source {
 
   ReentrantLock sequenceLock() {
     return sequenceLock;
+  }
+
+  /** The text of a failure, for a reply. Under version 1 it stays as older releases have it. */
+  String messageOf(SQLException failure) {
+    return isVersion2() ? OriginalNames.message(failure) : String.valueOf(failure.getMessage());
   }
 
   /** By version 1 of the SQL rules. */

@@ -86,7 +86,7 @@ final class Execution {
         if (kind != Engine.FailureKind.STATEMENT && kind != Engine.FailureKind.CONFLICT) {
           throw e;
         }
-        results.add(new StepResult.Failed(TransactionRun.failureOf(database.engine(), e)));
+        results.add(new StepResult.Failed(TransactionRun.failureOf(database, e)));
         break;
       }
     }

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.DefinitionRules;
 import dev.lockstep.sql.server.determinism.Definitions;
@@ -14,7 +13,6 @@ import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.SequenceState;
-import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +61,9 @@ final class SchemaChanges {
     }
     if (database.isVersion2()) {
       DefinitionRules.Definition definition = database.analyzer().definitions().plan(schema, text);
-      refuseFilling(definition.filled());
+      for (DefinitionRules.Obstacle obstacle : definition.obstacles()) {
+        refuseIfMet(obstacle);
+      }
       return () -> make(schema, text, definition, circumstances);
     }
     database.plan(schema, Definitions.withoutRows(text)); // as whoever takes up a state will
@@ -73,24 +73,15 @@ final class SchemaChanges {
     };
   }
 
-  private void refuseFilling(@Nullable TableInfo table) throws RefusedSql {
-    if (table == null) {
-      return;
-    }
+  private void refuseIfMet(DefinitionRules.Obstacle obstacle) throws RefusedSql {
     EngineTransaction reader = database.begin("", Engine.Patience.SHORT);
     try {
-      SqlResult some =
-          reader.execute(
-              "SELECT 1 FROM " + table.qualified() + " LIMIT 2",
-              List.of(),
-              0,
-              SqlStatement.Keys.NONE);
-      if (some.rowsOrNull().rows().size() > 1) {
-        throw Refusals.of(
-            "0A000",
-            "the rows of "
-                + table.name()
-                + " would get their values in another order on each replica; add a plain column, fill it with UPDATE, and then give it the default or identity with ALTER COLUMN");
+      if (!reader
+          .execute(obstacle.query(), List.of(), 1, SqlStatement.Keys.NONE)
+          .rowsOrNull()
+          .rows()
+          .isEmpty()) {
+        throw Refusals.of("0A000", obstacle.message());
       }
     } catch (SQLException e) {
       throw new DatabaseBroken("a table cannot be read", e);
@@ -118,7 +109,8 @@ final class SchemaChanges {
                 definition.probe(),
                 before,
                 circumstances.timestampMicros(),
-                circumstances.seed()));
+                circumstances.seed()),
+            stored);
     try {
       database.sequences().adopt(control().sequences(), state.commands);
     } catch (SQLException e) {
@@ -158,7 +150,12 @@ final class SchemaChanges {
   }
 
   private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
-    database.followVersion2(version2.sequences, state);
+    List<EngineControl.Change> earlier =
+        state.definitions().stream()
+            .limit(state.definitions().size() - version2.definitions.size())
+            .map(each -> new EngineControl.Change(each.schema(), each.sql(), null, Map.of(), 0, 0))
+            .toList();
+    database.followVersion2(version2.sequences, state, earlier);
     for (String change : database.analyzer().definitions().upgradeDefaults()) {
       control().redefine(new EngineControl.Change("", change, null, Map.of(), 0, 0));
     }

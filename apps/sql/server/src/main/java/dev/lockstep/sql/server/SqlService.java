@@ -374,7 +374,10 @@ public final class SqlService implements Service, AutoCloseable {
     if (immediate.hasChanged()) {
       changed(immediate.checksum(), circumstances.timestampMicros());
     }
-    return new SqlReply.Result(result);
+    // An error may name the first bad row, and replies must be equal. The master's alone will do.
+    return result.failureOrNull() == null || Weights.failsAlike(database, execute.schema(), step)
+        ? new SqlReply.Result(result)
+        : new SqlReply.Failed(SqlFailure.untried());
   }
 
   /**
@@ -394,7 +397,7 @@ public final class SqlService implements Service, AutoCloseable {
       if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
         throw new DatabaseBroken("a definition failed", e);
       }
-      reply = failed(e.getSQLState() == null ? "42000" : e.getSQLState(), OriginalNames.message(e));
+      reply = failed(e.getSQLState() == null ? "42000" : e.getSQLState(), database.messageOf(e));
     } catch (RuntimeException | StackOverflowError e) {
       reply = new SqlReply.Failed(TransactionRun.stumbled(e));
     }

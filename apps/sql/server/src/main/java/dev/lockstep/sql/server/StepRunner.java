@@ -49,7 +49,7 @@ final class StepRunner {
   private final Database database;
   private final EngineTransaction transaction;
   private final Plan.Circumstances circumstances;
-  private final TransactionRun.Role role;
+  private TransactionRun.Role role;
 
   /** Sequences that it has set. It draws from them without reserving; the commit publishes them. */
   private final Map<String, SequenceState> ownSequences = new TreeMap<>();
@@ -67,6 +67,11 @@ final class StepRunner {
     this.transaction = transaction;
     this.circumstances = circumstances;
     this.role = role;
+  }
+
+  /** The remaining steps are executed where the commit is ordered. */
+  void enterOrder() {
+    role = TransactionRun.Role.ORDERED;
   }
 
   /** Of all rows that it has written. */
@@ -108,6 +113,9 @@ final class StepRunner {
       transaction
           .control()
           .setContext(time, circumstances.seed() ^ (index + 1) * 0x9E3779B97F4A7C15L);
+    }
+    if (role == TransactionRun.Role.READ_ONLY && step.needsVouchers()) {
+      transaction.control().planForValues();
     }
     if (recorded && checked != null) {
       return recorded(step, checked);
@@ -350,6 +358,9 @@ final class StepRunner {
       long drawn = start.drawnUntil(each.getValue());
       if (own && !start.equals(each.getValue())) {
         changes.sequences().put(each.getKey(), each.getValue());
+        if (!ownSequences.containsKey(each.getKey())) {
+          changes.sequencesBefore().put(each.getKey(), start);
+        }
       } else if (!own && drawn > reserved.getOrDefault(source, 0)) {
         needed.put(source, (int) Math.min(Integer.MAX_VALUE, drawn));
       }

@@ -13,7 +13,6 @@ import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy.Kind;
-import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
@@ -232,14 +231,14 @@ final class TransactionRun {
   }
 
   private SqlFailure failureOf(SQLException e) {
-    return failureOf(database.engine(), e);
+    return failureOf(database, e);
   }
 
-  static SqlFailure failureOf(Engine engine, SQLException e) {
+  static SqlFailure failureOf(Database database, SQLException e) {
     String state = e.getSQLState() == null ? "HY000" : e.getSQLState();
-    return engine.kindOf(e) == FailureKind.CONFLICT
+    return database.engine().kindOf(e) == FailureKind.CONFLICT
         ? SqlFailure.conflict()
-        : new SqlFailure(state, e.getErrorCode(), OriginalNames.message(e));
+        : new SqlFailure(state, e.getErrorCode(), database.messageOf(e));
   }
 
   private StepResult fail(SqlFailure failure) {

@@ -7,6 +7,7 @@ import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Finds steps that may take time or memory without end. All replicas must finish what is ordered,
@@ -25,8 +26,11 @@ final class Weights {
    */
   static boolean areLimited(Database database, String schema, List<SqlCommand.Claim> claims) {
     String now = schema;
-    for (SqlCommand.Claim claim : claims) {
-      if (claim.step() instanceof SqlStep.UseSchema use) {
+    for (int i = 0; i < claims.size(); i++) {
+      SqlCommand.Claim claim = claims.get(i);
+      if (isUndone(claims, i) && !failsAlike(database, now, claim.step())) {
+        return false;
+      } else if (claim.step() instanceof SqlStep.UseSchema use) {
         // One that is said to have failed changes nothing; at a false claim the transaction ends.
         boolean done = Arrays.equals(claim.hash(), DONE) && database.hasSchema(use.schema());
         now = done ? use.schema() : now;
@@ -37,16 +41,33 @@ final class Weights {
     return true;
   }
 
+  /** Whether a rollback to a savepoint follows a step, which may then have failed. */
+  static boolean isUndone(List<SqlCommand.Claim> claims, int index) {
+    return index + 1 < claims.size()
+        && claims.get(index + 1).step() instanceof SqlStep.Savepoint next
+        && next.action() == SqlStep.Savepoint.Action.ROLL_BACK_TO;
+  }
+
+  /** Whether all replicas get the same error from a step, if it fails. */
+  static boolean failsAlike(Database database, String schema, SqlStep step) {
+    return !database.isVersion2() || holds(database, schema, step, AnalyzedStep::failsAlike);
+  }
+
+  private static boolean holds(
+      Database database, String schema, SqlStep step, Predicate<AnalyzedStep> test) {
+    try {
+      return test.test(AnalyzedStep.of(database, schema, step));
+    } catch (DatabaseBroken e) {
+      throw e;
+    } catch (RefusedSql | RuntimeException | StackOverflowError e) {
+      return true; // it fails before it begins
+    }
+  }
+
   /** Whether a step is limited. */
   static boolean isLimited(Database database, String schema, SqlStep step) {
     if (database.isVersion2()) {
-      try {
-        return !AnalyzedStep.of(database, schema, step).needsVouchers();
-      } catch (DatabaseBroken e) {
-        throw e;
-      } catch (RefusedSql | RuntimeException | StackOverflowError e) {
-        return true; // it fails before it begins
-      }
+      return holds(database, schema, step, analyzed -> !analyzed.needsVouchers());
     }
     for (SqlStatement statement : step.statements()) {
       try {

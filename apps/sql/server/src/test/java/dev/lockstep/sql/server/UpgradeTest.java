@@ -36,6 +36,8 @@ class UpgradeTest {
                   new SqlCommand.ExecuteNow("", new SqlStep.Checked(insert, 0, 100, List.of()))))) {
         assertThat(((SqlReply.Failed) reply).failure().sqlState()).isEqualTo("08P01");
       }
+      assertThat(((SqlReply.Failed) replica.upgrade(3)).failure().message())
+          .isEqualTo("There is no command 34.");
       assertThat(replica.checkpoint()).isEqualTo(before);
       assertThat(replica.upgrade(4)).isEqualTo(new SqlReply.Done());
     }
@@ -90,7 +92,9 @@ class UpgradeTest {
                   "select id from renamed where made < timestamp '2024-01-01 00:00:00' order by id"))
           .isEqualTo("[[1], [2], [3], [4]]");
       assertThat(replica.rows("select nextval('s')")).isEqualTo("[[6]]");
-      replica.run("create table last (id int)");
+      replica.run(
+          "delete from renamed where id in (select id from renamed where id = 4)",
+          "create table last (id int)");
     }
     assertThat(two.checkpoint()).isEqualTo(one.checkpoint());
   }

@@ -49,10 +49,14 @@ class H2RulesTest extends RulesContract {
   }
 
   @Test
-  void functionsThatAreNotListedAreRefused() {
+  void functionsThatAreNotListedAreRefused() throws SQLException {
     refused(
         "select db_object_size('TABLE', 'PUBLIC', 'T')", "compute the value in the application");
     refused("select * from csvread('x')", "their own database");
+    run("create table numbered (n int)");
+    refused(
+        "alter table numbered alter column n set data type int using _rowid_",
+        "depend only on the row");
     refused("select @n := 1", "pass the value as a parameter");
     refused("create trigger t before insert on x call 'X'", "application's transactions");
   }

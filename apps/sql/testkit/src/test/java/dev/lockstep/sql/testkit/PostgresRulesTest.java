@@ -8,6 +8,7 @@ import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +159,81 @@ class PostgresRulesTest extends RulesContract {
                 .get(0)
                 .typeName())
         .isEqualTo("temper");
+  }
+
+  @Test
+  void aPreparedStatementGivesTheSameAnswerOnColdAndWarmConnections() throws SQLException {
+    run("create table narrow (id int primary key, s varchar(3))");
+
+    assertThat(
+            session
+                .execute(SqlStatement.of("update narrow set s = ? where id = ?", "too long", 99))
+                .updateCount())
+        .isZero();
+  }
+
+  @Test
+  void rowsWithADeferrableKeyCanBeSwapped() throws SQLException {
+    run(
+        "create table swap (id int primary key deferrable initially deferred, v text)",
+        "insert into swap values (1, 'a'), (2, 'b')");
+    session.setAutoCommit(false);
+    run("update swap set id = 2 where id = 1", "update swap set id = 1 where v = 'b'");
+    session.setAutoCommit(true);
+
+    assertThat(rows("select * from swap order by id")).isEqualTo("1 b; 2 a");
+  }
+
+  @Test
+  void setvalDoesNotMoveASequenceBackOverValuesThatOthersHaveDrawn() throws SQLException {
+    run("create sequence one", "create sequence another");
+    session.setAutoCommit(false);
+    assertThat(rows("select setval('one', 5), nextval('another')")).isEqualTo("5 1");
+    other.execute(SqlStatement.of("select nextval('another')"));
+
+    fails("40001", session::commit);
+    assertThat(rows("select nextval('another')")).isEqualTo("2");
+  }
+
+  @Test
+  void aRewrittenChildOfADeferredKeyStillNeedsItsParent() throws SQLException {
+    run(
+        "create table p4 (id int primary key)",
+        "create table c4 (id int primary key, p int references p4 deferrable initially deferred, v int)",
+        "insert into p4 values (1)");
+    session.setAutoCommit(false);
+    run("insert into c4 values (1, 1, 0)", "update c4 set v = (select 5)");
+    other.execute(SqlStatement.of("delete from p4 where id = 1"));
+
+    assertThatThrownBy(session::commit).isInstanceOf(SQLException.class);
+    assertThat(rows("select * from c4")).isEmpty();
+  }
+
+  @Test
+  void schemaChangesCannotStoreWhatDiffersOrDoesNotLoad() throws SQLException {
+    run(
+        "create type letter as enum ('a')",
+        "create table risky (l letter check (l::text = 'a'), s text, born date)",
+        "insert into risky values ('a', 'now', null)",
+        "create function forever() returns int immutable language plpgsql as $$ begin loop end loop; end $$");
+
+    refused("alter type letter rename value 'a' to 'c'", "change the constraint first");
+    refused(
+        "alter table risky alter column s type timestamp using s::timestamp", "update them first");
+    for (String change :
+        List.of(
+            "add column c int default forever()",
+            "add column p int default pg_backend_pid()",
+            "add check (forever() > 0)",
+            "add check (age(born) < interval '18 years')",
+            "add check (born >= 'today'::text::date)")) {
+      refused("alter table risky " + change, "depend only on the row");
+    }
+    refused("create table places as select ctid::text from risky", "INSERT ... SELECT");
+    refused("update risky set s = trim(s)::timestamp::text", "another result");
+    run(
+        "alter table risky add column c int",
+        "alter table risky alter column c set default forever()");
   }
 
   @Test

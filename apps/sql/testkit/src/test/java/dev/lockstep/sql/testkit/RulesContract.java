@@ -151,6 +151,34 @@ abstract class RulesContract extends SharedDatabase {
     assertThat(rows("select id from once order by id")).isEqualTo("1; 2");
   }
 
+  /** One replica gets its rows in another physical order, and so meets another error first. */
+  @Test
+  void anErrorThatDependsOnTheOrderOfRowsDoesNotSplitTheGroup() throws SQLException {
+    run(
+        "create table faulty (id varchar(5) primary key, v int not null check (v < 10), w int)",
+        "insert into faulty values ('b', 0, null), ('a', 0, 50)");
+    cluster.alter(2, "delete from faulty where id = 'b'");
+    cluster.alter(2, "insert into faulty values ('b', 0, null)");
+    session.setAutoCommit(false);
+    run("insert into faulty values ('c', 3, 3)");
+    session.setSavepoint("before");
+    fails("23", () -> run("update faulty set v = w"));
+    session.rollbackTo("before");
+    session.setAutoCommit(true);
+
+    assertThat(rows("select count(*) from faulty")).isEqualTo("3");
+  }
+
+  @Test
+  void aTableMadeOfAQueryIsAlteredByItsPresentRows() throws SQLException {
+    run(
+        "create table made as select 1 as id, cast(null as int) as v",
+        "update made set v = 1",
+        "alter table made alter column v set not null");
+
+    fails("23502", () -> run("update made set v = null"));
+  }
+
   @Test
   void tooManyRowsAreComparedOrRefused() throws SQLException {
     run(

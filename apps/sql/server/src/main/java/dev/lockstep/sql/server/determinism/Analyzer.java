@@ -280,6 +280,7 @@ public final class Analyzer {
     }
     boolean involved =
         mayFailByPlan(tokens, scan)
+            || scan.castsTextToTime
             || (write != null
                 && (write.hasQuery()
                     || write.cascadesFromManyRows()
@@ -291,7 +292,11 @@ public final class Analyzer {
       mode = Analysis.Mode.REPEATABLE;
     }
     String checksum =
-        dialect == Dialect.POSTGRESQL && numbered != null && write != null && !write.returnsRows()
+        dialect == Dialect.POSTGRESQL
+                && numbered != null
+                && write != null
+                && !write.returnsRows()
+                && !write.hasQuery()
             ? withChecksum(numbered.sql(), write.table, listed)
             : null;
     List<SqlColumn> columns =

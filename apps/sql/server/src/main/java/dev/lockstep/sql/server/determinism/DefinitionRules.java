@@ -46,9 +46,11 @@ public final class DefinitionRules {
    * A schema change for the engine.
    *
    * @param probe see {@link EngineControl.Change}
-   * @param filled a table to whose rows it gives values in their physical order
    */
-  public record Definition(String sql, @Nullable String probe, @Nullable TableInfo filled) {}
+  public record Definition(String sql, @Nullable String probe, List<Obstacle> obstacles) {}
+
+  /** A query that must find no row, and the refusal if it does. */
+  public record Obstacle(String query, String message) {}
 
   private final Names names;
   private final DatabaseSchema schema;
@@ -73,7 +75,7 @@ public final class DefinitionRules {
     Tokens tokens = Tokens.of(sql);
     int object = objectAt(tokens);
     if (!tokens.is(0, "CREATE", "ALTER")) {
-      return new Definition(sql, null, null);
+      return new Definition(sql, null, List.of());
     }
     Scan scan = new Scan(tokens, names, inSchema);
     if (tokens.is(object, CODE)) {
@@ -96,8 +98,11 @@ public final class DefinitionRules {
     if (query < tokens.size()) {
       rewritten = Tokens.of(withCheckedQuery(rewritten, inSchema));
     }
-    TableInfo filled = fillsRows(tokens, effects) ? alteredTable(tokens, inSchema) : null;
-    return new Definition(rewritten.sql(), postgres ? TimeTexts.probe(rewritten) : null, filled);
+    TableInfo altered = tokens.is(0, "ALTER") ? alteredTable(tokens, inSchema) : null;
+    return new Definition(
+        rewritten.sql(),
+        postgres ? TimeTexts.probe(rewritten) : null,
+        altered == null ? List.of() : obstacles(tokens, scan, altered));
   }
 
   /** Checks the text for the engine that a checkpoint holds, which may be forged. */
@@ -201,7 +206,7 @@ public final class DefinitionRules {
         bodies.add(rewritten.replace(i, i, rewrittenBody(rewritten.get(i).text())));
       }
     }
-    return new Definition(rewritten.with(bodies), null, null);
+    return new Definition(rewritten.with(bodies), null, List.of());
   }
 
   /** A function that cannot be replicated can be defined, so that dumps load, but not called. */
@@ -225,6 +230,18 @@ public final class DefinitionRules {
         throw refused(
             tokens.get(at).text()
                 + " changes its value, so stored rows might not load from a checkpoint later; in a table it is possible only as a default. Check the value in the application");
+      }
+    }
+    for (int at : scan.unstable) {
+      boolean later =
+          tokens.is(clauseOf(tokens, at), "DEFAULT")
+              && !tokens.is(object, "DOMAIN")
+              && (tokens.is(0, "CREATE") || tokens.is(clauseOf(tokens, at) - 1, "SET"));
+      if (at < query && !later) {
+        throw refused(
+            tokens.get(at).text()
+                + " could give replicas different rows or stop them here: constraints, indexes, generated columns and values for existing rows can use built-in functions that depend only on the row."
+                + " For a new column, add it plainly, then use UPDATE and SET DEFAULT");
       }
     }
     if (tokens.is(object, "DOMAIN")
@@ -268,7 +285,37 @@ public final class DefinitionRules {
     return tokens.with(List.of(tokens.replace(query, data - 1, limits.sql())));
   }
 
-  private static boolean fillsRows(Tokens tokens, StoredCode.Effects effects) {
+  private List<Obstacle> obstacles(Tokens tokens, Scan scan, TableInfo table) {
+    List<Obstacle> obstacles = new ArrayList<>();
+    String rows = "SELECT 1 FROM " + table.qualified();
+    if (fillsRows(tokens, scan)) {
+      obstacles.add(
+          new Obstacle(
+              rows + " OFFSET 1 ROWS",
+              "the rows of "
+                  + table.name()
+                  + " would get their values in another order on each replica; add a plain column, fill it with UPDATE, and then give it the default or identity with ALTER COLUMN"));
+    }
+    for (TableInfo.Column column : table.columns()) {
+      if (scan.castsTextToTime
+          && names.isText(column.name())
+          && tokens.list().stream()
+              .anyMatch(
+                  token ->
+                      token.isName()
+                          && Rewriter.stored(token, names.dialect()).equals(column.name()))) {
+        obstacles.add(
+            new Obstacle(
+                rows + " WHERE " + TimeTexts.condition(column.name()),
+                "column "
+                    + column.name()
+                    + " has texts such as 'now', which each replica would read from its own clock; update them first"));
+      }
+    }
+    return obstacles;
+  }
+
+  private static boolean fillsRows(Tokens tokens, Scan scan) {
     if (!tokens.is(0, "ALTER") || !tokens.is(1, "TABLE")) {
       return false;
     }
@@ -295,8 +342,8 @@ public final class DefinitionRules {
         return true;
       }
     }
-    Set<Trait> traits = EnumSet.of(Trait.DRAWS, Trait.CHANCE, Trait.CODE, Trait.SETS_SEQUENCE);
-    traits.retainAll(effects.traits);
+    Set<Trait> traits = EnumSet.of(Trait.DRAWS, Trait.CHANCE, Trait.SETS_SEQUENCE);
+    traits.retainAll(scan.traits);
     return (adds || tokens.has("USING")) && !traits.isEmpty();
   }
 

@@ -32,6 +32,7 @@ final class Names {
   private final boolean checksPseudoColumns;
   private final Set<String> columns = new HashSet<>();
   private final Set<String> inexact = new HashSet<>();
+  private final Set<String> texts = new HashSet<>();
   private final Set<String> tables = new HashSet<>();
   private final Set<String> withTimes = new HashSet<>();
 
@@ -52,6 +53,9 @@ final class Names {
       tables.add(table.name());
       for (TableInfo.Column column : table.columns()) {
         columns.add(column.name());
+        if (column.typeName().startsWith("text") || column.typeName().startsWith("character")) {
+          texts.add(column.name());
+        }
         if (!EXACT.matcher(column.typeName()).matches()) {
           inexact.add(column.name());
         }
@@ -77,6 +81,10 @@ final class Names {
   /** Whether a column of this name has values such as 1.0 and 1.00, or floating-point numbers. */
   boolean isInexact(String name) {
     return inexact.contains(name) || isView(name);
+  }
+
+  boolean isText(String name) {
+    return texts.contains(name);
   }
 
   boolean isView(String name) {

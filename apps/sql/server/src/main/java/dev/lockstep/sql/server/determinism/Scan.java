@@ -61,6 +61,12 @@ final class Scan {
   /** Where it takes the time, a random value or a value of a sequence. */
   final List<Integer> changingValues = new ArrayList<>();
 
+  /** Where it calls a function of the application, or takes a value of one replica. */
+  final List<Integer> unstable = new ArrayList<>();
+
+  /** Whether it casts stored texts to times; some texts are read from the clock. */
+  boolean castsTextToTime;
+
   /** Where it calls built-in functions. */
   final List<Integer> builtIns = new ArrayList<>();
 
@@ -116,7 +122,21 @@ final class Scan {
       changing(at, Trait.TIME);
     } else if (TimeTexts.mayBeTime(tokens.get(at).text())) {
       traits.add(Trait.TIME_TEXT);
+      if (TimeTexts.isCastLate(tokens, at)) {
+        unstable.add(at);
+      }
     }
+  }
+
+  /** Whether the operand that ends here has a column of texts, or a cast to one. */
+  private boolean mayBeText(int last) {
+    int first = last;
+    while (tokens.is(last, ")") && tokens.get(first - 1).depth() > tokens.get(last).depth()) {
+      first--;
+    }
+    return IntStream.rangeClosed(first, last)
+        .anyMatch(
+            i -> tokens.is(i, "TEXT", "VARCHAR") || (tokens.isName(i) && names.isText(stored(i))));
   }
 
   private void changing(int at, Trait trait) {
@@ -156,10 +176,10 @@ final class Scan {
     boolean qualified = tokens.is(at - 1, ".");
     inexact |= names.isInexact(name);
     combinesRows |= tokens.is(at, "DISTINCT", "GROUP", "UNION", "INTERSECT", "EXCEPT");
-    if (tokens.is(at, "OVER")
-        || (postgres && TimeTexts.isCastOfValue(tokens, at) && !tokens.is(at - 2, ")"))) {
-      traits.add(tokens.is(at, "OVER") ? Trait.ORDERED : Trait.TIME_TEXT);
+    if (tokens.is(at, "OVER")) {
+      traits.add(Trait.ORDERED);
     }
+    castsTextToTime |= postgres && TimeTexts.isCastOfValue(tokens, at) && mayBeText(at - 2);
     if (names.isView(name) || (qualified && !column && names.isRoutine(name))) {
       routines.add(name);
     }
@@ -182,11 +202,12 @@ final class Scan {
       return;
     }
     if (policy.action() == FunctionPolicy.Action.REFUSE) {
-      if (!column
-          && postgres != tokens.is(at, "_ROWID_", "ROWNUM")
-          && !name.equals("rownum")
-          && names.checksPseudoColumns()) {
+      boolean pseudo = !column && postgres != tokens.is(at, "_ROWID_", "ROWNUM");
+      if (pseudo && names.checksPseudoColumns()) {
         refuse(tokens.get(at).text(), policy.advice());
+      } else if (pseudo) {
+        traits.add(Trait.LOCAL);
+        unstable.add(at);
       }
     } else if (tokens.is(at, Token.Kind.WORD)
         && !qualified
@@ -203,6 +224,7 @@ final class Scan {
     boolean routine = names.isRoutine(name) && !names.isView(name);
     if (routine) {
       routines.add(name);
+      unstable.add(at);
     }
     if (tokens.is(at, "ARRAY", "OVER")
         && (tokens.is(at, "OVER") || tokens.is(at + 2, "SELECT", "WITH"))) {
@@ -279,10 +301,24 @@ final class Scan {
           refuse(
               name,
               "it has side effects, or gives each replica another value; compute the value in the application");
-      case LOCAL -> traits.add(Trait.LOCAL);
+      case LOCAL -> local(at);
       case ROWS -> traits.add(Trait.ROWS);
       case AGGREGATE -> aggregate(at, upper, policy);
       default -> {}
+    }
+  }
+
+  /**
+   * H2's depend only on the locale. PostgreSQL's age depends on the clock if it has one argument.
+   */
+  private void local(int at) {
+    int close = tokens.closing(at + 1);
+    if (!tokens.is(at, "AGE")
+        || tokens.find(at + 2, close, tokens.get(at).depth() + 1, ",") == close) {
+      traits.add(Trait.LOCAL);
+      if (postgres) {
+        unstable.add(at);
+      }
     }
   }
 

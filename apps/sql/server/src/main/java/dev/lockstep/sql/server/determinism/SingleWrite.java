@@ -151,7 +151,10 @@ final class SingleWrite {
     collectEqualities(find("WHERE") + 1, find("RETURNING"), given);
     boolean inherited =
         schema.parents().values().stream().anyMatch(each -> each.contains(table.qualified()));
-    return !table.primaryKey().isEmpty() && given.containsAll(table.primaryKey()) && !inherited;
+    return !table.primaryKey().isEmpty()
+        && given.containsAll(table.primaryKey())
+        && !inherited
+        && !schema.hasDeferrableKey(table);
   }
 
   private void collectEqualities(int from, int to, Set<String> given) {

@@ -67,12 +67,12 @@ final class StoredCode {
         }
       }
     }
-    schema.expressions().forEach(each -> anyWrite.traits.addAll(of(each).traits));
-    schema.triggers().keySet().forEach(table -> anyWrite.traits.addAll(ofTriggers(table).traits));
+    schema.expressions().forEach(each -> anyWrite.add(of(each)));
+    schema.triggers().keySet().forEach(table -> anyWrite.add(ofTriggers(table)));
     expressions.clear();
     routines.values().stream()
         .filter(each -> each.traits.contains(Trait.WRITES))
-        .forEach(each -> each.traits.addAll(anyWrite.traits));
+        .forEach(each -> each.add(anyWrite));
   }
 
   private Effects read(String name, Set<String> sources, Set<String> used) {

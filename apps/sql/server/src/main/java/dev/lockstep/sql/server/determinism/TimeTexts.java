@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.message.SqlParameter;
+import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -48,12 +49,21 @@ public final class TimeTexts {
    * Whether {@code 'now'::text::date} or the like begins here, which old dumps have for the time.
    */
   static boolean isLateNow(Tokens tokens, int at) {
+    return tokens.get(at).text().equalsIgnoreCase("'now'") && isCastLate(tokens, at);
+  }
+
+  /** Whether a text becomes a time only when it is evaluated, as in {@code 'today'::text::date}. */
+  static boolean isCastLate(Tokens tokens, int at) {
     int cast = tokens.is(at + 3, ")") ? at + 4 : at + 3;
-    return tokens.get(at).text().equalsIgnoreCase("'now'")
-        && tokens.is(at + 1, "::")
+    return tokens.is(at + 1, "::")
         && tokens.is(at + 2, "TEXT")
         && tokens.is(cast, "::")
         && isType(tokens, cast + 1);
+  }
+
+  /** The condition that a column has such a text. */
+  static String condition(String column) {
+    return Dialect.quoted(column) + "::text ~* '^\\W*(now|today|tomorrow|yesterday)\\M'";
   }
 
   /** The statement with other words in those texts; null if it has none. */

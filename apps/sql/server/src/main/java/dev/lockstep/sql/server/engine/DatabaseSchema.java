@@ -79,6 +79,16 @@ public record DatabaseSchema(
         || parents.getOrDefault(table, Set.of()).stream().anyMatch(each -> isPartOf(each, whole));
   }
 
+  /** Whether several rows of a table can have the same primary key within a transaction. */
+  public boolean hasDeferrableKey(TableInfo table) {
+    return references.stream()
+        .anyMatch(
+            each ->
+                each.parent() == null
+                    && each.columns().equals(table.primaryKey())
+                    && isPartOf(table.qualified(), each.child()));
+  }
+
   /** The quoted, qualified form of a name. */
   public static String name(String... parts) {
     return Arrays.stream(parts).map(Dialect::quoted).collect(Collectors.joining("."));

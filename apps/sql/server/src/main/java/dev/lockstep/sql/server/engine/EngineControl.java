@@ -51,11 +51,19 @@ public interface EngineControl {
       long timeMicros,
       long seed) {}
 
-  /** Adds the objects that the rules need. Once after {@link Engine#clear}. */
-  void install() throws SQLException;
+  /**
+   * Adds the objects that the rules need. Once after {@link Engine#clear}.
+   *
+   * @param earlier what was defined under version 1 of the rules, as a checkpoint repeats it
+   */
+  void install(List<Change> earlier) throws SQLException;
 
-  /** Makes a schema change if the database can be checkpointed afterwards; else changes nothing. */
-  void define(Change change) throws SQLException;
+  /**
+   * Makes a schema change if the database can be checkpointed afterwards; else changes nothing.
+   *
+   * @param withoutRows its text as a checkpoint repeats it
+   */
+  void define(Change change, String withoutRows) throws SQLException;
 
   /** Repeats a schema change of a checkpoint, on tables without rows. */
   void redefine(Change change) throws SQLException;

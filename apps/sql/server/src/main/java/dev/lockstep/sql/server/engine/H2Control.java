@@ -60,10 +60,6 @@ final class H2Control implements EngineControl {
     return layout;
   }
 
-  void remember(Change change) {
-    history.add(change);
-  }
-
   /** The database is emptied or closed. */
   void forget() {
     history.clear();
@@ -78,7 +74,8 @@ final class H2Control implements EngineControl {
   }
 
   @Override
-  public void install() throws SQLException {
+  public void install(List<Change> earlier) throws SQLException {
+    history.addAll(earlier);
     engine.followVersion2(true);
     install(engine);
   }
@@ -92,12 +89,20 @@ final class H2Control implements EngineControl {
   }
 
   @Override
-  public void define(Change change) throws SQLException {
+  public void define(Change change, String withoutRows) throws SQLException {
+    Change empty =
+        new Change(
+            change.schema(),
+            withoutRows,
+            null,
+            change.positions(),
+            change.timeMicros(),
+            change.seed());
     H2Engine copy = rehearsal();
     boolean rehearsed = false;
     try {
       Set<String> views = inspect(copy, H2Catalog::workingViews);
-      execute(copy, change);
+      execute(copy, empty);
       rehearsed = true;
       checkViews(copy, views);
       checkDump(copy);
@@ -109,13 +114,13 @@ final class H2Control implements EngineControl {
       }
       throw e;
     }
-    remember(change);
+    history.add(empty);
   }
 
   @Override
   public void redefine(Change change) throws SQLException {
     execute(engine, change);
-    remember(change);
+    history.add(change);
     dropRehearsal();
   }
 

@@ -12,7 +12,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import org.h2.Driver;
@@ -308,7 +307,6 @@ public final class H2Engine extends JdbcEngine {
     try (Connection connection = connect()) {
       H2Lengths.limit(connection);
     }
-    control.remember(new EngineControl.Change(schema, sql, null, Map.of(), 0, 0));
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -46,7 +47,7 @@ final class PostgresCatalog {
                         = format('nextval(%L::regclass)', s.oid::regclass)) END
           FROM r JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
               LEFT JOIN pg_attrdef d ON d.adrelid = r.oid AND d.adnum = a.attnum
-          WHERE r.relkind IN ('r', 'p') AND a.attnum > 0 AND NOT a.attisdropped
+          WHERE r.relkind IN ('r', 'p', 'v') AND a.attnum > 0 AND NOT a.attisdropped
               AND a.attgenerated = ''
               AND (d.oid IS NOT NULL OR a.attidentity <> '' OR t.typdefault IS NOT NULL)
           ORDER BY r.name COLLATE "C", a.attnum""";
@@ -133,8 +134,7 @@ final class PostgresCatalog {
           UNION ALL
           SELECT 'function ' || p.proname || ' may set search_path, but no other setting'
           FROM pg_proc p, unnest(p.proconfig) setting
-          WHERE p.oid >= 16384 AND setting NOT LIKE 'search\\_path=%'
-          ORDER BY 1 LIMIT 1""";
+          WHERE p.oid >= 16384 AND setting NOT LIKE 'search\\_path=%'""";
 
   private static final String WITHOUT_COLUMNS =
       RELATIONS
@@ -231,14 +231,52 @@ final class PostgresCatalog {
     return tables;
   }
 
-  /** Fails if a checkpoint of the database, as this connection sees it, would lose something. */
-  static void check(Connection connection) throws SQLException {
+  /** The reasons why the schema is not accepted. */
+  static Set<String> forbidden(Connection connection) throws SQLException {
+    Set<String> reasons = new TreeSet<>();
+    each(connection, FORBIDDEN, row -> reasons.add(row.getString(1)));
+    return reasons;
+  }
+
+  /** A renamed label of an enum can make stored rows violate a condition on its text. */
+  static void recheckRows(Connection connection) throws SQLException {
     each(
         connection,
-        FORBIDDEN,
-        row -> {
-          throw new SQLException(row.getString(1), "0A000");
+        RELATIONS
+            + "SELECT r.name, k.conname, pg_get_expr(k.conbin, k.conrelid) FROM pg_constraint k JOIN r ON r.oid = k.conrelid WHERE k.contype = 'c' ORDER BY 1, 2",
+        check -> {
+          try (Statement statement = connection.createStatement();
+              ResultSet broken =
+                  statement.executeQuery(
+                      "SELECT FROM ONLY "
+                          + check.getString(1)
+                          + " WHERE NOT ("
+                          + check.getString(3)
+                          + ") LIMIT 1")) {
+            if (broken.next()) {
+              throw new SQLException(
+                  "rows of "
+                      + check.getString(1)
+                      + " would violate constraint "
+                      + check.getString(2)
+                      + " and could not be loaded from a checkpoint; change the constraint first",
+                  "0A000");
+            }
+          }
         });
+  }
+
+  /**
+   * Fails if a checkpoint of the database, as this connection sees it, would lose something.
+   *
+   * @param tolerated reasons of {@link #forbidden} that do not count
+   */
+  static void check(Connection connection, Set<String> tolerated) throws SQLException {
+    for (String reason : forbidden(connection)) {
+      if (!tolerated.contains(reason)) {
+        throw new SQLException(reason, "0A000");
+      }
+    }
     each(
         connection,
         WITHOUT_COLUMNS,

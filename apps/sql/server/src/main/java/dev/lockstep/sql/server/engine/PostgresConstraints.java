@@ -135,7 +135,8 @@ final class PostgresConstraints {
             parent == null
                 ? children > 1
                 : children > 0
-                    && find(connection, parent, reference.parentColumns(), key, "").isEmpty();
+                    && find(connection, parent, reference.parentColumns(), key, " FOR KEY SHARE")
+                        .isEmpty();
         if (broken) {
           return false;
         }

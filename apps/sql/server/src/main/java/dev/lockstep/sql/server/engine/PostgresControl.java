@@ -78,11 +78,17 @@ final class PostgresControl implements EngineControl {
   private static final Pattern OWN_CALL =
       Pattern.compile(OWN_SCHEMA + "\\.(?:\"([a-z_]+)\"(?:\\(\\))?)?");
 
+  private static final Pattern RENAMES_LABEL = Pattern.compile("(?is)\\bRENAME\\b.*\\bVALUE\\b");
+
   /** What transactions need of the schema. */
   record Layout(Map<String, TableInfo> tables, DatabaseSchema schema, Set<String> partitioned) {}
 
   private final PostgresEngine engine;
   private @Nullable JdbcConnection kept;
+
+  /** What version 1 of the rules allowed and this one does not; it must not block other changes. */
+  private Set<String> inherited = Set.of();
+
   private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
   private final Set<String> catalog = ConcurrentHashMap.newKeySet();
   private volatile Layout layout = new Layout(Map.of(), DatabaseSchema.empty(), Set.of());
@@ -131,7 +137,7 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
-  public void install() throws SQLException {
+  public void install(List<Change> earlier) throws SQLException {
     engine.followVersion2(true);
     transaction(
         connection -> {
@@ -152,12 +158,13 @@ final class PostgresControl implements EngineControl {
               connection.jdbc(),
               "SELECT relname FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace",
               row -> catalog.add(row.getString(1)));
+          inherited = PostgresCatalog.forbidden(connection.jdbc());
           return catalog.add("information_schema");
         });
   }
 
   @Override
-  public void define(Change change) throws SQLException {
+  public void define(Change change, String withoutRows) throws SQLException {
     execute(change, true);
   }
 
@@ -183,7 +190,10 @@ final class PostgresControl implements EngineControl {
           executeWithBodies(connection, change.sql());
           if (checked) {
             connection.run("SET LOCAL search_path = pg_catalog");
-            PostgresCatalog.check(connection.jdbc());
+            PostgresCatalog.check(connection.jdbc(), inherited);
+            if (RENAMES_LABEL.matcher(change.sql()).find()) {
+              PostgresCatalog.recheckRows(connection.jdbc());
+            }
           }
           return change;
         });
@@ -238,8 +248,13 @@ final class PostgresControl implements EngineControl {
                     : "ALTER TABLE " + each.getKey() + " ENABLE TRIGGER " + OWN_SCHEMA);
           }
           Map<String, TableInfo> byName = new HashMap<>();
-          tables.forEach(table -> byName.put(table.qualified(), table));
           DatabaseSchema schema = PostgresCatalog.schema(connection.jdbc());
+          for (TableInfo table : tables) {
+            List<String> key = schema.hasDeferrableKey(table) ? List.of() : table.primaryKey();
+            byName.put(
+                table.qualified(),
+                new TableInfo(table.schema(), table.name(), table.columns(), key));
+          }
           layout = new Layout(byName, schema, PostgresCatalog.partitioned(connection.jdbc()));
           return schema;
         });

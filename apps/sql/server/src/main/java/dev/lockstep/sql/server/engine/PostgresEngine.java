@@ -89,6 +89,8 @@ public final class PostgresEngine extends JdbcEngine {
       // rules were executed in that zone, and must be replayed in it.
       try (Statement statement = connection.createStatement()) {
         statement.execute("SET TIME ZONE 'UTC'");
+        // A custom plan folds parameters, and may fail where a warmer connection's plan does not.
+        statement.execute("SET plan_cache_mode = force_generic_plan");
       }
     }
     connection.setAutoCommit(false);

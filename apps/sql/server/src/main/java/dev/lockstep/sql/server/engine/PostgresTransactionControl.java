@@ -51,6 +51,11 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
+  public void planForValues() throws SQLException {
+    connection.runPrepared("SET LOCAL plan_cache_mode = force_custom_plan");
+  }
+
+  @Override
   public void position(Map<String, SequenceState> sequences) throws SQLException {
     PostgresCatalog.position(connection.jdbc(), sequences);
   }

@@ -35,6 +35,8 @@ public final class RowChanges {
 
   private final Map<String, SequenceState> sequences = new TreeMap<>();
 
+  private final Map<String, SequenceState> sequencesBefore = new TreeMap<>();
+
   /** Notes that copies of an encoded row were added to a table, or removed from it. */
   void count(String table, byte[] row, int copies) {
     counts
@@ -45,6 +47,11 @@ public final class RowChanges {
   /** The sequences that the step set. May be changed. */
   public Map<String, SequenceState> sequences() {
     return sequences;
+  }
+
+  /** Where those stood for the group when the step read them. May be changed. */
+  public Map<String, SequenceState> sequencesBefore() {
+    return sequencesBefore;
   }
 
   /** The qualified names of the tables that were written. */
@@ -84,6 +91,7 @@ public final class RowChanges {
           rows.forEach((row, copies) -> out.bytes(bytesOf(row)).i32(copies));
         });
     SequenceState.write(out, sequences);
+    SequenceState.write(out, sequencesBefore);
     return out.toByteArray();
   }
 
@@ -98,6 +106,7 @@ public final class RowChanges {
       }
     }
     changes.sequences.putAll(SequenceState.read(in));
+    changes.sequencesBefore.putAll(SequenceState.read(in));
     in.end();
     return changes;
   }

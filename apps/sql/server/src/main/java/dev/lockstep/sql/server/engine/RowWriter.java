@@ -51,7 +51,8 @@ abstract class RowWriter {
         added.addAll(deleteWithoutKey(table, changes.rows(table, -1), changes.rows(table, 0)));
       } else {
         touch(table, changes.rows(table, 0));
-        byKey("DELETE FROM " + only(table), table, changes.rows(table, -1));
+        List<Object[]> removed = changes.rows(table, -1);
+        checkAllFound(table, byKey("DELETE FROM " + only(table), table, removed) == removed.size());
       }
       insert(table, added);
     }
@@ -68,6 +69,13 @@ abstract class RowWriter {
     return (dialect == Dialect.POSTGRESQL ? "ONLY " : "") + table.qualified();
   }
 
+  private static void checkAllFound(TableInfo table, boolean found) throws SQLException {
+    if (!found) {
+      throw new SQLException(
+          "the rows to be removed from " + table.qualified() + " are not there", "02000");
+    }
+  }
+
   /** Makes the engine check for other writers of rows that stay the same. */
   private void touch(TableInfo table, List<Object[]> rows) throws SQLException {
     for (TableInfo.Column column : table.stored()) {
@@ -79,12 +87,12 @@ abstract class RowWriter {
     }
   }
 
-  private void byKey(String change, TableInfo table, List<Object[]> rows) throws SQLException {
+  private long byKey(String change, TableInfo table, List<Object[]> rows) throws SQLException {
     List<Object[]> keys = new ArrayList<>();
     for (Object[] row : rows) {
       keys.add(project(table, values(table, row), table.primaryKey()));
     }
-    batch(change + where(table.primaryKey()), keys);
+    return batch(change + where(table.primaryKey()), keys);
   }
 
   static String where(List<String> columns) {
@@ -133,6 +141,7 @@ abstract class RowWriter {
             }
           });
     }
+    checkAllFound(table, wanted.values().stream().allMatch(left -> left <= 0));
     batch("DELETE FROM " + only(table) + " WHERE " + rowId() + " = ?", ids);
     return surplus;
   }
@@ -158,10 +167,12 @@ abstract class RowWriter {
         values);
   }
 
-  private void batch(String sql, List<Object[]> rows) throws SQLException {
+  /** Returns how many rows were changed. */
+  private long batch(String sql, List<Object[]> rows) throws SQLException {
     if (rows.isEmpty()) {
-      return;
+      return 0;
     }
+    long changed = 0;
     try (PreparedStatement statement = connection.jdbc().prepareStatement(sql)) {
       int waiting = 0;
       for (Object[] row : rows) {
@@ -170,10 +181,10 @@ abstract class RowWriter {
         }
         statement.addBatch();
         if (++waiting % BATCH_ROWS == 0) {
-          statement.executeBatch();
+          changed += Arrays.stream(statement.executeBatch()).sum();
         }
       }
-      statement.executeBatch();
+      return changed + Arrays.stream(statement.executeBatch()).sum();
     }
   }
 }

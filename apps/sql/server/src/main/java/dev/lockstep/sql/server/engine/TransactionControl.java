@@ -19,6 +19,9 @@ public interface TransactionControl {
   /** Sets the time and the seed of random numbers, until the next rollback to a savepoint. */
   void setContext(long timeMicros, long seed) throws SQLException;
 
+  /** Lets the engine plan each query for its values, in a transaction that is never repeated. */
+  default void planForValues() throws SQLException {}
+
   /** Moves sequences. All transactions see that at once, so callers take turns. */
   void position(Map<String, SequenceState> sequences) throws SQLException;
 
