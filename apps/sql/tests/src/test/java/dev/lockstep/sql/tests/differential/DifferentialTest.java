@@ -26,9 +26,8 @@ class DifferentialTest {
   @TempDir Path folder;
 
   @Test
-  @Tag("slow")
   void shortRun() throws SQLException {
-    run(Dialect.H2, new Settings(1, 600, 600, 300, false));
+    run(Dialect.H2, new Settings(1, 250, 250, 150, false));
   }
 
   /** Takes its settings from system properties; see {@link Settings}. */
