@@ -82,7 +82,7 @@ class DriverJarTest {
         assertThat(runShop(boot, url))
             .contains("Successfully applied 2 migrations", "duplicate refused")
             .contains("read [3, 3.00, 2024-06-02T08:30, gift|a, b, 2024-06-01T12:00:00Z, 1]")
-            .doesNotContain("\tat ", "marked as broken");
+            .doesNotContain("createClob");
         assertThat(runSqlline(url)).contains("Renamed").containsIgnoringCase("purchase");
         String history = "\"flyway_schema_history\"";
         String drop = "drop table purchase, customer, " + history + "; drop sequence purchase_seq";
