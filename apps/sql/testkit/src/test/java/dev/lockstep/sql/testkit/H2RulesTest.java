@@ -49,6 +49,20 @@ class H2RulesTest extends RulesContract {
   }
 
   @Test
+  void aFailedChangeOfTypeLeavesNoCopyOfTheTable() throws SQLException {
+    run(
+        "create table coded (id int generated always as identity primary key, code varchar(5) unique)",
+        "create table uses (c int references coded)",
+        "insert into coded (code) values ('1'), ('01')");
+
+    fails("23505", () -> run("alter table coded alter column code set data type int"));
+    run("insert into coded (code) values ('2')", "insert into uses values (3)");
+    assertThat(
+            rows("select table_name from information_schema.tables where table_name like 'CODED%'"))
+        .isEqualTo("CODED");
+  }
+
+  @Test
   void functionsThatAreNotListedAreRefused() throws SQLException {
     refused(
         "select db_object_size('TABLE', 'PUBLIC', 'T')", "compute the value in the application");

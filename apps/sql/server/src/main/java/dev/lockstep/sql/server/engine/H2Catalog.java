@@ -222,14 +222,16 @@ final class H2Catalog {
   }
 
   /**
-   * For each column and constraint, the statement that drops it, in an order in which they can be
-   * executed.
+   * For each table, column and constraint, the statement that drops it, in an order in which they
+   * can be executed.
    */
   static List<String> drops(SessionLocal session) {
+    List<String> tables = new ArrayList<>();
     List<String> drops = new ArrayList<>();
     for (Table table : relations(session.getDatabase())) {
       if (table instanceof MVTable) {
-        String alter = "ALTER TABLE " + name(table);
+        String alter = "ALTER TABLE IF EXISTS " + name(table);
+        tables.add("DROP TABLE " + name(table) + " CASCADE");
         for (Constraint constraint : table.getConstraints()) {
           if (constraint.getTable() == table) {
             drops.add(
@@ -245,6 +247,7 @@ final class H2Catalog {
         }
       }
     }
+    drops.addAll(0, tables);
     return drops;
   }
 }

@@ -180,7 +180,7 @@ final class H2Control implements EngineControl {
     }
   }
 
-  /** H2 keeps an added column when the rows violate its constraint; that is undone here. */
+  /** When rows violate a constraint, H2 keeps an added column or its copy of the table. */
   private void executeWhole(Change change) throws SQLException {
     try (Connection connection = engine.connect();
         Statement statement = connection.createStatement()) {
