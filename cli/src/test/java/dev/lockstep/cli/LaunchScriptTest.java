@@ -2,7 +2,6 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,8 +44,7 @@ class LaunchScriptTest {
   private List<String> started(Path file, String command, Map<String, String> environment)
       throws Exception {
     ProcessBuilder script =
-        new ProcessBuilder("bash", file.toString(), command, "two words")
-            .redirectErrorStream(true);
+        new ProcessBuilder("bash", file.toString(), command, "two words").redirectErrorStream(true);
     script.environment().put("JAVA_HOME", folder.resolve("java").toString());
     script.environment().putAll(environment);
     Process process = script.start();
