@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.config.PeerRules;
 import dev.lockstep.fabric.consortium.Proposal;
 import org.hyperledger.fabric.protos.common.Block;
 import org.jspecify.annotations.NullMarked;
@@ -14,7 +15,7 @@ public record GenesisBlock(ChannelConfig config, Proposal.AddChannel proposal) {
   /**
    * Checks a block.
    *
-   * @throws RefusedException if it is no genesis block, or its configuration cannot be used
+   * @throws RefusedException if it is no genesis block, or peers could not load its configuration
    */
   public static GenesisBlock of(ByteString bytes) throws RefusedException {
     Block block;
@@ -31,6 +32,7 @@ public record GenesisBlock(ChannelConfig config, Proposal.AddChannel proposal) {
               + ", not a genesis block. A new node gets all channels by itself, and 'lockstep"
               + " fabric takeover' continues the chain of another ordering service");
     }
+    PeerRules.checkGenesis(config);
     return new GenesisBlock(config, new Proposal.AddChannel(bytes, block.getHeader()));
   }
 }

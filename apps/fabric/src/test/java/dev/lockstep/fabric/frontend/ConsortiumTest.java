@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Organizations with separate folders run one service, and all of them are replaced in part. */
+/** Organizations with separate folders run one service and replace two of its nodes. */
 @Tag("slow")
 class ConsortiumTest {
   private static final String CHANNEL = "shared";

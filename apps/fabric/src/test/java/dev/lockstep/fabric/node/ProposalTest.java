@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.api.MessageContext;
@@ -43,8 +44,10 @@ import java.util.Random;
 import java.util.UUID;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
+import org.hyperledger.fabric.protos.common.ConfigEnvelope;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.ImplicitMetaPolicy;
+import org.hyperledger.fabric.protos.common.Payload;
 import org.hyperledger.fabric.protos.common.Status;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -243,6 +246,22 @@ class ProposalTest {
     assertThat(propose(0, add(Samples.genesis("bft10"))).text()).contains("BlockValidation");
     Block damaged = genesis.toBuilder().setHeader(Samples.genesis("bft10").getHeader()).build();
     assertThat(propose(0, add(damaged)).text()).contains("data hash");
+  }
+
+  @Test
+  void operatorsCannotProposeAGenesisBlockThatPeersRefuse() throws Exception {
+    assertThat(GenesisBlock.of(genesis.toByteString()).proposal()).isEqualTo(add(genesis));
+    Envelope envelope = Envelope.parseFrom(genesis.getData().getData(0));
+    Payload payload = Payload.parseFrom(envelope.getPayload());
+    ConfigEnvelope.Builder config = ConfigEnvelope.parseFrom(payload.getData()).toBuilder();
+    config.getConfigBuilder().getChannelGroupBuilder().removeGroups("Application");
+    ByteString changed =
+        payload.toBuilder().setData(config.build().toByteString()).build().toByteString();
+    List<ByteString> data =
+        List.of(envelope.toBuilder().setPayload(changed).build().toByteString());
+    Block block = Blocks.assemble(BlockHeaders.next(0, ByteString.EMPTY, data), data, 0, List.of());
+    assertThatThrownBy(() -> GenesisBlock.of(block.toByteString()))
+        .hasMessageContaining("no Application group");
   }
 
   @Test
