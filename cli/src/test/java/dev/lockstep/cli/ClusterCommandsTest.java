@@ -203,8 +203,8 @@ class ClusterCommandsTest {
   void saysInOneSentenceWhatIsWrong() throws Exception {
     init();
     String zero = cluster().resolve("replica-0").toString();
-    assertBad("no folder of a cluster", "up", folder.toString());
-    assertBad("no folder of a cluster", "status", folder.toString());
+    assertBad("not a cluster folder", "up", folder.toString());
+    assertBad("not a cluster folder", "status", folder.toString());
     assertBad("not a replica folder", "replica", dir());
     assertBad("there is no service or class 'nope'", "replica", zero, "--service", "nope");
     assertBad(

@@ -218,7 +218,7 @@ class InitCommandTest {
     assertThat(ClientDirectory.open(Path.of(json.get("directory").asText())).credentials().id())
         .hasToString(json.get("id").asText());
     assertOneSentence(run("client-cert", dir(), "alice"), "client-alice exists already");
-    assertOneSentence(run("client-cert", folder.toString(), "bob"), "no folder of a cluster");
+    assertOneSentence(run("client-cert", folder.toString(), "bob"), "not a cluster folder");
   }
 
   @Test

@@ -295,6 +295,6 @@ class ServiceCommandTest {
     StringWriter err = new StringWriter();
     CommandLine main = Main.commandLine().setErr(new PrintWriter(err));
     assertThat(main.execute("kv", folder.toString(), "get", "x")).isEqualTo(2);
-    assertThat(err.toString()).contains("is no folder of a cluster");
+    assertThat(err.toString()).contains("is not a cluster folder");
   }
 }

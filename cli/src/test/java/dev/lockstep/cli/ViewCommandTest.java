@@ -243,7 +243,7 @@ class ViewCommandTest {
         .isInstanceOf(InvocationException.class);
     assertThat(honest.get("greetings")).containsExactly("hello");
     assertThat(Commands.run("view", cluster(), "revoke", "nobody").err())
-        .contains("'nobody' is no identity");
+        .contains("'nobody' is not a client identity");
   }
 
   private void whatCannotBeIsRefusedInWords() {

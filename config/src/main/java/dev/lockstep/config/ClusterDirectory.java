@@ -261,9 +261,9 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     Folders.require(
         file,
         path
-            + " is no folder of a cluster: it has no "
+            + " is not a cluster folder: it has no "
             + CLUSTER_FILE
-            + "; 'lockstep init' makes one");
+            + "; 'lockstep init' creates one");
     ClusterConfig read = ClusterFile.read(file);
     return new ClusterDirectory(path, read, KnownViews.in(path.resolve(KnownViews.FILE), read));
   }
@@ -388,7 +388,8 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
       throw new ConfigException(
           "'"
               + name
-              + "' is no name for a client; take 1 to 40 letters, digits, dots, dashes, underscores");
+              + "' is not a valid client name; use 1 to 40 letters, digits, dots, dashes,"
+              + " underscores");
     }
     Path folder = client(name);
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
@@ -478,7 +479,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
                     + folder
                     + ", and '"
                     + client
-                    + "' is no identity like c12ab-34cd"));
+                    + "' is not a client identity like c12ab-34cd"));
   }
 
   private void writeClient(Path folder, ClientCredentials credentials) throws IOException {

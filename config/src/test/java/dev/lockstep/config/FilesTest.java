@@ -99,7 +99,7 @@ class FilesTest {
     assertThatThrownBy(() -> ClientDirectory.open(unreadable))
         .hasMessageContaining("client.yaml cannot be read: ");
     assertThatThrownBy(() -> ClusterDirectory.open(Path.of("pom.xml")))
-        .hasMessageContaining("is no folder of a cluster");
+        .hasMessageContaining("is not a cluster folder");
   }
 
   @Test
@@ -159,7 +159,7 @@ class FilesTest {
     assertThat(alice.credentials().id())
         .isNotEqualTo(ClientDirectory.open(made.firstClient()).credentials().id());
     refused("client-alice exists already", () -> made.issueClient("alice"));
-    refused("'../x' is no name for a client", () -> made.issueClient("../x"));
+    refused("'../x' is not a valid client name", () -> made.issueClient("../x"));
     Files.delete(path().resolve("authority/key.pem"));
     refused("authority/key.pem is missing", () -> made.issueClient("bob"));
   }
@@ -223,7 +223,7 @@ class FilesTest {
     assertThat(revoked.refresh()).isTrue();
     assertThat(revoked.contains(alice)).isTrue();
     assertThat(revoked.contains(new ClientId(0x12ab, 0x34cd))).isTrue();
-    refused("'bob' is no identity", () -> made.revokeClient("bob"));
+    refused("'bob' is not a client identity", () -> made.revokeClient("bob"));
     Files.writeString(file, "somebody\n");
     refused("line 1: 'somebody' is not a client identity", revoked::refresh);
     assertThat(revoked.contains(alice)).isTrue();
@@ -271,7 +271,8 @@ class FilesTest {
   @Test
   void saysWhatIsMissing() throws Exception {
     ClusterDirectory made = create();
-    refused("has no cluster.yaml; 'lockstep init' makes one", () -> ClusterDirectory.open(folder));
+    refused(
+        "has no cluster.yaml; 'lockstep init' creates one", () -> ClusterDirectory.open(folder));
     refused("has no replica.yaml", () -> ReplicaDirectory.open(folder));
     refused("has no client.yaml", () -> ClientDirectory.open(folder));
     Files.delete(made.clusterFile());

@@ -54,8 +54,8 @@ public final class FabricApplication implements Application {
       case REPLICA ->
           throw new IOException(
               folder
-                  + " is an ordering node's folder, and another service would spoil its state; use"
-                  + " 'lockstep fabric node' or 'lockstep fabric up'");
+                  + " is an ordering node's folder, and another service would corrupt its"
+                  + " state; use 'lockstep fabric node' or 'lockstep fabric up'");
       default -> {
         // The nodes reject the commands of other services.
       }

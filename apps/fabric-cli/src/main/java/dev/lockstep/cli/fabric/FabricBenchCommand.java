@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = {
-      "Put a running ordering service under load, and say what came of it.",
-      "Clients broadcast signed envelopes over TLS, and receivers follow the chain, as peers do."
-          + " Several sizes and numbers of receivers are measured one after the other. How large"
-          + " blocks are is what the channel's configuration says. What is ordered stays in the"
-          + " chain: do this with a channel that nobody needs."
+      "Measure the throughput and latency of a running ordering service.",
+      "Clients broadcast signed envelopes over TLS, and receivers follow the"
+          + " chain, as peers do. Several sizes and numbers of receivers are measured"
+          + " one after the other. The channel's configuration sets the block size."
+          + " The envelopes stay in the chain, so use a test channel."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -63,7 +63,7 @@ final class FabricBenchCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "200",
       description =
-          "Data of an envelope; certificate and signature come to that (default:"
+          "Payload of an envelope, without certificate and signature (default:"
               + " ${DEFAULT-VALUE}).")
   private List<Integer> sizes;
 
@@ -72,7 +72,7 @@ final class FabricBenchCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       defaultValue = "1",
-      description = "How many follow the chain (default: ${DEFAULT-VALUE}).")
+      description = "Number of receivers (default: ${DEFAULT-VALUE}).")
   private List<Integer> receivers;
 
   @Option(
@@ -93,14 +93,14 @@ final class FabricBenchCommand implements Callable<Integer> {
       names = "--frontends",
       paramLabel = "N",
       defaultValue = "1",
-      description = "To how many frontends clients connect (default: ${DEFAULT-VALUE}).")
+      description = "Number of frontends that clients connect to (default: ${DEFAULT-VALUE}).")
   private int frontends;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
       defaultValue = "5",
-      description = "Before each measurement (default: ${DEFAULT-VALUE}).")
+      description = "Warm-up before each measurement (default: ${DEFAULT-VALUE}).")
   private int warmUp;
 
   @Option(
@@ -110,10 +110,7 @@ final class FabricBenchCommand implements Callable<Integer> {
       description = "How long each measurement takes (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
-  @Option(
-      names = "--plot",
-      paramLabel = "FILE",
-      description = "Write the throughputs as a picture (SVG).")
+  @Option(names = "--plot", paramLabel = "FILE", description = "Plot the throughput as SVG.")
   private Path plot;
 
   @Option(names = "--json", description = "Print one JSON array.")

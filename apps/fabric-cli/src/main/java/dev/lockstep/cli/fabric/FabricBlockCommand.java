@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 /** The {@code lockstep fabric block} command. */
 @Command(
     name = "block",
-    description = "Look at stored blocks, and verify chains, without a network.",
+    description = "Inspect stored blocks and verify chains offline.",
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
     synopsisSubcommandLabel = "COMMAND",
@@ -142,7 +142,7 @@ final class FabricBlockCommand implements Runnable {
       name = "verify",
       description = {
         "Verify a chain as a peer would: hashes, numbers, signatures, policies, form.",
-        "The exit code is 0 if all its blocks are as they must be, and 1 if not."
+        "The exit code is 0 if all blocks are valid, and 1 if not."
       },
       sortOptions = false,
       mixinStandardHelpOptions = true,

@@ -15,9 +15,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "down",
     description = {
-      "End the nodes and frontends that 'lockstep fabric up' started.",
-      "Each is asked first, and killed if it does not end in time; nothing is lost by that. No"
-          + " other process is touched: the exit code is 1 if a node runs that something else started."
+      "Stop the nodes and frontends that 'lockstep fabric up' started.",
+      "A process that does not stop in time is killed, which loses no data."
+          + " Other processes are left alone: the exit code is 1 if a node is running"
+          + " that 'up' did not start."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

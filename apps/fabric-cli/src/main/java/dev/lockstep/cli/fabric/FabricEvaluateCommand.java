@@ -19,11 +19,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "evaluate",
     description = {
-      "Measure ordering services of several sizes on this machine, and draw the figures.",
-      "For each number of nodes a service with one frontend is made, with identities of its own,"
-          + " and each size of blocks, envelopes and audiences is measured on it. In DIR come"
-          + " results.md, results.json, a picture for each number of nodes and size of blocks, and"
-          + " one of how many block signatures a node makes with how many threads."
+      "Measure ordering services of several sizes on this machine, and plot the results.",
+      "For each number of nodes, creates a service with one frontend and"
+          + " measures each block size, envelope size and number of receivers. Writes"
+          + " results.md, results.json and the plots to DIR."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -31,7 +30,9 @@ import picocli.CommandLine.Spec;
 final class FabricEvaluateCommand implements Callable<Integer> {
   private static final int LEAST_NODES = 4;
 
-  @Parameters(paramLabel = "DIR", description = "Where everything goes; it must not exist.")
+  @Parameters(
+      paramLabel = "DIR",
+      description = "The folder for the services and results; it must not exist.")
   private Path directory;
 
   @Option(
@@ -56,7 +57,7 @@ final class FabricEvaluateCommand implements Callable<Integer> {
       split = ",",
       defaultValue = "40,200,1024,4096",
       description =
-          "Data of an envelope; certificate and signature come to that (default:"
+          "Payload of an envelope, without certificate and signature (default:"
               + " ${DEFAULT-VALUE}).")
   private List<Integer> sizes;
 
@@ -65,14 +66,15 @@ final class FabricEvaluateCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       defaultValue = "1,2,4,8,16,32",
-      description = "How many follow the chain (default: ${DEFAULT-VALUE}).")
+      description = "Number of receivers (default: ${DEFAULT-VALUE}).")
   private List<Integer> receivers;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
       defaultValue = "30",
-      description = "Before the first measurement of a service (default: ${DEFAULT-VALUE}).")
+      description =
+          "Warm-up before the first measurement of a service (default: ${DEFAULT-VALUE}).")
   private int warmUp;
 
   @Option(

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "frontend",
     description = {
-      "Run one frontend, until it is told to stop (Ctrl-C, SIGTERM).",
+      "Run one frontend, until it is stopped (Ctrl-C, SIGTERM).",
       "Fetches the blocks that it lacks first. Prints a line that begins with 'ready' when it"
           + " serves peers and clients. The exit code is 1 if it stopped by itself, and 2 for bad"
           + " input."

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "init",
     description = {
-      "Make a new ordering service, in a new folder.",
+      "Create an ordering service in a new folder.",
       "Takes what cryptogen and configtxgen made: the folder of each orderer with its msp/ and"
           + " tls/, and the genesis block of each channel. Keys stay where they are; the new folder"
           + " names them. Each node gets a frontend, which runs in its process unless told"
@@ -91,7 +91,7 @@ final class FabricInitCommand implements Callable<Integer> {
   @Option(names = "--separate-frontends", description = "Frontends run in processes of their own.")
   private boolean separate;
 
-  @Option(names = "--json", description = "Print one JSON object that says what was made.")
+  @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
   @Spec private CommandSpec spec;

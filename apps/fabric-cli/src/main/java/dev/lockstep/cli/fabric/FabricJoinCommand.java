@@ -31,9 +31,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "join",
     description = {
-      "Add a channel to an ordering service that runs.",
-      "Approves it as each node in this folder. When enough organisations have approved, all nodes"
-          + " take it up at the same moment. Nothing is restarted."
+      "Add a channel to a running ordering service.",
+      "Approves it as each node in this folder. When enough organisations have"
+          + " approved, all nodes add it at the same point in the order. Nothing is"
+          + " restarted."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

@@ -21,12 +21,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "node",
     description = {
-      "Run one ordering node, and its frontend if it has one, until it is told to stop (Ctrl-C,"
-          + " SIGTERM).",
-      "Prints a line that begins with 'ready' when it runs, and one more when its frontend has"
-          + " caught up and serves. The exit code is 1 if the node stopped by itself, and 2 for bad"
-          + " input. A node that is removed erases its replica's signing key and ends with 0; started"
-          + " again, it ends with 4."
+      "Run one ordering node, and its frontend if it has one, until it is"
+          + " stopped (Ctrl-C, SIGTERM).",
+      "Prints a line that begins with 'ready' when it runs, and one more when"
+          + " its frontend has caught up and serves. The exit code is 1 if the node"
+          + " stopped by itself, and 2 for bad input. A node that is removed erases"
+          + " its replica's signing key and exits with 0; started again, it exits with"
+          + " 4."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

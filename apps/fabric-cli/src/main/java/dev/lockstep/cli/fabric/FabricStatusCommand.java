@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Show the channels as the group has them, and what of the service runs on this machine.",
+      "Show the group's channels, and the status of the nodes and frontends on this machine.",
       "The exit code is 0 if the group answers and everything here runs, and 1 if not. 'lockstep"
           + " status DIR' shows the replicas in detail."
     },
@@ -110,7 +110,7 @@ final class FabricStatusCommand implements Callable<Integer> {
             .build()) {
       return Commands.readHeights(group.invokeUnordered(Commands.heights()));
     } catch (RefusedException e) {
-      throw new CommandFailure("the group's answer makes no sense: " + e.getMessage());
+      throw new CommandFailure("the group's answer is malformed: " + e.getMessage());
     }
   }
 }

@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
     name = "up",
     description = {
       "Start all nodes and frontends that are in this folder, in the background.",
-      "'lockstep fabric down DIR' ends them. Each logs to process.log in its folder. Those that run"
-          + " already are left alone. Waits until all are ready."
+      "'lockstep fabric down DIR' stops them. Each logs to process.log in its"
+          + " folder. Running processes are left alone. Waits until all are ready."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

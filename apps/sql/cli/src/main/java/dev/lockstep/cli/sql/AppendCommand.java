@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "append",
     description = {
-      "Append to lists and read them in transactions, and judge whether that was snapshot isolation.",
-      "Uses the table lockstep_lists, which it makes anew."
+      "Append to lists and read them in transactions, and check for snapshot isolation.",
+      "Uses the table lockstep_lists, which it recreates."
     },
     sortOptions = false,
     showDefaultValues = true,
@@ -31,7 +31,7 @@ final class AppendCommand implements Callable<Integer> {
 
   @Option(
       names = "--session",
-      description = "Allow transactions to see an older state than others were told of.")
+      description = "Allow transactions to read a snapshot that misses acknowledged commits.")
   private boolean session;
 
   /** Made by picocli. */

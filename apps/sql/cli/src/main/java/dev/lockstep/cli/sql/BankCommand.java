@@ -14,8 +14,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bank",
     description = {
-      "Transfer money between accounts, read all of them, and judge whether any was lost or made.",
-      "Uses the tables lockstep_accounts and lockstep_ledger, which it makes anew."
+      "Transfer money between accounts, read all of them, and check that the"
+          + " total stays the same.",
+      "Uses the tables lockstep_accounts and lockstep_ledger, which it recreates."
     },
     sortOptions = false,
     showDefaultValues = true,

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** The {@code lockstep sql bench check} command. */
 @Command(
     name = "check",
-    description = "Judge a list-append history in a file, of this program or of Jepsen's workload.",
+    description = "Check a list-append history in a file, of this program or of Jepsen's workload.",
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
@@ -27,7 +27,7 @@ final class CheckCommand implements Callable<Integer> {
 
   @Option(
       names = "--session",
-      description = "Allow transactions to see an older state than others were told of.")
+      description = "Allow transactions to read a snapshot that misses acknowledged commits.")
   private boolean session;
 
   @Option(names = "--json", description = "Print the verdict as JSON.")

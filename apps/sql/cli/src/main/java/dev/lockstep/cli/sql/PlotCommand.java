@@ -26,7 +26,7 @@ final class PlotCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", arity = "1..*", description = "Results, in their order.")
   private List<Path> files;
 
-  @Option(names = "--to", paramLabel = "DIR", description = "Where the drawings go.")
+  @Option(names = "--to", paramLabel = "DIR", description = "The folder for the plots.")
   private Path directory = Path.of(".");
 
   /** Made by picocli. */

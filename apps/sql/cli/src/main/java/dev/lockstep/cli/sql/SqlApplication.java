@@ -50,7 +50,7 @@ public final class SqlApplication implements Application {
         if (isCluster(folder)) {
           throw new IOException(
               folder
-                  + " is a replicated database's folder, and another service would spoil its"
+                  + " is a replicated database's folder, and another service would corrupt its"
                   + " state; use 'lockstep sql up'");
         }
       }

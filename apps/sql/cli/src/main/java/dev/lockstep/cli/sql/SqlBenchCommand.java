@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     description = {
-      "Load a database, measure it, and judge what it did.",
+      "Load a database, measure it, and check its results.",
       "All workloads run on replicated databases and on any other that has a JDBC driver here."
     },
     mixinStandardHelpOptions = true,

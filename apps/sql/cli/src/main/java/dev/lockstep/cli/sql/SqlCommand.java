@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** The {@code lockstep sql} command. */
 @Command(
     name = "sql",
-    description = "SQL databases that survive intrusions.",
+    description = "Byzantine fault-tolerant SQL databases.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

@@ -19,10 +19,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "evaluate",
     description = {
-      "Compare a plain database with a replicated one on this machine, and draw the figures.",
-      "Both are made in DIR and run the transactions of TPC-C in turns, the replicated one in both"
-          + " variants of its protocol. In DIR come results.md, the median run of each as JSON,"
-          + " throughput.svg and latency.svg."
+      "Compare a plain database with a replicated one on this machine, and plot the results.",
+      "Both are created in DIR and run the TPC-C transactions interleaved, the"
+          + " replicated one in both variants of its protocol. Writes results.md, the"
+          + " median run of each as JSON, throughput.svg and latency.svg."
     },
     sortOptions = false,
     showDefaultValues = true,
@@ -30,10 +30,12 @@ import picocli.CommandLine.Spec;
 final class SqlEvaluateCommand implements Callable<Integer> {
   private static final int FAILED = 1;
 
-  @Parameters(paramLabel = "DIR", description = "Where everything goes; it must not exist.")
+  @Parameters(
+      paramLabel = "DIR",
+      description = "The folder for the databases and results; it must not exist.")
   private Path directory;
 
-  @Option(names = "--engine", paramLabel = "h2|postgres", description = "What the databases are.")
+  @Option(names = "--engine", paramLabel = "h2|postgres", description = "The database engine.")
   private SqlInitCommand.Engine engine = SqlInitCommand.Engine.H2;
 
   @Option(names = "--warehouses", paramLabel = "N", description = "Number of warehouses.")

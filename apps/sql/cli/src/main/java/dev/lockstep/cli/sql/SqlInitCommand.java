@@ -28,9 +28,10 @@ import picocli.CommandLine.Spec;
     name = "init",
     description = {
       "Make a new replicated database: keys, certificates and configuration, in a new folder.",
-      "Each replica has a database of its own: H2, which needs no installation, or PostgreSQL, which"
-          + " the replica makes and looks after where it is installed, or finds at an address. A"
-          + " database that is given is emptied, and belongs to its replica."
+      "Each replica has a database of its own: H2, which needs no installation,"
+          + " or PostgreSQL, which the replica runs from a local installation or"
+          + " reaches at an address. A database that is given is emptied, and belongs"
+          + " to its replica."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -57,7 +58,7 @@ public final class SqlInitCommand implements Callable<Integer> {
       names = "--engine",
       paramLabel = "h2|postgres",
       defaultValue = "h2",
-      description = "What the databases are (default: ${DEFAULT-VALUE}).")
+      description = "The database engine (default: ${DEFAULT-VALUE}).")
   private Engine engine;
 
   @Option(
@@ -89,7 +90,7 @@ public final class SqlInitCommand implements Callable<Integer> {
 
   @Mixin private InitOptions options;
 
-  @Option(names = "--json", description = "Print one JSON object that says what was made.")
+  @Option(names = "--json", description = "Print the result as one JSON object.")
   private boolean json;
 
   @Spec private CommandSpec spec;

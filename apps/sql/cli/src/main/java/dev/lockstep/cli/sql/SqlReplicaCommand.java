@@ -28,10 +28,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replica",
     description = {
-      "Run one replica of a replicated database, until it is told to stop (Ctrl-C, SIGTERM).",
-      "When its database fails it makes another one, and when its database is proved to be another"
-          + " one than that of the others, it takes up a copy of theirs. The exit code is 1 if the"
-          + " replica stopped by itself, and 2 for bad input."
+      "Run one replica of a replicated database, until it is stopped (Ctrl-C, SIGTERM).",
+      "If its database fails, the replica rebuilds it. If the database is proved"
+          + " to differ from the others, the replica installs a copy of theirs. The"
+          + " exit code is 1 if the replica stopped by itself, and 2 for bad input."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)

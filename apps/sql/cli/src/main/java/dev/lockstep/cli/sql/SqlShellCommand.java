@@ -37,7 +37,7 @@ public final class SqlShellCommand implements Callable<Integer> {
   @Option(
       names = {"-e", "--execute"},
       paramLabel = "SQL",
-      description = "Run these statements and end.")
+      description = "Run these statements and exit.")
   private String sqlOrNull;
 
   @Option(names = "--json", description = "Print a JSON object on a line for each statement.")

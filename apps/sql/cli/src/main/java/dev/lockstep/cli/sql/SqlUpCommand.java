@@ -15,8 +15,8 @@ import picocli.CommandLine.Spec;
     name = "up",
     description = {
       "Start the replicas of a replicated database that are in this folder, with their databases.",
-      "They run on in the background; 'lockstep sql down DIR' ends them. Each logs to replica.log in"
-          + " its folder. Those that run already are left alone. Waits until all of them take part."
+      "Waits until all of them are ready. Running replicas are left alone. Each"
+          + " logs to replica.log in its folder. 'lockstep sql down DIR' stops them."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -28,7 +28,7 @@ public final class SqlUpCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "600",
-      description = "How long to wait until all take part (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
   @Spec private CommandSpec spec;

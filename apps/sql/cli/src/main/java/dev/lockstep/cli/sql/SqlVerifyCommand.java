@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
     name = "verify",
     description = {
       "Compare the databases of all replicas as they are now, at one point of the order.",
-      "Others go on working meanwhile. The exit code is 0 if all replicas answer and agree, and 1 if"
-          + " not."
+      "Clients keep working meanwhile. The exit code is 0 if all replicas answer"
+          + " and agree, and 1 if not."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -36,7 +36,7 @@ public final class SqlVerifyCommand implements Callable<Integer> {
 
   @Option(
       names = "--repair",
-      description = "Have replicas that differ take up a copy of the others' database.")
+      description = "Make replicas that differ install a copy of the others' database.")
   private boolean repair;
 
   @Option(names = "--json", description = "Print one JSON object.")

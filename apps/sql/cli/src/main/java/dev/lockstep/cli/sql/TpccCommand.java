@@ -23,9 +23,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "tpcc",
     description = {
-      "Run the transactions of TPC-C: throughput, latency of each kind, retries, processor time.",
-      "Its tables are made anew with --load. The figures are not those of TPC-C itself: docs/sql-benchmarks.md"
-          + " says where the workload differs."
+      "Run the transactions of TPC-C: throughput, latency of each kind, retries, CPU time.",
+      "--load recreates its tables. The figures are not those of TPC-C itself:"
+          + " docs/sql-benchmarks.md says where the workload differs."
     },
     sortOptions = false,
     showDefaultValues = true,
@@ -46,7 +46,7 @@ final class TpccCommand implements Callable<Integer> {
       description = "Items, customers and orders, in percent of what the specification demands.")
   private int percent = 100;
 
-  @Option(names = "--load", description = "Drop the tables, make them anew and fill them first.")
+  @Option(names = "--load", description = "Recreate and fill the tables first.")
   private boolean load;
 
   @Option(names = "--load-only", description = "As --load, and run nothing.")
@@ -58,7 +58,7 @@ final class TpccCommand implements Callable<Integer> {
       description = "Number of terminals; default: ten for each warehouse.")
   private Integer terminalsOrNull;
 
-  @Option(names = "--think", description = "Type and think as long as persons do.")
+  @Option(names = "--think", description = "Add the specification's keying and think times.")
   private boolean think;
 
   @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Before the measurement.")
@@ -70,15 +70,14 @@ final class TpccCommand implements Callable<Integer> {
   @Option(names = "--isolation", paramLabel = "LEVEL", description = "Of all transactions.")
   private String isolation = "repeatable-read";
 
-  @Option(names = "--label", paramLabel = "NAME", description = "What the result is called.")
+  @Option(names = "--label", paramLabel = "NAME", description = "A name for the result.")
   private String label = "run";
 
   @Option(
       names = "--cpu-of",
       paramLabel = "PID",
       split = ",",
-      description =
-          "Count the processor time of these processes and what they begin, beside the client's.")
+      description = "Also count the CPU time of these processes and their children.")
   private List<Long> processes = new ArrayList<>();
 
   @Option(names = "--json", description = "Print the result as JSON.")

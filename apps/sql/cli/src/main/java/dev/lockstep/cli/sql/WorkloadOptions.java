@@ -15,7 +15,7 @@ final class WorkloadOptions {
   @Option(names = "--transactions", paramLabel = "N", description = "Number of transactions.")
   private long transactions = 5_000;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Of what is drawn.")
+  @Option(names = "--seed", paramLabel = "N", description = "The random seed.")
   private long seed = 1;
 
   @Option(names = "--isolation", paramLabel = "LEVEL", description = "Of all transactions.")
