@@ -55,8 +55,9 @@ final class Resources {
     List<String> found = new ArrayList<>();
     if (heap < heapBytes(view, budgets)) {
       found.add(
-          "the heap is %d MiB, but the budgets allow buffers of %d MiB besides the"
-              + " service's state: give it".formatted(heap >> 20, heapBytes(view, budgets) >> 20)
+          ("the heap is %d MiB, but the budgets allow buffers of %d MiB besides the"
+                      + " service's state: give it")
+                  .formatted(heap >> 20, heapBytes(view, budgets) >> 20)
               + " more (-Xmx), or lower the budgets in replica.yaml");
     }
     if (descriptors < descriptors(view)) {

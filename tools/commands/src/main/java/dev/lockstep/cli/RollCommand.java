@@ -124,8 +124,9 @@ final class RollCommand implements Callable<Integer> {
         throw new CommandFailure(
             now == null
                 ? "replica " + replica.id() + " is running but not ready. See 'lockstep status'"
-                : "replica %d is not restarted: replicas %s are down or behind, and the rest"
-                    + " would not form a quorum".formatted(replica.id(), now.unavailable()));
+                : ("replica %d is not restarted: replicas %s are down or behind, and the rest"
+                        + " would not form a quorum")
+                    .formatted(replica.id(), now.unavailable()));
       }
       Thread.sleep(POLL_MILLIS);
     }
