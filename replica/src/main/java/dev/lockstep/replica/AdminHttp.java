@@ -286,7 +286,14 @@ final class AdminHttp implements AutoCloseable {
           .set("Content-Type", answer.type)
           .setInt("Content-Length", body.length)
           .set("Connection", "close");
-      channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+      try {
+        channel
+            .eventLoop()
+            .execute(
+                () -> channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE));
+      } catch (RejectedExecutionException e) {
+        response.release(); // the replica has shut down, and closed the channel
+      }
     }
 
     @Override
