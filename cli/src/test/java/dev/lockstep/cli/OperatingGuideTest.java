@@ -14,20 +14,23 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What the README and docs/operating.md tell operators to type does what it says: the blocks of
- * each chapter are run as they stand, with other ports.
+ * Runs the shell blocks of the README and of the operator's pages as they stand, with other ports.
+ * Each chapter runs in a folder of its own.
  */
 @Tag("slow")
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
 class OperatingGuideTest {
   private static final Path GUIDE = Path.of("..", "docs", "operating.md");
   private static final Path BACKUP = Path.of("..", "docs", "backup.md");
+  private static final Path SECURITY = Path.of("..", "docs", "security.md");
+  private static final Path TUTORIAL = Path.of("..", "docs", "tutorial.md");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
   private static final Path README = Path.of("..", "README.md");
 
@@ -57,7 +60,7 @@ class OperatingGuideTest {
     List<String> walkThrough =
         split(README).filter(text -> text.contains("./lockstep init ")).toList();
     assertThat(walkThrough).isNotEmpty().allMatch(text -> BLOCK.matcher(text).find());
-    return Stream.of(walkThrough.stream(), split(GUIDE), split(BACKUP))
+    return Stream.of(walkThrough.stream(), split(GUIDE), split(BACKUP), split(SECURITY))
         .flatMap(page -> page)
         .filter(text -> BLOCK.matcher(text).find())
         .map(text -> Named.of(text.lines().findFirst().orElseThrow(), text));
@@ -84,23 +87,57 @@ class OperatingGuideTest {
   @ParameterizedTest
   @MethodSource("chapters")
   void whatTheGuideSaysIsSo(String chapter) throws Exception {
+    run("", chapter);
+  }
+
+  /** The JDK's tools stand in for Maven, which would need an installed Lockstep. */
+  @Test
+  void theTutorialPrintsWhatItSays() throws Exception {
+    String tools =
+        """
+        export PATH="$PWD:%1$s:$PATH"
+        mvn() {
+          javac -proc:none -cp "%2$s" -d target/classes src/main/java/com/example/tally/*.java
+          jar --create --file target/tally.jar -C target/classes .
+        }
+        java() {
+          command java -XX:TieredStopAtLevel=1 -cp "$2:%2$s" com.example.tally.TallyClient "${@:3}"
+        }
+        """
+            .formatted(
+                Path.of(System.getProperty("java.home"), "bin"),
+                System.getProperty("java.class.path"));
+    String tutorial = Files.readString(TUTORIAL);
+    List<String> promised =
+        Pattern.compile("# prints (\\d+)")
+            .matcher(tutorial)
+            .results()
+            .map(r -> r.group(1))
+            .toList();
+    assertThat(run(tools, tutorial).lines().filter(line -> line.matches("\\d+")))
+        .isNotEmpty()
+        .containsExactlyElementsOf(promised);
+  }
+
+  private String run(String prelude, String chapter) throws Exception {
     int basePort = ClusterCommandsTest.freePorts();
     install(basePort);
     Path output = folder.resolve("output");
     Process shell =
-        new ProcessBuilder("bash", "-xc", script(chapter, basePort))
+        new ProcessBuilder("bash", "-xc", prelude + script(chapter, basePort))
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(Redirect.to(output.toFile()))
             .start();
     shell.waitFor();
     assertThat(shell.exitValue()).as(Files.readString(output)).isZero();
+    return Files.readString(output);
   }
 
   @AfterEach
   void endWhatAChapterLeft() throws IOException {
     List<Path> clusters;
-    try (var files = Files.list(folder)) {
+    try (var files = Files.walk(folder, 2)) {
       clusters = files.filter(each -> Files.exists(each.resolve("cluster.yaml"))).toList();
     }
     clusters.forEach(each -> Commands.run("down", each.toString(), "--timeout", "1"));

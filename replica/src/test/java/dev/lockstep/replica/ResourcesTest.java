@@ -25,7 +25,7 @@ class ResourcesTest {
     assertThat(Resources.shortages(view, budgets, heap, descriptors)).isEmpty();
     assertThat(Resources.shortages(view, budgets, heap - 1, descriptors - 1))
         .satisfiesExactly(
-            line -> assertThat(line).contains("the heap is").contains("-Xmx"),
+            line -> assertThat(line).containsPattern("the heap is \\d+ MiB").contains("-Xmx"),
             line -> assertThat(line).contains("ulimit -n"));
   }
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class GuideTest {
   private static final Path GUIDE = Path.of("..", "docs", "service-authors-guide.md");
+  private static final Path CLIENT = Path.of("..", "docs", "client.md");
   private static final Path SOURCES =
       Path.of("src", "test", "java", "dev", "lockstep", "testkit", "guide");
   private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -48,7 +49,7 @@ class GuideTest {
 
   private static List<String> blocks() throws IOException {
     return JAVA_BLOCK
-        .matcher(Files.readString(GUIDE))
+        .matcher(Files.readString(GUIDE) + Files.readString(CLIENT))
         .results()
         .map((MatchResult block) -> block.group(1))
         .toList();

@@ -1,0 +1,48 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.network.wire.Greeting;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The manual states the format versions that the code has. */
+class FormatVersionsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "`cluster.yaml`, config.ClusterFile",
+    "`service.yaml`, config.ServiceRecord",
+    "backup folder, cli.Backup",
+    "`views`, config.KnownViews",
+    "`log.header`, storage.LogHeader",
+    "segment, storage.SegmentHeader",
+    "checkpoint file, storage.CheckpointFile",
+    "manifest, storage.CheckpointManifest",
+    "session table, protocol.state.Sessions",
+    "'view, ', protocol.view.View",
+    "view change, protocol.view.ViewChange"
+  })
+  void theNewestStoredVersionIsDocumented(String format, String type) throws Exception {
+    List<String> versionsRead =
+        ManualPage.read("upgrading.md").chapter("Stored formats").rows().stream()
+            .filter(row -> row.get(0).contains(format))
+            .map(row -> row.get(2))
+            .toList();
+    Field version = Class.forName("dev.lockstep." + type).getDeclaredField("VERSION");
+    version.setAccessible(true);
+    assertThat(versionsRead).singleElement().asString().endsWith(version.get(null).toString());
+  }
+
+  @Test
+  void theGreetingHasTheDocumentedWireVersion() throws IOException {
+    String greeting = ManualPage.read("wire.md").chapter("Greeting").text();
+    assertThat(Pattern.compile("\\| version\\D+(\\d+)").matcher(greeting).results())
+        .singleElement()
+        .satisfies(found -> assertThat(found.group(1)).isEqualTo(String.valueOf(Greeting.VERSION)));
+  }
+}
