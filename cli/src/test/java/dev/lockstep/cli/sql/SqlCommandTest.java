@@ -65,7 +65,7 @@ class SqlCommandTest {
     String join = "--join=" + String.join(",", files);
     assertThat(run("sql", "init", shop.toString(), join, "--database=jdbc:postgresql://x/y"))
         .isEqualTo(2);
-    assertThat(err).contains("--database does not go with --join");
+    assertThat(err).contains("--database cannot be combined with --join");
     assertThat(run("sql", "init", shop.toString(), join, "--faults=2")).isEqualTo(2);
     assertThat(shop).doesNotExist();
 
