@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import org.hyperledger.fabric.protos.common.Consenter;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -52,37 +51,58 @@ public final class NodeRules {
     }
   }
 
+  /**
+   * Each changed consenter needs a node of its own. A node proves only its first certificate and
+   * may list those of others, so this is a bipartite matching: a false claim displaces nobody.
+   */
   private static void requireConsenters(
       ChannelConfig current, ChannelConfig next, List<NodeIdentity> nodes) throws RefusedException {
-    Map<Integer, Integer> consentersOfNode = new HashMap<>();
-    Map<Integer, Integer> nodeOfChanged = new TreeMap<>();
+    Map<Integer, Integer> consenterOfNode = new HashMap<>();
+    List<Integer> changed = new ArrayList<>();
     for (Consenter consenter : next.consenters()) {
       int id = consenter.getId();
+      if (Objects.equals(next.consenterIdentityOrNull(id), current.consenterIdentityOrNull(id))) {
+        assign(next, id, nodes, consenterOfNode, new HashSet<>());
+      } else {
+        changed.add(id);
+      }
+    }
+    for (int id : changed) {
       NodeIdentity node =
           nodes.stream().filter(each -> isNode(next, id, each)).findFirst().orElse(null);
-      boolean changed =
-          !Objects.equals(next.consenterIdentityOrNull(id), current.consenterIdentityOrNull(id));
-      if (node != null) {
-        consentersOfNode.merge(node.node(), 1, Integer::sum);
-        if (changed) {
-          nodeOfChanged.put(id, node.node());
-        }
-      } else if (changed) {
+      if (node == null) {
         throw new RefusedException(
             "consenter "
                 + Integer.toUnsignedString(id)
                 + " is not a valid identity with the key of an ordering node; add the node or its"
                 + " new certificate to the ordering service first");
       }
-    }
-    for (Map.Entry<Integer, Integer> changed : nodeOfChanged.entrySet()) {
-      if (consentersOfNode.getOrDefault(changed.getValue(), 0) > 1) {
+      if (!assign(next, id, nodes, consenterOfNode, new HashSet<>())) {
         throw new RefusedException(
             String.format(
                 "consenter %s is node %d, which is another consenter too",
-                Integer.toUnsignedString(changed.getKey()), changed.getValue()));
+                Integer.toUnsignedString(id), node.node()));
       }
     }
+  }
+
+  /** Finds a node for a consenter, if need be by moving other consenters to other nodes. */
+  private static boolean assign(
+      ChannelConfig config,
+      int consenter,
+      List<NodeIdentity> nodes,
+      Map<Integer, Integer> consenterOfNode,
+      Set<Integer> visited) {
+    for (NodeIdentity node : nodes) {
+      if (isNode(config, consenter, node) && visited.add(node.node())) {
+        Integer other = consenterOfNode.get(node.node());
+        if (other == null || assign(config, other, nodes, consenterOfNode, visited)) {
+          consenterOfNode.put(node.node(), consenter);
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static boolean isNode(ChannelConfig config, int consenter, NodeIdentity node) {

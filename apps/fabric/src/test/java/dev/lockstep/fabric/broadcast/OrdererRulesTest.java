@@ -3,6 +3,7 @@ package dev.lockstep.fabric.broadcast;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.Cases;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.TestAuthority;
@@ -10,7 +11,9 @@ import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.config.ConfigUpdates;
 import dev.lockstep.fabric.follow.NodeIdentity;
 import dev.lockstep.fabric.msp.Identity;
+import java.security.PublicKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.hyperledger.fabric.protos.common.Config;
@@ -54,6 +57,18 @@ class OrdererRulesTest {
     List<NodeIdentity> nodes = new ArrayList<>(Samples.nodes());
     nodes.add(node(4, five.consenterOrNull(5)));
     assertThatCode(() -> NodeRules.check(four, five, nodes)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aNodeCannotBlockAnUpdateByClaimingTheCertificatesOfOthers() throws Exception {
+    List<NodeIdentity> nodes = new ArrayList<>(Samples.nodes());
+    nodes.add(node(4, five.consenterOrNull(5)));
+    Map<ByteString, PublicKey> all = new HashMap<>();
+    nodes.forEach(each -> all.putAll(each.keys()));
+    nodes.set(0, new NodeIdentity(0, all));
+    assertThatCode(() -> NodeRules.check(four, five, nodes)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> NodeRules.check(four, five, nodes.subList(0, 4)))
+        .hasMessageContaining("another consenter too");
   }
 
   @Test
