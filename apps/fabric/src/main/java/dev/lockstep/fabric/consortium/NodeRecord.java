@@ -4,15 +4,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.fabric.crypto.Ecdsa;
 import dev.lockstep.fabric.follow.NodeIdentity;
+import dev.lockstep.fabric.msp.CertificateRules;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.security.PublicKey;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,21 +90,31 @@ public record NodeRecord(
     if (certificates.isEmpty() || certificates.size() > MAX_CERTIFICATES) {
       return "a node has 1 to " + MAX_CERTIFICATES + " certificates, not " + certificates.size();
     }
-    if (!HOST.matcher(host).matches() || port < 1 || port > MAX_PORT) {
+    if (!isHost(host) || port < 1 || port > MAX_PORT) {
       return "the node's address for blocks is not a host and a port";
     }
     try {
       for (ByteString each : certificates) {
-        if (!parse(each).getPublicKey().getAlgorithm().equals("EC")) {
+        if (!CertificateRules.parse(each).getPublicKey().getAlgorithm().equals("EC")) {
           return "a certificate of the node does not hold an ECDSA key";
         }
       }
-    } catch (CertificateException e) {
+    } catch (dev.lockstep.fabric.RefusedException e) {
       return "a certificate of the node is not valid PEM";
     }
     return Ecdsa.verify(certificate().getPublicKey(), statement(replicaKey), proof.toByteArray())
         ? null
         : "the node's record is not signed with the key of its certificate";
+  }
+
+  /** Every node and frontend gives the host to gRPC, which throws unless a URI can have it. */
+  private static boolean isHost(String host) {
+    try {
+      return HOST.matcher(host).matches()
+          && new URI(null, null, host, -1, null, null, null).getHost() != null;
+    } catch (URISyntaxException e) {
+      return false;
+    }
   }
 
   /** The certificate that the node signs with. Only for a record without a {@link #problem}. */
@@ -132,15 +143,10 @@ public record NodeRecord(
 
   private static X509Certificate checked(ByteString pem) {
     try {
-      return parse(pem);
-    } catch (CertificateException e) {
+      return CertificateRules.parse(pem);
+    } catch (dev.lockstep.fabric.RefusedException e) {
       throw new IllegalStateException("the record was not checked", e);
     }
-  }
-
-  private static X509Certificate parse(ByteString pem) throws CertificateException {
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509").generateCertificate(pem.newInput());
   }
 
   void write(ByteWriter out) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -76,6 +77,11 @@ public final class CertificateRules {
   private static final Pattern TIME = Pattern.compile("(?:[0-9]{2})?[0-9]{10}[0-5][0-9]Z");
 
   private CertificateRules() {}
+
+  /** The certificate that an MSP finds in these bytes. The JDK alone may find another one. */
+  public static X509Certificate parse(ByteString pem) throws RefusedException {
+    return CertificateParts.certificate(pem, "the certificate");
+  }
 
   /**
    * Checks a certificate in PEM.

@@ -45,7 +45,7 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
       ClusterConfig cluster, ClientCredentials credentials, int node, NodeSet.Server server) {
     this.node = node;
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(server.host(), server.port())
+        NettyChannelBuilder.forTarget(target(server))
             .directExecutor()
             .maxInboundMessageSize(MOST_MESSAGE_BYTES)
             .keepAliveTime(10, TimeUnit.SECONDS)
@@ -55,6 +55,12 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
                 ? builder.sslContext(ClusterTls.client(credentials, server.tlsPin()))
                 : builder.negotiationType(NegotiationType.PLAINTEXT))
             .build();
+  }
+
+  /** With a scheme, since gRPC would take a host called "unix" or "dns" for one. */
+  private static String target(NodeSet.Server server) {
+    String host = server.host().replaceAll("^\\[|]$", "").replace("%", "%25");
+    return "dns:///" + (host.contains(":") ? "%5B" + host + "%5D" : host) + ":" + server.port();
   }
 
   @Override

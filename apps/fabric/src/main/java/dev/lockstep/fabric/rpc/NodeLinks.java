@@ -12,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,6 +22,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class NodeLinks implements AutoCloseable {
+  /**
+   * A node may register anew at any time, and each change restarts the followers. After a burst of
+   * such changes there is a pause before each, so that a faulty node cannot stop delivery.
+   */
+  private static final int BURST = 32;
+
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final ClusterConfig cluster;
   private final ClientCredentials client;
   private final NodeSet configured;
@@ -27,6 +37,9 @@ public final class NodeLinks implements AutoCloseable {
   private final Map<Integer, GrpcNodeSource> sources = new LinkedHashMap<>();
   private final List<Following> followers = new ArrayList<>();
   private volatile NodeSet nodes;
+  private NodeSet wanted;
+  private long nextChangeNanos = System.nanoTime() - BURST * PAUSE_NANOS;
+  private boolean retryScheduled;
   private boolean closed;
 
   /** Makes the follower of one chain. */
@@ -55,6 +68,7 @@ public final class NodeLinks implements AutoCloseable {
     this.configured = configured;
     this.self = self;
     nodes = configured;
+    wanted = configured;
     connect(configured, Map.of());
   }
 
@@ -90,8 +104,37 @@ public final class NodeLinks implements AutoCloseable {
 
   /** Takes up the nodes of a directory, and keeps these retired ones. */
   public synchronized void update(Directory directory, Set<Integer> kept) {
-    NodeSet next = configured.with(directory, cluster, kept);
+    wanted = configured.with(directory, cluster, kept);
+    applyWanted();
+  }
+
+  private synchronized void retry() {
+    retryScheduled = false;
+    applyWanted();
+  }
+
+  /** Counts a change of addresses or certificates, or else arranges to try it again. */
+  private boolean mayChangeNow() {
+    long now = System.nanoTime();
+    long wait = nextChangeNanos - now;
+    if (wait <= 0) {
+      nextChangeNanos = now + Math.max(wait, -BURST * PAUSE_NANOS) + PAUSE_NANOS;
+    } else if (!retryScheduled) {
+      retryScheduled = true;
+      CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS).execute(this::retry);
+    }
+    return wait <= 0;
+  }
+
+  private void applyWanted() {
+    NodeSet next = wanted;
     if (closed || next.isSameAs(nodes)) {
+      return;
+    }
+    boolean sameNodes =
+        next.members() == nodes.members()
+            && next.servers().keySet().equals(nodes.servers().keySet());
+    if (sameNodes && !mayChangeNow()) {
       return;
     }
     Map<Integer, NodeSet.Server> before = nodes.servers();
