@@ -213,7 +213,7 @@ class ClusterCommandsTest {
         zero,
         "--service",
         "java.lang.Object");
-    assertBad("needs a public constructor", "replica", zero, "--service", "java.lang.Integer");
+    assertBad("is not a service", "replica", zero, "--service", "java.lang.Integer");
     assertBad(
         "--classpath names",
         "replica",
