@@ -388,8 +388,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
       throw new ConfigException(
           "'"
               + name
-              + "' is not a valid client name; use 1 to 40 letters, digits, dots, dashes,"
-              + " underscores");
+              + "' is not a valid client name; use 1 to 40 letters, digits, '.', '-' and '_'");
     }
     Path folder = client(name);
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
