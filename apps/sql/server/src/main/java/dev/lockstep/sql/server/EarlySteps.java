@@ -23,6 +23,7 @@ final class EarlySteps {
   private final SpeculationBudget budget;
   private final Map<TransactionKey, SpeculativeTransaction> early = new LinkedHashMap<>();
   private final Set<TransactionKey> over = new LinkedHashSet<>();
+  private final Set<TransactionKey> rolledBack = new LinkedHashSet<>();
 
   EarlySteps(SpeculationBudget budget) {
     this.budget = budget;
@@ -76,6 +77,15 @@ final class EarlySteps {
     return over.contains(key);
   }
 
+  /** The order has rolled it back, so steps that still arrive are late, not early. */
+  void rollBack(TransactionKey key) {
+    remember(key, rolledBack);
+  }
+
+  boolean wasRolledBack(TransactionKey key) {
+    return rolledBack.contains(key);
+  }
+
   /** A client has no connection any more. */
   void gone(UUID client) {
     early.keySet().stream()
@@ -90,7 +100,7 @@ final class EarlySteps {
   }
 
   /** Keeps the newest. */
-  static void remember(TransactionKey key, Set<TransactionKey> in) {
+  private static void remember(TransactionKey key, Set<TransactionKey> in) {
     in.add(key);
     if (in.size() > OVER_MAX) {
       in.remove(in.iterator().next());

@@ -1,13 +1,12 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.message.StepResult;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -67,7 +66,6 @@ final class Speculation implements AutoCloseable {
   private final ScheduledExecutorService timer;
   private final Map<TransactionKey, SpeculativeTransaction> begun = new HashMap<>();
   private final EarlySteps early;
-  private final Set<TransactionKey> ended = new LinkedHashSet<>();
   private final SpeculationBudget budget;
   private final MemoryGuard memory = new MemoryGuard();
   private boolean verified = true;
@@ -112,7 +110,7 @@ final class Speculation implements AutoCloseable {
       Consumer<SessionMessage.Answer> answers) {
     StepResult.Failed refusal;
     synchronized (this) {
-      if (ended.contains(key(client, operation.transaction()))) {
+      if (early.wasRolledBack(key(client, operation.transaction()))) {
         refusal = SpeculativeTransaction.ENDED;
       } else {
         SpeculativeTransaction transaction = findOrNull(key(client, operation.transaction()));
@@ -147,6 +145,9 @@ final class Speculation implements AutoCloseable {
   SpeculativeTransaction.Trial trialOrNull(UUID client, SessionMessage.Vouch of) {
     confirm(client, new SessionMessage.Confirm(of.transaction(), of.attempt(), of.steps()));
     synchronized (this) {
+      if (verified && database.isVersion2() && early.wasRolledBack(key(client, of.transaction()))) {
+        return new SpeculativeTransaction.Trial(0, SqlVoucher.abstention());
+      }
       SpeculativeTransaction transaction = begun.get(key(client, of.transaction()));
       return transaction == null || !verified
           ? null
@@ -332,7 +333,7 @@ final class Speculation implements AutoCloseable {
       begun.remove(transaction.key(), transaction);
       transaction.seize();
       if (verified) {
-        EarlySteps.remember(transaction.key(), ended);
+        early.rollBack(transaction.key());
         farewell = transaction.answersToWaiting();
       }
       transaction.release();

@@ -15,6 +15,7 @@ import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.H2Engine;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -126,5 +127,23 @@ class TrialTest {
     order(now("DELETE FROM t"));
     begin(5);
     assertThat(isRefused(new SqlCommand.Commit(5, claims, Map.of(0, own, 2, others)))).isTrue();
+  }
+
+  /** Otherwise the client would ask for vouchers until its timeout. */
+  @Test
+  void abstainsForATransactionThatASchemaChangeHasEnded() throws Exception {
+    Map<Integer, byte[]> signatures = new HashMap<>();
+    for (int replica = 0; replica < 4; replica++) {
+      signatures.put(replica, sign(replica, SqlVoucher.upgrade(CLUSTER)));
+    }
+    assertThat(order(new SqlCommand.Upgrade(signatures))).isInstanceOf(SqlReply.Done.class);
+    begin(5);
+    order(now("CREATE TABLE u (id INT PRIMARY KEY)"));
+
+    SpeculativeTransaction.Trial trial =
+        service.speculation().trialOrNull(CLIENT, new SessionMessage.Vouch(5, 0, 1));
+
+    assertThat(trial).isNotNull();
+    assertThat(trial.digest()).isEqualTo(SqlVoucher.abstention());
   }
 }
