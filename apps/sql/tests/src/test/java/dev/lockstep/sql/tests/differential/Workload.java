@@ -8,6 +8,17 @@ import java.util.List;
 final class Workload {
   private static final int TABLES_MAX = 5;
 
+  /** Of 1,000 choices for a step, those below this one change the schema. */
+  private static final int SCHEMA_CHOICES = 145;
+
+  /**
+   * Only the first steps of each period change the schema. A change drops the replicas' connections
+   * and plans, so without a pause nothing would run on a connection that has cached anything.
+   */
+  private static final int PERIOD_STEPS = 320;
+
+  private static final int SCHEMA_STEPS = 80;
+
   /** Starts an empty database to test. */
   interface Subjects {
     Subject start(Engines engines) throws SQLException;
@@ -23,6 +34,7 @@ final class Workload {
   private final Changes changes;
   private final Queries queries;
   private final PhysicalOrder physicalOrder;
+  private int steps;
 
   private Workload(Dice dice, Comparison both) {
     this.dice = dice;
@@ -67,7 +79,8 @@ final class Workload {
   }
 
   private void step() throws SQLException {
-    int choice = dice.below(1000);
+    boolean changesSchema = steps++ % PERIOD_STEPS < SCHEMA_STEPS;
+    int choice = dice.between(changesSchema ? 0 : SCHEMA_CHOICES, 999);
     if (schema.tables.size() < 2 || choice < 20) {
       replaceTable();
     } else if (choice < 80) {
@@ -76,9 +89,9 @@ final class Workload {
       otherObjects.next();
     } else if (choice < 120) {
       tables.truncate(dice.pick(schema.tables));
-    } else if (choice < 145 && dice.has(Dice.Feature.SEQUENCES)) {
+    } else if (choice < SCHEMA_CHOICES && dice.has(Dice.Feature.SEQUENCES)) {
       sequences.define();
-    } else if (choice >= 145 && choice < 175) {
+    } else if (choice >= SCHEMA_CHOICES && choice < 175) {
       transaction();
     } else if (choice >= 175 && choice < 181) {
       schema.allTables().forEach(both::compare);
