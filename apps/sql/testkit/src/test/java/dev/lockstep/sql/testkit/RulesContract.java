@@ -226,4 +226,27 @@ abstract class RulesContract extends SharedDatabase {
                 assertThat(tables).singleElement().asString().endsWithIgnoringCase(".salary"));
     run("drop table salary");
   }
+
+  @Test
+  void randomValuesOfAnUpdateDoNotDependOnTheOrderOfRows() throws SQLException {
+    run(
+        "create table member (name varchar(5), n int, token uuid, a float8, b float8, primary key (name, n))",
+        "insert into member (name, n) values ('m', 0), ('m', 1), ('m', 2), ('m', 3)");
+    LocalSqlCluster.compareAll(cluster.client());
+    for (int replica = 0; replica < 4; replica++) {
+      cluster.alter(replica, "delete from member where n = " + replica);
+      cluster.alter(replica, "insert into member (name, n) values ('m', " + replica + ")");
+    }
+    String counts =
+        "select count(distinct token), count(distinct a), count(distinct a - b) from member";
+
+    run(
+        "update member m set token = gen_random_uuid(), a = random(), b = random() where random() < 2");
+    String first = rows("select a from member order by n");
+    assertThat(rows(counts)).isEqualTo("4 4 4");
+    run("update member set a = random()");
+    assertThat(rows("select a from member order by n")).isNotEqualTo(first);
+    run("delete from member where random() < 0.5");
+    assertThat(LocalSqlCluster.compareAll(cluster.client()).differing()).isEmpty();
+  }
 }

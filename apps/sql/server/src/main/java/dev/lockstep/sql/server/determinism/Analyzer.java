@@ -180,7 +180,11 @@ public final class Analyzer {
     Tokens tokens = Tokens.of(scan.rewritten());
     write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
     if (write != null && (traits.contains(Trait.DRAWS) || traits.contains(Trait.CHANCE))) {
-      tokens = Tokens.of(write.withOrderedSource(inSchema, source));
+      tokens =
+          Tokens.of(
+              write.isInsert()
+                  ? write.withOrderedSource(inSchema, source)
+                  : write.withSeedPerRow(new Scan(tokens, names, inSchema).randomCalls));
     }
     Limits.Result limits = Limits.complete(tokens, inSchema, dialect, source);
     if (limits.open()) {

@@ -61,6 +61,9 @@ final class Scan {
   /** Where it takes the time, a random value or a value of a sequence. */
   final List<Integer> changingValues = new ArrayList<>();
 
+  /** Where it calls a function that gives a random value. */
+  final List<Integer> randomCalls = new ArrayList<>();
+
   /** Where it calls a function of the application, or takes a value of one replica. */
   final List<Integer> unstable = new ArrayList<>();
 
@@ -142,6 +145,9 @@ final class Scan {
   private void changing(int at, Trait trait) {
     traits.add(trait);
     changingValues.add(at);
+    if (trait == Trait.CHANCE && tokens.is(at + 1, "(")) {
+      randomCalls.add(at);
+    }
   }
 
   private String stored(int at) {

@@ -2,10 +2,13 @@ package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.TableInfo;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -149,12 +152,13 @@ final class SingleWrite {
   private boolean isPinned() {
     Set<String> given = new HashSet<>();
     collectEqualities(find("WHERE") + 1, find("RETURNING"), given);
+    return hasUniqueKey() && given.containsAll(table.primaryKey());
+  }
+
+  private boolean hasUniqueKey() {
     boolean inherited =
         schema.parents().values().stream().anyMatch(each -> each.contains(table.qualified()));
-    return !table.primaryKey().isEmpty()
-        && given.containsAll(table.primaryKey())
-        && !inherited
-        && !schema.hasDeferrableKey(table);
+    return !table.primaryKey().isEmpty() && !inherited && !schema.hasDeferrableKey(table);
   }
 
   private void collectEqualities(int from, int to, Set<String> given) {
@@ -194,7 +198,7 @@ final class SingleWrite {
     int select = find("SELECT");
     int end = find("RETURNING", "CONFLICT");
     end = tokens.is(end, "CONFLICT") ? end - 1 : end;
-    if (!isInsert() || select >= end || has("ORDER", "FOR", "LIMIT", "OFFSET", "FETCH", "WITH")) {
+    if (select >= end || has("ORDER", "FOR", "LIMIT", "OFFSET", "FETCH", "WITH")) {
       return tokens.sql();
     }
     List<String> key = Limits.keyOfOnlyTable(tokens, select, end, inSchema, dialect, tables);
@@ -202,5 +206,27 @@ final class SingleWrite {
         key.isEmpty()
             ? List.of()
             : List.of(tokens.append(end - 1, " ORDER BY " + String.join(", ", key))));
+  }
+
+  /**
+   * An UPDATE or DELETE in which each random value follows from its call and the row's key, and not
+   * from the order of rows. A subquery may make one call many times for a row, so it is left alone.
+   */
+  String withSeedPerRow(List<Integer> randomCalls) {
+    if (hasQuery() || !hasUniqueKey() || isPinned()) {
+      return tokens.sql();
+    }
+    String key = table.primaryKey().stream().map(Dialect::quoted).collect(Collectors.joining(", "));
+    int end = find("RETURNING", "ORDER", "LIMIT", "FETCH");
+    List<Tokens.Edit> edits = new ArrayList<>();
+    for (int at : randomCalls.stream().filter(call -> call > next && call < end).toList()) {
+      String seed =
+          dialect == Dialect.H2
+              ? EngineControl.H2_SEED_ROW + "(" + at + ", " + key + ")"
+              : EngineControl.OWN_SCHEMA + ".seed_row(ROW(" + at + ", " + key + ")::text)";
+      edits.add(tokens.append(tokens.nameStart(at) - 1, " CASE WHEN " + seed + " THEN "));
+      edits.add(tokens.append(tokens.closing(at + 1), " END "));
+    }
+    return tokens.with(edits);
   }
 }

@@ -19,6 +19,9 @@ public interface EngineControl {
   /** On H2, the function that takes the place of {@code RANDOM_UUID}. */
   String H2_UUID = "PUBLIC.LOCKSTEP_RANDOM_UUID";
 
+  /** On H2, the function that seeds the following random values from its arguments. */
+  String H2_SEED_ROW = "PUBLIC.LOCKSTEP_SEED_ROW";
+
   /** What a built-in function is, from the least to the most troublesome. */
   enum FunctionKind {
     /** The engine has none of this name. */

@@ -85,6 +85,8 @@ final class H2Control implements EngineControl {
         Statement statement = connection.createStatement()) {
       statement.execute(
           "CREATE ALIAS " + H2_UUID + " FOR '" + H2Functions.class.getName() + ".randomUuid'");
+      statement.execute(
+          "CREATE ALIAS " + H2_SEED_ROW + " FOR '" + H2Functions.class.getName() + ".seedRow'");
     }
   }
 

@@ -1,12 +1,14 @@
 package dev.lockstep.sql.server.engine;
 
+import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Random;
 import java.util.UUID;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
+import org.h2.util.HasSQL;
 import org.h2.util.JSR310Utils;
+import org.h2.value.Value;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +19,8 @@ public final class H2Functions {
 
   /** {@code RANDOM_UUID()}, from the session's seeded generator. */
   public static UUID randomUuid(Connection connection) {
-    Random random = H2Control.sessionOf(connection).getRandom();
-    return uuid(random.nextLong(), 4, random);
+    ByteBuffer random = H2Internals.random(H2Control.sessionOf(connection)).nextHash();
+    return uuid(random.getLong(), 4, random);
   }
 
   /** {@code RANDOM_UUID(version)}; version 7 starts with the transaction's time. */
@@ -32,12 +34,23 @@ public final class H2Functions {
     }
     SessionLocal session = H2Control.sessionOf(connection);
     long millis = JSR310Utils.valueToInstant(session.currentTimestamp(), session).toEpochMilli();
-    return uuid(millis << 16 | session.getRandom().nextInt(1 << 16), 7, session.getRandom());
+    ByteBuffer random = H2Internals.random(session).nextHash();
+    return uuid(millis << 16 | random.getChar(), 7, random);
   }
 
-  private static UUID uuid(long high, int version, Random random) {
+  /** Seeds the following random values from the statement's seed and these values; always true. */
+  public static boolean seedRow(Connection connection, Value... values) {
+    StringBuilder row = new StringBuilder();
+    for (Value value : values) {
+      value.getSQL(row, HasSQL.DEFAULT_SQL_FLAGS).append(',');
+    }
+    H2Internals.random(H2Control.sessionOf(connection)).startRow(row.toString());
+    return true;
+  }
+
+  private static UUID uuid(long high, int version, ByteBuffer random) {
     return new UUID(
         (high & ~0xF000L) | (long) version << 12,
-        (random.nextLong() & 0x3FFFFFFFFFFFFFFFL) | Long.MIN_VALUE);
+        (random.getLong() & 0x3FFFFFFFFFFFFFFFL) | Long.MIN_VALUE);
   }
 }

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Random;
 import org.h2.api.DatabaseEventListener;
 import org.h2.engine.SessionLocal;
 import org.h2.schema.Sequence;
@@ -23,6 +24,8 @@ final class H2Internals {
   /** From which H2 takes the time again after a commit. */
   private static final VarHandle COMMAND_START =
       field(SessionLocal.class, "commandStartOrEnd", Instant.class);
+
+  private static final VarHandle RANDOM = field(SessionLocal.class, "random", Random.class);
 
   // Sequence.modify would check the cache size, which overflows for INCREMENT BY -1.
   private static final VarHandle BASE = field(Sequence.class, "baseValue", long.class);
@@ -57,7 +60,15 @@ final class H2Internals {
   static void freeze(SessionLocal session, long timeMicros, long seed) {
     Instant time = Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS);
     TIME.set(session, DateTimeUtils.currentTimestamp(session.currentTimeZone(), time));
-    session.getRandom().setSeed(seed);
+    random(session).start(timeMicros, seed);
+  }
+
+  /** The session's generator, which replaces H2's own. */
+  static StatementRandom random(SessionLocal session) {
+    if (!(session.getRandom() instanceof StatementRandom)) {
+      RANDOM.set(session, new StatementRandom());
+    }
+    return (StatementRandom) session.getRandom();
   }
 
   /** The same for a definition, within which H2 commits. Nothing else may run meanwhile. */

@@ -44,6 +44,9 @@ final class PostgresControl implements EngineControl {
       CREATE FUNCTION @.next_hash() RETURNS text VOLATILE LANGUAGE sql AS $$
         SELECT pg_catalog.set_config('lockstep.seed', pg_catalog.encode(pg_catalog.sha256(
             pg_catalog.convert_to(pg_catalog.current_setting('lockstep.seed'), 'UTF8')), 'hex'), true) $$;
+      CREATE FUNCTION @.seed_row(text) RETURNS boolean VOLATILE LANGUAGE sql AS $$
+        SELECT pg_catalog.set_config('lockstep.seed',
+            pg_catalog.current_setting('lockstep.statement_seed') || $1, true) IS NOT NULL $$;
       CREATE FUNCTION @.random() RETURNS float8 VOLATILE LANGUAGE sql AS $$
         SELECT ('x' || pg_catalog.left(@.next_hash(), 13))::bit(52)::int8 / 4503599627370496::float8 $$;
       CREATE FUNCTION @.gen_random_uuid() RETURNS uuid VOLATILE LANGUAGE plpgsql AS $$

@@ -38,11 +38,9 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   static String context(long timeMicros, long seed) {
-    return "SET LOCAL lockstep.time = '"
-        + Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS)
-        + "'; SET LOCAL lockstep.seed = '"
-        + seed
-        + "'";
+    // The seed alone has 48 random bits, so UUIDs would repeat after millions of transactions.
+    return "SET LOCAL lockstep.time = '%s'; SET LOCAL lockstep.seed = '%2$s'; SET LOCAL lockstep.statement_seed = '%2$s'"
+        .formatted(Instant.EPOCH.plus(timeMicros, ChronoUnit.MICROS), timeMicros + " " + seed);
   }
 
   @Override

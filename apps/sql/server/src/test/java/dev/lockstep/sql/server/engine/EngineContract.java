@@ -10,6 +10,7 @@ import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.Engine.Patience;
 import java.sql.SQLException;
 import java.time.LocalTime;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -331,5 +332,24 @@ abstract class EngineContract {
     } finally {
       late.rollback();
     }
+  }
+
+  /** A transaction's seed has 48 random bits, so it repeats in a large database. */
+  @Test
+  void uuidsDifferWhenOnlyTheTimeDoes() throws SQLException {
+    engine.controlOrNull().install(List.of());
+    String draw =
+        engine.dialect() == Dialect.H2
+            ? EngineControl.H2_UUID
+            : EngineControl.OWN_SCHEMA + ".gen_random_uuid";
+    EngineTransaction transaction = engine.begin("", Patience.SHORT);
+    List<Object> uuids = new ArrayList<>();
+    for (long time : new long[] {1, 2, 1}) {
+      transaction.control().setContext(time, 7);
+      uuids.add(value(transaction, "SELECT " + draw + "()"));
+    }
+    transaction.rollback();
+
+    assertThat(uuids.get(0)).isNotEqualTo(uuids.get(1)).isEqualTo(uuids.get(2));
   }
 }
