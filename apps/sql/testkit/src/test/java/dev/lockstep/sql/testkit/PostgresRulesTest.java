@@ -248,4 +248,15 @@ class PostgresRulesTest extends RulesContract {
     assertThat(rows("select * from high") + ", " + rows("select * from low"))
         .isEqualTo("11 a, 2 b");
   }
+
+  @Test
+  void aValueIsNotWrittenToAColumnThatIsAlwaysGenerated() throws SQLException {
+    run(
+        "create table forced (a int generated always as identity, b int generated always as identity)");
+
+    fails("428C9", () -> run("insert into forced (a) values (77)"));
+    fails("428C9", () -> run("insert into forced (a, b) values (77, default)"));
+    run("insert into forced (a) overriding system value values (77)");
+    assertThat(rows("select * from forced")).isEqualTo("77 1");
+  }
 }

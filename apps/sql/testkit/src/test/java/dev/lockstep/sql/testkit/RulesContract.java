@@ -249,4 +249,32 @@ abstract class RulesContract extends SharedDatabase {
     run("delete from member where random() < 0.5");
     assertThat(LocalSqlCluster.compareAll(cluster.client()).differing()).isEmpty();
   }
+
+  /** H2's own snapshot isolation gets this wrong. */
+  @Test
+  void aDescendingScanSeesTheChangesOfItsTransaction() throws SQLException {
+    run(
+        "create table rank1 (id int primary key, v int)",
+        "create index rank1_v on rank1 (v)",
+        "insert into rank1 values (1, 10), (3, 30), (5, 50), (7, null)");
+    session.setAutoCommit(false);
+    run("insert into rank1 values (9, 90), (2, 20)", "delete from rank1 where id = 3");
+
+    assertThat(rows("select max(id) from rank1")).isEqualTo("9");
+    assertThat(rows("select max(v) from rank1")).isEqualTo("90");
+    assertThat(rows("select id from rank1 order by id desc")).isEqualTo("9; 7; 5; 2; 1");
+    assertThat(rows("select v from rank1 where v between 15 and 60 order by v desc"))
+        .isEqualTo("50; 20");
+    run("delete from rank1 where v is not null");
+    assertThat(rows("select max(v) from rank1")).isEqualTo("null");
+    session.setAutoCommit(true);
+    run("drop index rank1_v", "drop table rank1");
+  }
+
+  @Test
+  void aResultWithoutColumnsIsRefused() throws SQLException {
+    run("create table bare ()");
+
+    refused("select * from bare", "no columns");
+  }
 }

@@ -35,6 +35,8 @@ final class Inserts {
     /** Each DEFAULT of which it is known for which column it stands. */
     private final Set<Integer> understood = new HashSet<>();
 
+    private boolean overridesGivenValue;
+
     private Completion(String schema, String table) {
       this.schema = schema;
       this.table = table;
@@ -69,6 +71,11 @@ final class Inserts {
 
     boolean isEmpty() {
       return additions.isEmpty() && replaced.isEmpty();
+    }
+
+    /** Whether the clause that lets reserved values in would also admit one that is an error. */
+    boolean overridesGivenValue() {
+      return overridesGivenValue;
     }
 
     boolean understands(int token) {
@@ -293,6 +300,8 @@ final class Inserts {
             completion.replaced.put(items.get(position), column);
             replaced |= column.generatedAlways();
           }
+        } else if (position < items.size() && column != null && column.generatedAlways()) {
+          completion.overridesGivenValue |= !overriding;
         }
       }
       for (TableInfo.Column column : missing) {

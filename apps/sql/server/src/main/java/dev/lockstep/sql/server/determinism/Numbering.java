@@ -99,6 +99,9 @@ final class Numbering implements Planner.Tables {
           tokens.is(0, "INSERT")
               ? Inserts.complete(tokens.list(), names.dialect(), schema, this)
               : null;
+      if (completion != null && completion.overridesGivenValue()) {
+        return null;
+      }
       Changes.check(tokens.list(), completion, names.dialect(), schema, this);
       Rewriter rewriter = rewrite(tokens, scan, completion);
       List<String> ids = new ArrayList<>();

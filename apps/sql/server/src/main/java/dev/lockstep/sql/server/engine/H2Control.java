@@ -173,6 +173,7 @@ final class H2Control implements EngineControl {
       SessionLocal session = sessionOf(connection);
       connection.setSchema(
           change.schema().isEmpty() ? Dialect.H2.defaultSchema() : change.schema());
+      H2CorrectedIndex.uninstall(session.getDatabase());
       H2Catalog.position(H2Catalog.sequences(session.getDatabase()), change.positions());
       H2Internals.executeFrozen(statement, change);
       connection.commit();
@@ -222,6 +223,8 @@ final class H2Control implements EngineControl {
   public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
     try (Connection connection = engine.connect()) {
       org.h2.engine.Database database = sessionOf(connection).getDatabase();
+      H2CorrectedIndex.install(database);
+      engine.dropIdle(); // Their plans may hold the indexes as they were.
       DatabaseSchema schema = H2Catalog.schema(database);
       Map<String, TableInfo> byName = new HashMap<>();
       tables.forEach(table -> byName.put(table.qualified(), table));

@@ -325,6 +325,7 @@ public final class H2Engine extends JdbcEngine {
     followVersion2(false);
     try (Connection connection = administrate();
         Statement statement = connection.createStatement()) {
+      H2CorrectedIndex.uninstall(H2Control.sessionOf(connection).getDatabase());
       statement.execute("DROP ALL OBJECTS");
       statement.execute("CREATE USER " + USER + " PASSWORD ''");
       statement.execute("GRANT ALTER ANY SCHEMA TO " + USER);

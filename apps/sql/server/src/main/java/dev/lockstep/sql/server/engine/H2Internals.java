@@ -2,6 +2,9 @@ package dev.lockstep.sql.server.engine;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
@@ -9,6 +12,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Random;
 import org.h2.api.DatabaseEventListener;
 import org.h2.engine.SessionLocal;
+import org.h2.index.Cursor;
+import org.h2.mvstore.type.DataType;
 import org.h2.schema.Sequence;
 import org.h2.util.DateTimeUtils;
 import org.h2.value.ValueTimestampTimeZone;
@@ -32,15 +37,60 @@ final class H2Internals {
   private static final VarHandle MARGIN = field(Sequence.class, "margin", long.class);
   private static final VarHandle CYCLE = field(Sequence.class, "cycle", Sequence.Cycle.class);
 
+  /** The iterator of an index's cursor; primary and secondary indexes have a class each. */
+  private static final ClassValue<Field> ITERATOR =
+      new ClassValue<>() {
+        @Override
+        protected Field computeValue(Class<?> cursor) {
+          return finalField(cursor.getName(), "it");
+        }
+      };
+
+  private static final Field MERGE_ORDER =
+      finalField("org.h2.mvstore.tx.TransactionMap$RepeatableIterator", "keyType");
+
   private H2Internals() {}
+
+  private static Field finalField(String owner, String name) {
+    try {
+      Field field = Class.forName(owner).getDeclaredField(name);
+      field.setAccessible(true);
+      return field;
+    } catch (ReflectiveOperationException e) {
+      throw otherVersion(e);
+    }
+  }
+
+  private static IllegalStateException otherVersion(ReflectiveOperationException cause) {
+    return new IllegalStateException(
+        "this is not the version of H2 that Lockstep was built with", cause);
+  }
+
+  /** Makes a descending cursor that has not moved yet merge its rows in descending order. */
+  @SuppressWarnings("unchecked")
+  static void mergeDescending(Cursor cursor) {
+    try {
+      Object iterator = ITERATOR.get(cursor.getClass()).get(cursor);
+      if (MERGE_ORDER.getDeclaringClass().isInstance(iterator)) {
+        DataType<Object> keys = (DataType<Object>) MERGE_ORDER.get(iterator);
+        // The iterator calls nothing but compare.
+        InvocationHandler inverse = (proxy, method, pair) -> keys.compare(pair[1], pair[0]);
+        MERGE_ORDER.set(
+            iterator,
+            Proxy.newProxyInstance(
+                DataType.class.getClassLoader(), new Class<?>[] {DataType.class}, inverse));
+      }
+    } catch (IllegalAccessException e) {
+      throw otherVersion(e);
+    }
+  }
 
   private static VarHandle field(Class<?> owner, String name, Class<?> type) {
     try {
       return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
           .findVarHandle(owner, name, type);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "this is not the version of H2 that Lockstep was built with", e);
+      throw otherVersion(e);
     }
   }
 

@@ -167,6 +167,9 @@ final class JdbcConnection {
   }
 
   private SqlRows read(ResultSet results, List<SqlColumn> columns) throws SQLException {
+    if (columns.isEmpty() && engine.followsVersion2()) {
+      throw new SQLException("the result has no columns; select at least one value", "0A000");
+    }
     return JdbcRows.read(results, columns, engine.followsVersion2());
   }
 
