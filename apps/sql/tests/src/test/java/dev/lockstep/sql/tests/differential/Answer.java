@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.h2.jdbc.JdbcConnection;
+import org.postgresql.util.PGobject;
 
 /**
  * The outcome of a statement, with values in a form that does not depend on the driver.
@@ -126,6 +127,8 @@ record Answer(
         list.add(normal(element));
       }
       return list;
+    } else if (value instanceof PGobject text) {
+      return text.getValue();
     } else if (value instanceof byte[] bytes) {
       return "0x" + HexFormat.of().formatHex(bytes);
     } else if (value instanceof OffsetDateTime time) {
