@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECPrivateKey;
@@ -114,15 +115,25 @@ public record ReplicaCredentials(
    * @throws IOException with a sentence that names the file and what is wrong with it
    */
   public static ReplicaCredentials load(Path directory) throws IOException {
+    KeyStore.PrivateKeyEntry tls = loadTls(directory);
+    return new ReplicaCredentials(
+        tls.getPrivateKey(),
+        (X509Certificate) tls.getCertificate(),
+        (EdECPrivateKey) Pem.readPrivateKey(directory.resolve(SIGNING_KEY), "Ed25519"));
+  }
+
+  /**
+   * Reads only the TLS key and its certificate, which a retired replica still has.
+   *
+   * @throws IOException with a sentence that names the file and what is wrong with it
+   */
+  public static KeyStore.PrivateKeyEntry loadTls(Path directory) throws IOException {
     Path keyFile = directory.resolve(TLS_KEY);
     Path certificateFile = directory.resolve(TLS_CERTIFICATE);
     PrivateKey tlsKey = Pem.readPrivateKey(keyFile, "EC");
     X509Certificate certificate = Pem.readCertificate(certificateFile);
     X509Issuer.requirePair(tlsKey, keyFile, certificate, certificateFile);
-    return new ReplicaCredentials(
-        tlsKey,
-        certificate,
-        (EdECPrivateKey) Pem.readPrivateKey(directory.resolve(SIGNING_KEY), "Ed25519"));
+    return new KeyStore.PrivateKeyEntry(tlsKey, new X509Certificate[] {certificate});
   }
 
   /** Shows no key. */
