@@ -96,6 +96,10 @@ final class ConfigEncodings {
   static void checkPolicy(Policy policy) throws RefusedException, InvalidProtocolBufferException {
     if (policy.getType() != Policy.PolicyType.SIGNATURE_VALUE) {
       WireRules.requireReadable(policy.getValue(), ImplicitMetaPolicy.getDescriptor());
+      // A peer that looks up a group's own path as a policy indexes past its end, and panics.
+      if (ImplicitMetaPolicy.parseFrom(policy.getValue()).getSubPolicy().startsWith("/")) {
+        throw new RefusedException("its sub_policy is an absolute path");
+      }
       return;
     }
     WireRules.requireReadable(policy.getValue(), SignaturePolicyEnvelope.getDescriptor());

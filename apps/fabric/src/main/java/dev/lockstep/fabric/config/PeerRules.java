@@ -21,6 +21,7 @@ import org.hyperledger.fabric.protos.common.Policy;
 import org.hyperledger.fabric.protos.msp.FabricMSPConfig;
 import org.hyperledger.fabric.protos.msp.MSPConfig;
 import org.hyperledger.fabric.protos.orderer.BatchTimeout;
+import org.hyperledger.fabric.protos.peer.ACLs;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -62,12 +63,12 @@ public final class PeerRules {
   private static void check(ConfigGroup loaded, ChannelConfig config) throws RefusedException {
     ConfigGroup root = config.config().getChannelGroup();
     try {
-      checkChanged("/" + ChannelConfig.ROOT, loaded, root, config.hasV3());
       if (config.hasV3() && !addresses(root, "OrdererAddresses").isEmpty()) {
         throw new RefusedException(
             "global OrdererAddresses are not allowed with V3_0 capability, use org specific addresses only");
       }
       checkOrderer(root.getGroupsOrThrow(ChannelGroup.ORDERER), config);
+      checkChanged("/" + ChannelConfig.ROOT, loaded, root, config.hasV3());
       checkApplication(
           root.getGroupsOrDefault(ChannelGroup.APPLICATION, ConfigGroup.getDefaultInstance()));
       requireOneDefinitionOfEachMsp(root);
@@ -116,6 +117,14 @@ public final class PeerRules {
     } else if (name.equals("BatchTimeout")
         && !Durations.isPositiveForPeers(BatchTimeout.parseFrom(value).getTimeout())) {
       throw new RefusedException("the batch timeout is less than a microsecond");
+    } else if (name.equals("Orderers") && !hasV3) {
+      throw new RefusedException(
+          "Orderers needs the capability V3_0, since v2 peers do not know it");
+    } else if (name.equals("ACLs")
+        && ACLs.parseFrom(value).getAclsMap().values().stream()
+            .anyMatch(acl -> acl.getPolicyRef().equals("/" + ChannelConfig.ROOT))) {
+      // Peers panic at the first request for that resource.
+      throw new RefusedException("an ACL names the channel and no policy in it");
     }
   }
 

@@ -44,6 +44,8 @@ import org.bouncycastle.asn1.x509.CRLDistPoint;
 import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.asn1.x509.CertificateList;
 import org.bouncycastle.asn1.x509.CertificatePolicies;
+import org.bouncycastle.asn1.x509.DistributionPoint;
+import org.bouncycastle.asn1.x509.DistributionPointName;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -122,6 +124,7 @@ public final class CertificateRules {
       CertificateList list = CertificateList.getInstance(der(decode(pem)));
       if (list.getSignatureAlgorithm().getAlgorithm().on(X9ObjectIdentifiers.id_ecSigType)) {
         ASN1Sequence signature = ASN1Sequence.getInstance(der(list.getSignature().getOctets()));
+        require(signature.size() == 2, "a malformed signature");
         for (int i = 0; i < 2; i++) {
           require(
               ASN1Integer.getInstance(signature.getObjectAt(i)).getValue().signum() > 0,
@@ -256,17 +259,24 @@ public final class CertificateRules {
     } else if (id.equals(Extension.subjectAlternativeName)) {
       checkAlternativeNames(GeneralNames.getInstance(der(bytes)), extension.isCritical());
     } else if (id.equals(Extension.nameConstraints)) {
-      NameConstraints.getInstance(der(bytes));
+      ConstraintRules.checkNames(NameConstraints.getInstance(der(bytes)), extension.isCritical());
     } else if (id.equals(Extension.cRLDistributionPoints)) {
-      CRLDistPoint.getInstance(der(bytes)).getDistributionPoints();
+      for (DistributionPoint point : CRLDistPoint.getInstance(der(bytes)).getDistributionPoints()) {
+        DistributionPointName name = point.getDistributionPoint();
+        require(
+            name == null || name.getType() == DistributionPointName.FULL_NAME,
+            "a relative distribution point");
+      }
     } else if (id.equals(Extension.certificatePolicies)) {
-      CertificatePolicies.getInstance(der(bytes));
+      ConstraintRules.checkPolicies(CertificatePolicies.getInstance(der(bytes)));
     } else if (id.equals(Extension.authorityInfoAccess)) {
       AuthorityInformationAccess.getInstance(der(bytes));
-    } else if (id.equals(Extension.policyConstraints) || id.equals(Extension.policyMappings)) {
-      ASN1Sequence.getInstance(der(bytes));
+    } else if (id.equals(Extension.policyConstraints)) {
+      ConstraintRules.checkPolicyConstraints(ASN1Sequence.getInstance(der(bytes)));
+    } else if (id.equals(Extension.policyMappings)) {
+      ConstraintRules.checkPolicyMappings(ASN1Sequence.getInstance(der(bytes)));
     } else if (id.equals(Extension.inhibitAnyPolicy)) {
-      ASN1Integer.getInstance(der(bytes));
+      ASN1Integer.getInstance(der(bytes)).intValueExact();
     }
   }
 
@@ -293,7 +303,7 @@ public final class CertificateRules {
     require(understood || !critical, "critical alternative names of unknown kinds");
   }
 
-  private static void require(boolean condition, String otherwise) throws IOException {
+  static void require(boolean condition, String otherwise) throws IOException {
     if (!condition) {
       throw new IOException("it has " + otherwise);
     }

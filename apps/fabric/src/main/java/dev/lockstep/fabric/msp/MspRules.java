@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.crypto.Eddsa;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateException;
@@ -15,11 +16,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.RSASSAPSSparams;
 import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
@@ -33,6 +39,15 @@ import org.jspecify.annotations.NullMarked;
 public final class MspRules {
   private static final Pattern SIGNATURE_ALGORITHMS =
       Pattern.compile("SHA(256|384|512)with(ECDSA|RSA)|RSASSA-PSS|Ed25519");
+  private static final Map<ASN1ObjectIdentifier, BigInteger> PSS_SALT_BYTES =
+      Map.of(
+          NISTObjectIdentifiers.id_sha256,
+          BigInteger.valueOf(32),
+          NISTObjectIdentifiers.id_sha384,
+          BigInteger.valueOf(48),
+          NISTObjectIdentifiers.id_sha512,
+          BigInteger.valueOf(64));
+
   private static final Pattern HOST_NAME = Pattern.compile("(\\*\\.)?[\\w:][\\w:.-]*");
 
   /** Go checks the extended key usage for TLS servers unless it is told another purpose. */
@@ -188,6 +203,10 @@ public final class MspRules {
     if (!SIGNATURE_ALGORITHMS.matcher(certificate.getSigAlgName()).matches()) {
       throw new RefusedException("a certificate is signed with " + certificate.getSigAlgName());
     }
+    if (certificate.getSigAlgName().equals("RSASSA-PSS") && !isUsualPss(certificate)) {
+      throw new RefusedException(
+          "an RSA-PSS signature needs one SHA-2 hash for message and mask, and a salt of its length");
+    }
     if (!Arrays.equals(
         bytes(structure(certificate).getIssuer()), bytes(structure(issuer).getSubject()))) {
       throw new RefusedException(
@@ -197,6 +216,15 @@ public final class MspRules {
         && certificate.getSubjectX500Principal().equals(issuer.getSubjectX500Principal())) {
       throw new RefusedException("a certificate has the name and the key of its authority");
     }
+  }
+
+  private static boolean isUsualPss(X509Certificate certificate) {
+    RSASSAPSSparams pss = RSASSAPSSparams.getInstance(certificate.getSigAlgParams());
+    ASN1ObjectIdentifier hash = pss.getHashAlgorithm().getAlgorithm();
+    return pss.getSaltLength().equals(PSS_SALT_BYTES.get(hash))
+        && hash.equals(
+            AlgorithmIdentifier.getInstance(pss.getMaskGenAlgorithm().getParameters())
+                .getAlgorithm());
   }
 
   private static void checkNameConstraints(List<X509Certificate> chain, Date moment)

@@ -20,13 +20,16 @@ import org.hyperledger.fabric.protos.common.ConfigGroup;
 import org.hyperledger.fabric.protos.common.ConfigPolicy;
 import org.hyperledger.fabric.protos.common.ConfigValue;
 import org.hyperledger.fabric.protos.common.Envelope;
+import org.hyperledger.fabric.protos.common.ImplicitMetaPolicy;
 import org.hyperledger.fabric.protos.common.OrdererAddresses;
 import org.hyperledger.fabric.protos.common.Payload;
+import org.hyperledger.fabric.protos.common.Policy;
 import org.hyperledger.fabric.protos.common.SignatureHeader;
 import org.hyperledger.fabric.protos.msp.FabricMSPConfig;
 import org.hyperledger.fabric.protos.msp.MSPConfig;
 import org.hyperledger.fabric.protos.orderer.BatchTimeout;
 import org.hyperledger.fabric.protos.peer.ACLs;
+import org.hyperledger.fabric.protos.peer.APIResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,6 +98,19 @@ class PeerRulesTest {
             .concat(msp.getConfig());
     ConfigPolicy.Builder policy = orderer.getPoliciesOrThrow("BlockValidation").toBuilder();
     policy.getPolicyBuilder().setValue(policy.getPolicy().getValue().concat(OVERFLOW));
+    ConfigPolicy.Builder ownPath = ConfigPolicy.newBuilder();
+    ownPath
+        .getPolicyBuilder()
+        .setType(Policy.PolicyType.IMPLICIT_META_VALUE)
+        .setValue(
+            ImplicitMetaPolicy.newBuilder()
+                .setSubPolicy("/Channel/Orderer")
+                .build()
+                .toByteString());
+    ACLs channelAsPolicy =
+        ACLs.newBuilder()
+            .putAcls("peer/Propose", APIResource.newBuilder().setPolicyRef("/Channel").build())
+            .build();
     Config withAcls = with(raft, set("ACLs", ACLs.getDefaultInstance()), "Application");
     return Stream.of(
         new Case(
@@ -109,6 +125,15 @@ class PeerRulesTest {
             with(bft, group -> group.removeValues("Endpoints"), "Orderer", organization)),
         new Case("ACLs may not be specified", with(withAcls, capabilities("V1_1"), "Application")),
         new Case("Application capability V3_0", with(raft, capabilities("V3_0"), "Application")),
+        new Case(
+            "sub_policy is an absolute path",
+            with(raft, group -> group.putPolicies("Other", ownPath.build()))),
+        new Case(
+            "names the channel and no policy",
+            with(raft, set("ACLs", channelAsPolicy), "Application")),
+        new Case(
+            "Orderers needs the capability V3_0",
+            with(raft, set("Orderers", ByteString.EMPTY), "Orderer")),
         new Case("BFT needs the capability V3_0", with(bft, capabilities("V2_0"))),
         new Case(
             "no policy BlockValidation",

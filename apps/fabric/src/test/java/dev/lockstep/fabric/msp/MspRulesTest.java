@@ -12,6 +12,10 @@ import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
 import java.time.Duration;
 import java.util.Date;
 import java.util.LinkedHashMap;
@@ -19,15 +23,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1BitString;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DERPrintableString;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLDistPoint;
+import org.bouncycastle.asn1.x509.CertificatePolicies;
+import org.bouncycastle.asn1.x509.DistributionPoint;
+import org.bouncycastle.asn1.x509.DistributionPointName;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -35,8 +47,10 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.asn1.x509.PolicyInformation;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.hyperledger.fabric.protos.msp.FabricMSPConfig;
 import org.hyperledger.fabric.protos.msp.FabricNodeOUs;
@@ -52,6 +66,18 @@ class MspRulesTest {
   private static final KeyPair MIDDLE_KEYS = TestAuthority.keys();
   private static final KeyPair ADMIN_KEYS = TestAuthority.keys();
 
+  private static final KeyPair RSA_KEYS = rsaKeys();
+
+  private static KeyPair rsaKeys() {
+    try {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+      generator.initialize(2048);
+      return generator.generateKeyPair();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   /** A certificate in the making. */
   static final class Draft {
     X500Name issuer = new X500Name("CN=root");
@@ -59,7 +85,7 @@ class MspRulesTest {
     X500Name subject;
     KeyPair keys;
     BigInteger serial = BigInteger.TEN;
-    String algorithm = "SHA256withECDSA";
+    JcaContentSignerBuilder signer = new JcaContentSignerBuilder("SHA256withECDSA");
     final Map<ASN1ObjectIdentifier, Extension> extensions = new LinkedHashMap<>();
 
     Draft(String name, KeyPair keys, boolean isAuthority) {
@@ -99,10 +125,7 @@ class MspRulesTest {
         builder.addExtension(extension);
       }
       return TestAuthority.pem(
-          "CERTIFICATE",
-          builder
-              .build(new JcaContentSignerBuilder(algorithm).build(issuerKeys.getPrivate()))
-              .getEncoded());
+          "CERTIFICATE", builder.build(signer.build(issuerKeys.getPrivate())).getEncoded());
     }
   }
 
@@ -140,6 +163,46 @@ class MspRulesTest {
         .build();
   }
 
+  private static Case ofTlsRoot(String reason, ASN1ObjectIdentifier id, ASN1Encodable critical)
+      throws Exception {
+    return new Case(
+        reason,
+        organization(root().pem(), admin().pem())
+            .addTlsRootCerts(root().with(id, true, critical).pem()));
+  }
+
+  private static NameConstraints constraint(GeneralName permitted) {
+    return new NameConstraints(new GeneralSubtree[] {new GeneralSubtree(permitted)}, null);
+  }
+
+  /** Peers drop the number and honour the list, whose signature the JDK finds invalid. */
+  private static ByteString withThirdNumber(ByteString list) throws Exception {
+    ASN1Encodable[] parts = ASN1Sequence.getInstance(StrictPem.decodeOrNull(list)).toArray();
+    ASN1Sequence numbers =
+        ASN1Sequence.getInstance(ASN1BitString.getInstance(parts[2]).getOctets());
+    parts[2] =
+        new DERBitString(
+            new DERSequence(
+                new ASN1Encodable[] {
+                  numbers.getObjectAt(0), numbers.getObjectAt(1), new ASN1Integer(1)
+                }));
+    return TestAuthority.pem("X509 CRL", new DERSequence(parts).getEncoded());
+  }
+
+  private static FabricMSPConfig.Builder signedWithPss(int saltBytes) throws Exception {
+    Consumer<Draft> pss =
+        draft -> {
+          draft.issuerKeys = RSA_KEYS;
+          draft.signer =
+              new JcaContentSignerBuilder(
+                      "RSASSA-PSS",
+                      new PSSParameterSpec(
+                          "SHA-256", "MGF1", MGF1ParameterSpec.SHA256, saltBytes, 1))
+                  .setProvider(new BouncyCastleProvider());
+        };
+    return organization(new Draft("root", RSA_KEYS, true).with(pss).pem(), admin().with(pss).pem());
+  }
+
   static Stream<Case> refusedMembers() throws Exception {
     ByteString good = admin().pem();
     X500Name printable =
@@ -160,7 +223,11 @@ class MspRulesTest {
         ofAdmin("damaged PEM", replace(good, "-----BEGIN", "\uFEFF-----BEGIN")),
         ofAdmin(
             "negative serial", admin().with(draft -> draft.serial = BigInteger.valueOf(-5)).pem()),
-        ofAdmin("signed with SHA1", admin().with(draft -> draft.algorithm = "SHA1withECDSA").pem()),
+        ofAdmin(
+            "signed with SHA1",
+            admin()
+                .with(draft -> draft.signer = new JcaContentSignerBuilder("SHA1withECDSA"))
+                .pem()),
         ofAdmin(
             "issuer is not encoded like", admin().with(draft -> draft.issuer = printable).pem()),
         ofAdmin(
@@ -207,7 +274,43 @@ class MspRulesTest {
     ByteString root = root().pem();
     ByteString admin = admin().pem();
     TestAuthority other = TestAuthority.root("other");
+    PolicyInformation policy = new PolicyInformation(new ASN1ObjectIdentifier("1.2.3"));
+    DistributionPointName name =
+        new DistributionPointName(
+            DistributionPointName.NAME_RELATIVE_TO_CRL_ISSUER, new X500Name("CN=a").getRDNs()[0]);
+    CRLDistPoint relative =
+        new CRLDistPoint(new DistributionPoint[] {new DistributionPoint(name, null, null)});
     return Stream.of(
+        ofTlsRoot(
+            "constraints on names of an unknown kind",
+            Extension.nameConstraints,
+            constraint(new GeneralName(new X500Name("O=a")))),
+        ofTlsRoot("empty name constraints", Extension.nameConstraints, new DERSequence()),
+        ofTlsRoot(
+            "malformed name constraint",
+            Extension.nameConstraints,
+            constraint(new GeneralName(GeneralName.dNSName, "example.com."))),
+        ofTlsRoot(
+            "malformed name constraint",
+            Extension.nameConstraints,
+            constraint(new GeneralName(GeneralName.uniformResourceIdentifier, "10.0.0.1"))),
+        ofTlsRoot(
+            "malformed name constraint",
+            Extension.nameConstraints,
+            constraint(new GeneralName(GeneralName.iPAddress, "10.0.0.0/255.0.255.0"))),
+        ofTlsRoot(
+            "a policy twice",
+            Extension.certificatePolicies,
+            new CertificatePolicies(new PolicyInformation[] {policy, policy})),
+        new Case(
+            "relative distribution point",
+            organization(root, admin)
+                .addTlsRootCerts(
+                    root().with(Extension.cRLDistributionPoints, false, relative).pem())),
+        new Case(
+            "a malformed signature",
+            organization(root, admin).addRevocationList(withThirdNumber(other.revocationList()))),
+        new Case("RSA-PSS", signedWithPss(20)),
         new Case(
             "signing identity",
             organization(root, admin).setSigningIdentity(SigningIdentityInfo.getDefaultInstance())),
@@ -247,11 +350,11 @@ class MspRulesTest {
   }
 
   static Stream<Case> accepted() throws Exception {
-    KeyPair rsa = java.security.KeyPairGenerator.getInstance("RSA").generateKeyPair();
+
     Consumer<Draft> byRsa =
         draft -> {
-          draft.issuerKeys = rsa;
-          draft.algorithm = "SHA256withRSA";
+          draft.issuerKeys = RSA_KEYS;
+          draft.signer = new JcaContentSignerBuilder("SHA256withRSA");
         };
     GeneralSubtree[] inside = {
       new GeneralSubtree(new GeneralName(GeneralName.dNSName, "example.com"))
@@ -259,6 +362,15 @@ class MspRulesTest {
     GeneralNames name = new GeneralNames(new GeneralName(GeneralName.dNSName, "a.example.com"));
     return Stream.of(
         ofAdmin("plain", admin().pem()),
+        new Case("RSA-PSS with a salt as long as the hash", signedWithPss(32)),
+        ofTlsRoot(
+            "a subnet",
+            Extension.nameConstraints,
+            constraint(new GeneralName(GeneralName.iPAddress, "10.0.0.0/12"))),
+        ofTlsRoot(
+            "subdomains",
+            Extension.nameConstraints,
+            constraint(new GeneralName(GeneralName.rfc822Name, ".example.com"))),
         ofAdmin(
             "CRLF and a comment",
             ByteString.copyFromUtf8("admin\r\n").concat(replace(admin().pem(), "\n", "\r\n"))),
@@ -271,7 +383,7 @@ class MspRulesTest {
         new Case(
             "an RSA root",
             organization(
-                new Draft("root", rsa, true).with(byRsa).pem(), admin().with(byRsa).pem())),
+                new Draft("root", RSA_KEYS, true).with(byRsa).pem(), admin().with(byRsa).pem())),
         new Case(
             "a name within the constraints",
             organization(
@@ -292,7 +404,7 @@ class MspRulesTest {
 
   @Test
   void anEd25519MemberNeedsTheCapabilityV3() throws Exception {
-    KeyPair keys = java.security.KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+    KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     ByteString pem = new Draft("admin", keys, false).pem();
     Msp msp = Msp.of(organization(root().pem(), pem).build());
     ByteString admin = TestAuthority.serialized("Org", pem);
