@@ -92,15 +92,16 @@ public record OrdererEnvironment(Map<String, String> variables) {
     String listen = address == null ? file.listen : address;
     String certificate = path(get(prefix + "TLS_CERTIFICATE"));
     String key = path(get(prefix + "TLS_PRIVATEKEY"));
-    // As in Fabric, files that are named have no effect until their switch is on.
-    if (!flag(prefix + "TLS_ENABLED", file.tlsCertificate != null)) {
+    // As in Fabric, files that variables name have no effect until their switch is on.
+    if (!flag(
+        prefix + "TLS_ENABLED", file.tlsCertificate != null || !file.clientRoots().isEmpty())) {
       return EndpointFile.of(listen, null, null, null);
     }
     certificate = certificate == null ? file.tlsCertificate : certificate;
     key = key == null ? file.tlsKey : key;
     if (certificate == null || key == null) {
       throw new IOException(
-          "TLS needs a certificate and a key: set %sTLS_CERTIFICATE and %sTLS_PRIVATEKEY, or both in the file"
+          "TLS and tls-client-roots need a certificate and a key: set tls-certificate and tls-key, or %sTLS_CERTIFICATE and %sTLS_PRIVATEKEY"
               .formatted(prefix, prefix));
     }
     // Fabric's admin endpoint requires client certificates unless it is told otherwise.

@@ -77,4 +77,20 @@ class OrdererEnvironmentTest {
           .hasMessageContaining("needs TLS with client certificates");
     }
   }
+
+  @Test
+  void clientRootsWithoutACertificateAreRefused() throws Exception {
+    EndpointFile open = EndpointFile.of("127.0.0.1:1", null, null, List.of("ca.crt"));
+    FrontendFile frontend =
+        new FrontendFile("f", "c", "msp", "Old", "h:1", null, null, List.of("ca.crt"), "b", null);
+
+    assertThatThrownBy(
+            () -> of().apply(new NodeFile("f", "c", "m", "O", "h:1", "b", null, open, null)))
+        .hasMessageContaining("ORDERER_ADMIN_TLS_CERTIFICATE");
+    assertThatThrownBy(
+            () -> of().apply(new NodeFile("f", "c", "m", "O", "h:1", "b", null, null, open)))
+        .hasMessageContaining("ORDERER_OPERATIONS_TLS_CERTIFICATE");
+    assertThatThrownBy(() -> of().apply(frontend)).hasMessageContaining("tls-client-roots");
+    assertThat(of("GENERAL_TLS_ENABLED=false").apply(frontend).tlsClientRoots()).isEmpty();
+  }
 }
