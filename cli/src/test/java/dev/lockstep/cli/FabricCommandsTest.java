@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands of the ordering service make and say, without processes. */
 class FabricCommandsTest {
@@ -95,6 +98,65 @@ class FabricCommandsTest {
   }
 
   @Test
+  void aChannelThatIsNamedTwiceLeavesNoFolder() {
+    String again = DATA.resolve("genesis/bft10.block").toString();
+
+    badInput(init("genesis/bft10.block", 4, "--genesis", again), "second genesis block");
+    assertThat(temp.resolve("o")).doesNotExist();
+  }
+
+  @Test
+  void anIdentityThatIsUsedTwiceIsWarnedOf() {
+    assertThat(init("genesis/raftsig10.block", 3, "--orderer", orderers(1)).out)
+        .contains("node 3 has the identity of another node");
+  }
+
+  @Test
+  void aMissingClientRootLeavesNoFolder() {
+    badInput(init("genesis/bft10.block", 4, "--client-root", temp + "/none.pem"), "none.pem");
+    assertThat(temp.resolve("o")).doesNotExist();
+  }
+
+  @Test
+  void whatIsNoBlockIsNamed() throws Exception {
+    Path empty = Files.createFile(temp.resolve("blocks"));
+    Path huge = temp.resolve("huge");
+    try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
+      sparse.setLength(3L << 30);
+    }
+
+    badInput(run("fabric", "block", "show", empty.toString()), "is no block");
+    badInput(run("fabric", "block", "show", huge.toString()), "larger than any block");
+    badInput(init(huge.toString(), 4), "larger than any block");
+    badInput(init("genesis", 4), "genesis is a folder");
+  }
+
+  @Test
+  void anEmptyChainDoesNotVerify() throws Exception {
+    Files.createFile(temp.resolve("blocks"));
+
+    Result result = run("fabric", "block", "verify", temp.toString());
+
+    assertThat(result.out).contains("no genesis block");
+    assertThat(result.code).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--receivers=0",
+        "--envelope=-1",
+        "--envelope=2000000000",
+        "--warm-up=-1",
+        "--streams=1000000"
+      })
+  void benchWantsNumbersInRange(String option) {
+    badInput(
+        run("fabric", "bench", temp.toString(), "--channel=c", "--user=u", option),
+        option.split("=")[0] + " is ");
+  }
+
+  @Test
   void nothingIsOverwritten() {
     init("genesis/raftsig10.block", 4);
     badInput(init("genesis/raftsig10.block", 4), "never overwritten");
@@ -106,6 +168,8 @@ class FabricCommandsTest {
     badInput(run("fabric", "evaluate", folder, "--nodes", "4,3"), "at least 4");
     badInput(run("fabric", "evaluate", folder, "--receivers", "0"), "at least 1");
     badInput(run("fabric", "evaluate", temp.toString()), "exists");
+    badInput(run("fabric", "evaluate", temp.toString(), "--envelope", "2000000000"), "at most");
+    badInput(run("fabric", "evaluate", temp.toString(), "--base-port", "65500"), "at most");
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,13 @@ class FabricConsortiumCommandsTest {
     assertThat(run(0, "install @o1 @public")).contains(fingerprint);
     assertThat(run(2, "install @o4 @public")).contains("does not name the keys");
     assertThat(temp.resolve("o4/cluster.yaml")).doesNotExist();
+
+    Path edited = temp.resolve("o1/cluster.yaml");
+    Files.writeString(edited, "# edited\n", StandardOpenOption.APPEND);
+    assertThat(run(0, "install @o1 @public"))
+        .containsOnlyOnce("is kept as")
+        .contains("cluster.yaml.old-1");
+    assertThat(temp.resolve("o1/cluster.yaml.old-1")).content().endsWith("# edited\n");
 
     run(0, "invite @o1 @o4/node-4.yaml @invitation");
     run(0, "install @o4 @invitation");

@@ -123,11 +123,11 @@ final class FabricBenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    for (int each : List.of(streams, window, frontends, seconds)) {
-      if (each < 1) {
-        throw bad("--streams, --window, --frontends and --seconds must be at least 1");
-      }
-    }
+    LoadOptions options = new LoadOptions(spec);
+    options.check(sizes, receivers, warmUp, seconds);
+    options.require("--streams", streams, 1, LoadOptions.MAX_STREAMS);
+    options.require("--window", window, 1, Integer.MAX_VALUE);
+    options.require("--frontends", frontends, 1, Integer.MAX_VALUE);
     FabricFolder folder = FabricFolder.open(directory);
     SigningIdentity client;
     try {

@@ -7,6 +7,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.Blocks;
+import dev.lockstep.fabric.folder.FabricFile;
 import dev.lockstep.fabric.ledger.LedgerReader;
 import dev.lockstep.fabric.ledger.StoredBlock;
 import dev.lockstep.fabric.verify.BlockViolation;
@@ -79,7 +80,7 @@ final class FabricBlockCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
-      byte[] bytes = Files.isDirectory(path) ? stored() : Files.readAllBytes(path);
+      byte[] bytes = Files.isDirectory(path) ? stored() : FabricFile.readBlock(path);
       Map<String, Object> shown = shown(bytes);
       PrintWriter out = spec.commandLine().getOut();
       if (json) {
@@ -115,6 +116,9 @@ final class FabricBlockCommand implements Runnable {
     private Map<String, Object> shown(byte[] bytes) throws IOException {
       try {
         Block block = Block.parseFrom(bytes);
+        if (!block.hasHeader()) {
+          throw new IOException(path + " is no block");
+        }
         Map<String, Object> shown = new LinkedHashMap<>();
         HexFormat hex = HexFormat.of();
         shown.put("number", block.getHeader().getNumber());
@@ -170,7 +174,9 @@ final class FabricBlockCommand implements Runnable {
     public Integer call() throws IOException {
       LedgerReader.Read read = LedgerReader.read(path, this::append);
       long height = read.height();
-      if (violation == null && read.restBytes() > 0) {
+      if (height == 0) {
+        violation = "the folder holds no genesis block";
+      } else if (violation == null && read.restBytes() > 0) {
         violation =
             "behind block "
                 + (height - 1)

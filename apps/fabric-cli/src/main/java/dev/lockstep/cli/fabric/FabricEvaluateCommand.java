@@ -29,6 +29,8 @@ import picocli.CommandLine.Spec;
     versionProvider = Main.Version.class)
 final class FabricEvaluateCommand implements Callable<Integer> {
   private static final int LEAST_NODES = 4;
+  private static final int PORTS = 65_536;
+  private static final int NODE_PORTS = 10;
 
   @Parameters(
       paramLabel = "DIR",
@@ -101,11 +103,11 @@ final class FabricEvaluateCommand implements Callable<Integer> {
     if (Collections.min(nodes) < LEAST_NODES) {
       throw bad("--nodes must be at least " + LEAST_NODES + ", so that one may be faulty");
     }
-    for (List<Integer> each : List.of(blocks, sizes, receivers, List.of(seconds))) {
-      if (Collections.min(each) < 1) {
-        throw bad("--block, --envelope, --receivers and --seconds must be at least 1");
-      }
-    }
+    LoadOptions options = new LoadOptions(spec);
+    options.check(sizes, receivers, warmUp, seconds);
+    blocks.forEach(each -> options.require("--block", each, 1, Integer.MAX_VALUE));
+    nodes.forEach(each -> options.require("--nodes", each, LEAST_NODES, PORTS / NODE_PORTS - 1));
+    options.require("--base-port", basePort, 1, PORTS - NODE_PORTS * Collections.max(nodes));
     if (Files.exists(directory)) {
       throw bad(directory + " exists; nothing is overwritten");
     }

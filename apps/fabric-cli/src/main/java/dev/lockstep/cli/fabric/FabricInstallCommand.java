@@ -6,6 +6,7 @@ import dev.lockstep.fabric.folder.PublicFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -38,9 +39,11 @@ final class FabricInstallCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    PublicFiles.install(directory, from);
+    List<Path> kept = PublicFiles.install(directory, from);
     FabricFolder folder = FabricFolder.open(directory);
     PrintWriter out = spec.commandLine().getOut();
+    kept.forEach(
+        copy -> out.printf("WARNING: a different file was replaced, and is kept as %s.%n", copy));
     folder
         .file()
         .nodes()

@@ -5,6 +5,7 @@ import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Main;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
+import dev.lockstep.fabric.folder.FabricFile;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.load.Envelopes;
@@ -16,7 +17,6 @@ import dev.lockstep.fabric.node.Commands;
 import dev.lockstep.fabric.node.GenesisBlock;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.hyperledger.fabric.protos.common.Status;
@@ -57,7 +57,7 @@ final class FabricJoinCommand implements Callable<Integer> {
       paramLabel = "FOLDER",
       description =
           "MSP folder of an admin, like users/Admin@example.com/msp. An admin who alone satisfies"
-              + " /Channel/Orderer/Admins of any existing channel needs no other approval.")
+              + " /Channel/Orderer/Admins of an existing channel, and whose organisation runs a quorum of the nodes, needs no other approval.")
   private Path admin;
 
   @Option(
@@ -78,7 +78,7 @@ final class FabricJoinCommand implements Callable<Integer> {
     GenesisBlock block;
     SigningIdentity signer;
     try {
-      block = GenesisBlock.of(ByteString.copyFrom(Files.readAllBytes(genesis)));
+      block = GenesisBlock.of(ByteString.copyFrom(FabricFile.readBlock(genesis)));
     } catch (RefusedException e) {
       throw new IOException(genesis + " cannot be used: " + e.getMessage(), e);
     }

@@ -58,7 +58,8 @@ final class FabricStatusCommand implements Callable<Integer> {
     Map<String, Object> processes = new LinkedHashMap<>();
     boolean all = true;
     for (ProcessSpec each : FabricProcesses.of(folder)) {
-      boolean runs = BackgroundProcesses.find(each).isPresent();
+      boolean runs =
+          BackgroundProcesses.find(each).isPresent() || each.probe().unmanagedProcess().isPresent();
       processes.put(each.name(), runs ? "runs" : "down");
       all &= runs;
     }

@@ -34,6 +34,8 @@ import org.hyperledger.fabric.protos.msp.SerializedIdentity;
 public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
   static final String NAME = "fabric.yaml";
 
+  private static final long MAX_BLOCK_BYTES = 256L << 20;
+
   /** For a new service. */
   public FabricFile(List<String> channels, List<Node> nodes) {
     this(channels, nodes, RulesVersion.CURRENT.number());
@@ -106,6 +108,21 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
       }
     }
     return blocks;
+  }
+
+  /**
+   * Reads a file that a user named as a block.
+   *
+   * @throws IOException with one sentence that names the file
+   */
+  public static byte[] readBlock(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a folder, not a block");
+    }
+    if (Files.size(file) > MAX_BLOCK_BYTES) {
+      throw new IOException(file + " is larger than any block");
+    }
+    return Files.readAllBytes(file);
   }
 
   /** The channel that a genesis block begins. */

@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Makes the folder of an ordering service.
@@ -108,8 +110,12 @@ public record FabricInit(
   static ClusterConfig cluster(List<ClusterConfig.Member> members, List<Path> genesis)
       throws IOException {
     long largest = genesis.isEmpty() ? USUAL_ENVELOPE_BYTES : 0;
+    Set<String> channels = new HashSet<>();
     for (Path file : genesis) {
-      ChannelConfig config = FabricFile.configOf(file, Files.readAllBytes(file));
+      ChannelConfig config = FabricFile.configOf(file, FabricFile.readBlock(file));
+      if (!channels.add(config.channelId())) {
+        throw new IOException(file + " is the second genesis block of its channel");
+      }
       largest = Math.max(largest, config.batch().absoluteMaxBytes());
     }
     ClusterConfig usual =
@@ -159,6 +165,10 @@ public record FabricInit(
       if (member == null) {
         warnings.add(
             "channel " + config.channelId() + " does not know node " + node + " as a member");
+      } else if (members.stream().anyMatch(other -> other.key().equals(member.key()))) {
+        warnings.add(
+            "channel %s: node %d has the identity of another node, and peers count the two as one"
+                .formatted(config.channelId(), node));
       } else {
         members.add(member);
       }

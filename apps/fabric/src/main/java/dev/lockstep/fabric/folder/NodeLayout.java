@@ -35,7 +35,13 @@ public record NodeLayout(
   private static final int FRONTEND_OPERATIONS_PORT = 9;
   private static final String LOOPBACK = "127.0.0.1:";
 
+  /** Reads the node's identity. Called before anything is written, so it checks the roots too. */
   SigningIdentity signer() throws IOException {
+    for (Path root : clientRoots) {
+      if (!Files.isRegularFile(root)) {
+        throw new IOException("there is no file " + root + " with the authorities of clients");
+      }
+    }
     try {
       return MspFolder.signer(orderer.resolve("msp"), mspId);
     } catch (RefusedException e) {

@@ -89,8 +89,10 @@ public final class PublicFiles {
   /**
    * Takes the files into a folder that {@link NodeKeygen} made. Nothing is changed unless they name
    * each node here with its own keys.
+   *
+   * @return copies of the files that were replaced by different ones
    */
-  public static void install(Path service, Path from) throws IOException {
+  public static List<Path> install(Path service, Path from) throws IOException {
     FabricFolder source = FabricFolder.open(from);
     ClusterConfig cluster = source.cluster().cluster();
     if (Files.exists(service.resolve(CLUSTER))
@@ -116,10 +118,11 @@ public final class PublicFiles {
         }
       }
     }
-    copy(from, service, source.file());
+    List<Path> kept = copy(from, service, source.file());
     for (Map.Entry<Path, ClientCertificate> each : certificates.entrySet()) {
       each.getValue().replace(each.getKey());
     }
+    return kept;
   }
 
   private static int memberOf(ClusterConfig cluster, Path node, Path from) throws IOException {
@@ -168,7 +171,8 @@ public final class PublicFiles {
     return names;
   }
 
-  private static void copy(Path from, Path to, FabricFile file) throws IOException {
+  /** Returns the copies that it has kept of different files in the way. */
+  private static List<Path> copy(Path from, Path to, FabricFile file) throws IOException {
     List<String> names = names(file);
     for (String name : names.subList(0, names.size() - 2)) {
       // The names come from another organization, and must not lead to a key.
@@ -180,11 +184,25 @@ public final class PublicFiles {
     if (Files.exists(from.resolve(VIEWS))) {
       names.add(0, VIEWS);
     }
+    List<Path> kept = new ArrayList<>();
     for (String name : names) {
       Files.createDirectories(to.resolve(name).resolveSibling(""));
       Path temporary = to.resolve(name + ".tmp");
       Files.copy(from.resolve(name), temporary, StandardCopyOption.REPLACE_EXISTING);
+      if (Files.exists(to.resolve(name)) && Files.mismatch(temporary, to.resolve(name)) >= 0) {
+        kept.add(keep(to.resolve(name)));
+      }
       Files.move(temporary, to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+    return kept;
+  }
+
+  private static Path keep(Path file) throws IOException {
+    for (int number = 1; ; number++) {
+      Path copy = file.resolveSibling(file.getFileName() + ".old-" + number);
+      if (!Files.exists(copy)) {
+        return Files.copy(file, copy);
+      }
     }
   }
 
