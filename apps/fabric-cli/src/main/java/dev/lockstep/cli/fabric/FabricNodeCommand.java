@@ -5,6 +5,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.folder.FabricFolder.RunningNode;
 import dev.lockstep.fabric.folder.Processes;
 import dev.lockstep.fabric.frontend.Frontend;
+import dev.lockstep.fabric.node.RetiredNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -42,6 +44,12 @@ final class FabricNodeCommand implements Callable<Integer> {
   @Parameters(paramLabel = "DIR", description = "The folder of the node, like orderer/replica-0.")
   private Path directory;
 
+  @Option(
+      names = "--blocks-only",
+      description =
+          "For a node that was removed: serve its stored blocks to frontends that lack its signatures.")
+  private boolean blocksOnly;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -54,6 +62,11 @@ final class FabricNodeCommand implements Callable<Integer> {
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(directory);
     if (replica.isRetired()) {
       replica.retire(); // it may have been stopped before the key was erased
+    }
+    if (blocksOnly) {
+      return serveBlocks(replica.settings().id(), out);
+    }
+    if (replica.isRetired()) {
       PrintWriter err = spec.commandLine().getErr();
       err.printf(
           "lockstep: node %d was removed from the service and cannot run again.%n",
@@ -87,6 +100,14 @@ final class FabricNodeCommand implements Callable<Integer> {
         running::close,
         failed,
         spec.commandLine().getErr());
+  }
+
+  private int serveBlocks(int id, PrintWriter out) throws IOException {
+    RetiredNode node = Processes.startRetired(directory);
+    out.printf("ready: retired node %d serves its blocks%n", id);
+    out.flush();
+    return Running.untilTheEnd(
+        "node " + id, node::close, new CompletableFuture<>(), spec.commandLine().getErr());
   }
 
   private static void retire(ReplicaDirectory replica) {

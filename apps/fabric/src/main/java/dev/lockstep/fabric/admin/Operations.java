@@ -71,7 +71,12 @@ public record Operations(
         int relation = node.isMember() ? 1 : 2;
         gauge(registry, "participation_consensus_relation", relation, "channel", channel);
         gauge(registry, "consensus_BFT_is_leader", leads ? 1 : 0, "channel", channel);
-        gauge(registry, "consensus_BFT_cluster_size", node.nodes().members(), "channel", channel);
+        gauge(
+            registry,
+            "consensus_BFT_cluster_size",
+            node.nodes().members().size(),
+            "channel",
+            channel);
       }
     }
     if (frontend != null) {

@@ -66,6 +66,16 @@ public final class ChannelFit {
     return null;
   }
 
+  /** Whether blocks can be made valid with the node that is joining, and not without it. */
+  static boolean needsJoiner(ChannelConfig config, Directory directory) {
+    List<Node> active =
+        directory.nodes().values().stream()
+            .filter(node -> node.role() != Directory.Role.RETIRED)
+            .toList();
+    return problemWithAll(config, directory.members()) != null
+        && problemWithAll(config, active) == null;
+  }
+
   /** Whether the orderers' Admins policy holds if each node stands for an admin of its MSP. */
   static boolean satisfyAdmins(ChannelConfig config, List<Node> nodes) {
     List<Identity> admins = signers(config, nodes).stream().map(Identity::asAdmin).toList();

@@ -47,6 +47,9 @@ public final class Consortium {
 
   private static final int MAX_PENDING_PER_NODE = 64;
 
+  private static final String UNSATISFIABLE =
+      "the nodes cannot satisfy the channel's BlockValidation policy: ";
+
   private static final Outcome WITHDRAWN =
       new Outcome(Kind.DONE, "the earlier approval is withdrawn");
 
@@ -213,8 +216,7 @@ public final class Consortium {
     List<Node> members = directory().members();
     String refusal = ChannelFit.problemWithAll(config, members);
     if (refusal != null && members.stream().allMatch(node -> node.record() != null)) {
-      return Outcome.refused(
-          "the nodes cannot satisfy the channel's BlockValidation policy: " + refusal);
+      return Outcome.refused(UNSATISFIABLE + refusal);
     }
     Outcome outcome = approve(approval, config);
     if (outcome.kind() != Kind.DONE) {
@@ -234,6 +236,32 @@ public final class Consortium {
       channels.add(id, add, block);
     }
     return outcome;
+  }
+
+  /**
+   * Why one admin of this organization may not add a channel without approvals; null if it may. It
+   * may if the organization runs a quorum of the nodes, and could approve the channel anyway. The
+   * nodes of an earlier release have not registered, and count for every organization.
+   */
+  public @Nullable String refusalOfAdmin(String mspId, ChannelConfig config) {
+    List<Node> members =
+        nodes.isEmpty() ? List.copyOf(foundingNodes().values()) : directory().members();
+    long own =
+        members.stream()
+            .filter(
+                node ->
+                    node.record() == null
+                        ? !founders.replaceable()
+                        : node.record().mspId().equals(mspId))
+            .count();
+    if (own < members.size()
+        && own < NodeSet.quorum(members.size(), NodeSet.faults(members.size()))) {
+      return mspId + " does not run a quorum of the nodes, so their operators must approve";
+    }
+    boolean registered =
+        !members.isEmpty() && members.stream().allMatch(node -> node.record() != null);
+    String problem = registered ? ChannelFit.problemWithAll(config, members) : null;
+    return problem == null ? null : UNSATISFIABLE + problem;
   }
 
   private static Block configBlock(Proposal.AddChannel add) throws RefusedException {
@@ -344,6 +372,15 @@ public final class Consortium {
     }
     if (!directory().isChanging()) {
       return Outcome.refused("no change of nodes is in progress");
+    }
+    for (String id : channels.ids()) {
+      if (!removed.contains(id)
+          && ChannelFit.needsJoiner(Objects.requireNonNull(channels.config(id)), directory())) {
+        return Outcome.refused(
+            "the BlockValidation policy of channel "
+                + id
+                + " needs the new node; update the channel first");
+      }
     }
     Outcome outcome = approve(approval, null);
     if (outcome.kind() == Kind.DONE) {

@@ -77,8 +77,7 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
 
   /** What peers will not like about a channel with the nodes of this directory. */
   public List<String> warnings(ChannelConfig config, Directory directory) throws IOException {
-    NodeSet nodes =
-        nodeSet(cluster.cluster(), file, path, -1).with(directory, cluster.cluster(), Set.of());
+    NodeSet nodes = nodeSet(cluster.cluster(), file, path, -1).with(directory, cluster.cluster());
     List<String> warnings =
         FabricInit.warnings(
             config,

@@ -14,6 +14,7 @@ import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.node.FabricNode;
+import dev.lockstep.fabric.node.RetiredNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -87,6 +88,18 @@ public final class Processes {
       new RunningNode(node, Optional.ofNullable(frontend), endpoints).close();
       throw e;
     }
+  }
+
+  /** Serves the stored blocks of a node that has retired. */
+  public static RetiredNode startRetired(Path folder) throws IOException {
+    ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
+    if (!replica.isRetired()) {
+      throw new IOException(
+          "node " + replica.settings().id() + " has not retired, so it must run in full");
+    }
+    NodeFile settings = NodeFile.read(folder);
+    return new RetiredNode(
+        replica, folder.resolve(settings.data()), FabricFile.address(settings.listen()));
   }
 
   /** Opens a frontend like {@code DIR/frontend-0}, which does not serve yet. */

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.MetadataSignature;
@@ -44,9 +46,12 @@ public final class ChainFollower implements AutoCloseable {
   /** How long a source may be behind a quorum before it is replaced. */
   private static final int STALL_TICKS = 20;
 
+  /** A block makes up for one tick of lag, and for one more with every so many bytes. */
+  private static final long BYTES_PER_TICK = 100_000;
+
   private final String channel;
   private final List<Node> nodes;
-  private final int quorum;
+  private final Predicate<Set<Integer>> isQuorum;
   private final Target target;
   private final Consumer<String> onFatal;
   private final ScheduledFuture<?> ticks;
@@ -60,8 +65,11 @@ public final class ChainFollower implements AutoCloseable {
   private int source;
   private long tick;
 
-  /** Since when a quorum has signed the next block and the source has not sent it; -1: not so. */
-  private long certifiedSince = -1;
+  /** Whether a quorum has signed the next block and the source has not sent it. */
+  private boolean waiting;
+
+  /** Ticks spent waiting for the source, less those that it has made up for. */
+  private long lagTicks;
 
   /** The tick at which the target is told that it still refuses the next block; -1: none. */
   private long blockedAt = -1;
@@ -137,8 +145,20 @@ public final class ChainFollower implements AutoCloseable {
       Target target,
       ScheduledExecutorService executor,
       Consumer<String> onFatal) {
+    this(channel, sources, identities, ids -> ids.size() >= quorum, target, executor, onFatal);
+  }
+
+  /** The same with a test of whether the nodes that signed a block are enough. */
+  public ChainFollower(
+      String channel,
+      List<NodeSource> sources,
+      List<NodeIdentity> identities,
+      Predicate<Set<Integer>> isQuorum,
+      Target target,
+      ScheduledExecutorService executor,
+      Consumer<String> onFatal) {
     this.channel = channel;
-    this.quorum = quorum;
+    this.isQuorum = isQuorum;
     this.target = target;
     mailbox = new Mailbox(executor, this::onFailure);
     this.onFatal = onFatal;
@@ -182,7 +202,8 @@ public final class ChainFollower implements AutoCloseable {
       replaceSource("it is not there");
     }
     advance();
-    if (certifiedSince >= 0 && tick - certifiedSince > STALL_TICKS) {
+    lagTicks = waiting ? lagTicks + 1 : Math.max(0, lagTicks - 1);
+    if (lagTicks > STALL_TICKS) {
       replaceSource("it does not send block " + next + ", which a quorum has signed");
     }
   }
@@ -196,7 +217,7 @@ public final class ChainFollower implements AutoCloseable {
     slots.headMap(wanted).clear();
     next = wanted;
     blockedAt = -1;
-    certifiedSince = -1;
+    waiting = false;
   }
 
   private void open(Node node, boolean headersOnly) {
@@ -277,7 +298,7 @@ public final class ChainFollower implements AutoCloseable {
         source = candidate;
         cancel(node);
         open(node, false);
-        certifiedSince = -1;
+        lagTicks = 0;
         return;
       }
     }
@@ -348,13 +369,10 @@ public final class ChainFollower implements AutoCloseable {
       }
       BlockHeader header = agreed.get(0).header();
       List<ByteString> data = slot.data.get(header);
-      if (data == null) {
-        if (certifiedSince < 0) {
-          certifiedSince = tick;
-        }
+      waiting = data == null;
+      if (waiting) {
         break;
       }
-      certifiedSince = -1;
       List<MetadataSignature> signatures = agreed.stream().map(SignedHeader::signature).toList();
       CertifiedBlock block =
           new CertifiedBlock(header, data, agreed.get(0).lastConfig(), signatures);
@@ -363,6 +381,7 @@ public final class ChainFollower implements AutoCloseable {
       }
       noteDisagreement(slot, agreed);
       heldBytes -= slot.dataBytes;
+      lagTicks = Math.max(0, lagTicks - 1 - slot.dataBytes / BYTES_PER_TICK);
       slots.remove(next);
       hand(block);
     }
@@ -411,18 +430,11 @@ public final class ChainFollower implements AutoCloseable {
 
   /** Those that signed the same, if they are enough, by node; else none. */
   private List<SignedHeader> agreed(Slot slot) {
-    if (slot.signed.size() < quorum) {
-      return List.of();
-    }
     for (SignedHeader candidate : slot.signed.values()) {
-      List<SignedHeader> same =
-          slot.signed.entrySet().stream()
-              .sorted(Map.Entry.comparingByKey())
-              .map(Map.Entry::getValue)
-              .filter(candidate::saysTheSame)
-              .toList();
-      if (same.size() >= quorum) {
-        return same;
+      TreeMap<Integer, SignedHeader> same = new TreeMap<>(slot.signed);
+      same.values().removeIf(each -> !candidate.saysTheSame(each));
+      if (isQuorum.test(same.keySet())) {
+        return List.copyOf(same.values());
       }
     }
     return List.of();

@@ -57,15 +57,27 @@ record SignedHeader(
     }
   }
 
-  /**
-   * The node's keys that may have made a signature. None unless it has the form that correct nodes
-   * write: a peer refuses the whole block if it cannot parse one signer's header.
-   */
+  /** The node's keys that may have made a signature. */
   private static Collection<PublicKey> keys(NodeIdentity node, MetadataSignature signature)
       throws InvalidProtocolBufferException {
+    if (!hasUsualForm(signature)) {
+      return List.of();
+    }
+    if (signature.getSignatureHeader().isEmpty()) {
+      return node.keys().values();
+    }
+    PublicKey key =
+        node.keys().get(SignatureHeader.parseFrom(signature.getSignatureHeader()).getCreator());
+    return key == null ? List.of() : List.of(key);
+  }
+
+  /**
+   * Whether a signature has the form that correct nodes write. A peer refuses the whole block if it
+   * cannot parse one signer's header.
+   */
+  static boolean hasUsualForm(MetadataSignature signature) throws InvalidProtocolBufferException {
     MetadataSignature.Builder expected =
         MetadataSignature.newBuilder().setSignature(signature.getSignature());
-    Collection<PublicKey> keys;
     ByteString nonce;
     if (signature.getSignatureHeader().isEmpty()) {
       IdentifierHeader signer = IdentifierHeader.parseFrom(signature.getIdentifierHeader());
@@ -76,7 +88,6 @@ record SignedHeader(
               .setNonce(nonce)
               .build()
               .toByteString());
-      keys = node.keys().values();
     } else {
       SignatureHeader signer = SignatureHeader.parseFrom(signature.getSignatureHeader());
       nonce = signer.getNonce();
@@ -86,14 +97,10 @@ record SignedHeader(
               .setNonce(nonce)
               .build()
               .toByteString());
-      PublicKey key = node.keys().get(signer.getCreator());
-      keys = key == null ? List.of() : List.of(key);
     }
-    boolean usual =
-        expected.build().equals(signature)
-            && nonce.size() <= MAX_FIELD_BYTES
-            && signature.getSignature().size() <= MAX_FIELD_BYTES;
-    return usual ? keys : List.of();
+    return expected.build().equals(signature)
+        && nonce.size() <= MAX_FIELD_BYTES
+        && signature.getSignature().size() <= MAX_FIELD_BYTES;
   }
 
   boolean saysTheSame(SignedHeader other) {

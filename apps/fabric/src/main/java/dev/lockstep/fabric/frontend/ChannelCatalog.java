@@ -23,7 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -65,12 +65,12 @@ final class ChannelCatalog implements AutoCloseable {
   private final ExecutorService opener;
   private final Set<String> removed = ConcurrentHashMap.newKeySet();
 
+  private final AtomicBoolean lookQueued = new AtomicBoolean();
+
   // On the looker's thread.
   private final Map<String, CompletableFuture<Void>> opening = new HashMap<>();
   private Directory directory = Directory.EMPTY;
   private boolean looked;
-  private Set<Integer> retiring = Set.of();
-  private List<Commands.ChannelHeight> heightsAtRetirement = List.of();
 
   ChannelCatalog(Frontend.Settings settings, Invoker group, NodeLinks links, Owner owner) {
     this.settings = settings;
@@ -118,13 +118,28 @@ final class ChannelCatalog implements AutoCloseable {
     }
   }
 
+  /** Asks the group, unless a question that has not been sent yet is queued already. */
+  void lookSoon() {
+    try {
+      if (lookQueued.compareAndSet(false, true)) {
+        looker.execute(
+            () -> {
+              lookQueued.set(false);
+              lookNow();
+            });
+      }
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the frontend is closed");
+    }
+  }
+
   private CompletableFuture<List<Commands.ChannelHeight>> lookNow() {
     try {
       // In this order, so that the directory knows each channel that was taken over.
       List<Commands.ChannelHeight> heights = client.heights();
       heights.forEach(each -> owner.onGroupHeight(each.channel(), each.height()));
       directory = settings.rules() == RulesVersion.V1 ? Directory.EMPTY : client.directory();
-      links.update(directory, stillNeeded());
+      links.update(directory);
       owner.onNodesKnown();
       noteRemovals();
       opening.values().removeIf(CompletableFuture::isDone);
@@ -143,27 +158,6 @@ final class ChannelCatalog implements AutoCloseable {
       LOG.debug("the group was not asked for its channels: {}", e.getMessage());
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  /**
-   * The nodes that have just retired, until the blocks from before are here. Those blocks are
-   * validated against the old consenters, so they may need these nodes' signatures.
-   */
-  private Set<Integer> stillNeeded() throws IOException {
-    Set<Integer> retired =
-        directory.nodes().values().stream()
-            .filter(node -> looked && node.role() == Directory.Role.RETIRED)
-            .map(Directory.Node::id)
-            .filter(links.nodes().servers()::containsKey)
-            .collect(Collectors.toSet());
-    if (!retired.isEmpty() && !retired.equals(retiring)) {
-      heightsAtRetirement = client.heights();
-    }
-    retiring = retired;
-    return heightsAtRetirement.stream()
-            .allMatch(each -> owner.height(each.channel()) >= each.height())
-        ? Set.of()
-        : retired;
   }
 
   private void noteRemovals() {
@@ -189,17 +183,7 @@ final class ChannelCatalog implements AutoCloseable {
     byte[] genesis;
     try {
       genesis = takenOver == null ? genesis(id) : null;
-      if (!history.has(id)
-          && known.nodes().values().stream().anyMatch(n -> n.role() == Directory.Role.RETIRED)
-          && !history.fetch(id, History.OF_FRONTEND, client.tip(id), genesis, links.sources())) {
-        LOG.warn(
-            "channel {}: no other frontend provided its blocks; those that retired nodes signed"
-                + " may be impossible to complete",
-            id);
-      }
-      if (takenOver != null
-          && !history.has(id)
-          && !history.fetch(id, "", takenOver, null, links.sources())) {
+      if (takenOver != null && !history.has(id) && !history.fetch(id, takenOver, links.sources())) {
         throw new IOException("no node provides the history of channel " + id);
       }
     } catch (IOException e) {

@@ -154,7 +154,8 @@ public final class Frontend implements AutoCloseable {
       synchronized (Frontend.this) {
         FrontendChannel channel = null;
         try {
-          channel = closed ? null : new FrontendChannel(ledger, Frontend.this::onConfig);
+          channel =
+              closed ? null : new FrontendChannel(ledger, Frontend.this::onConfig, links::lenders);
         } finally {
           if (channel == null) {
             ledger.close();
@@ -192,7 +193,7 @@ public final class Frontend implements AutoCloseable {
                 channel.ledger().channel(),
                 sources,
                 nodes.signers(),
-                nodes.quorum(),
+                nodes::isQuorum,
                 channel,
                 executor,
                 failed::complete));
@@ -200,7 +201,7 @@ public final class Frontend implements AutoCloseable {
 
   /** Asks the group for its channels and nodes now, rather than within a few seconds. */
   public void refresh() {
-    catalog.look();
+    catalog.lookSoon();
   }
 
   /** How many of n nodes, of which f may be faulty, must have signed a block. */

@@ -5,13 +5,17 @@ import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.follow.BlockPolicy;
+import dev.lockstep.fabric.follow.BorrowedSignatures;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.follow.ChainFollower;
+import dev.lockstep.fabric.follow.NodeSource;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredConfigs;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.Metadata;
@@ -33,6 +37,7 @@ final class FrontendChannel implements ChainFollower.Target {
 
   private final Ledger ledger;
   private final Runnable onConfig;
+  private final BorrowedSignatures borrowed;
 
   /** Completed and replaced with each new configuration. Guarded by this. */
   private CompletableFuture<Void> nextConfig = new CompletableFuture<>();
@@ -50,9 +55,12 @@ final class FrontendChannel implements ChainFollower.Target {
    * With the configuration at the end of the chain.
    *
    * @param onConfig called when another configuration is in force
+   * @param lenders who may have signatures that the present nodes lack
    * @throws IOException if the chain cannot be read, or makes no sense
    */
-  FrontendChannel(Ledger ledger, Runnable onConfig) throws IOException {
+  FrontendChannel(Ledger ledger, Runnable onConfig, Supplier<List<NodeSource>> lenders)
+      throws IOException {
+    borrowed = new BorrowedSignatures(ledger.channel(), lenders);
     this.ledger = ledger;
     this.onConfig = onConfig;
     StoredSignatures.setAsideIncomplete(ledger);
@@ -115,6 +123,14 @@ final class FrontendChannel implements ChainFollower.Target {
 
   @Override
   public String refusalOrNull(CertifiedBlock block) {
+    if (policyRefusalOrNull(borrowed.addTo(block)) == null) {
+      return null;
+    }
+    borrowed.collect(block, config);
+    return policyRefusalOrNull(borrowed.addTo(block));
+  }
+
+  private String policyRefusalOrNull(CertifiedBlock block) {
     Metadata signed =
         Metadata.newBuilder()
             .setValue(Blocks.signedValue(block.lastConfig()))
@@ -145,7 +161,8 @@ final class FrontendChannel implements ChainFollower.Target {
   }
 
   @Override
-  public void take(CertifiedBlock certified) throws IOException {
+  public void take(CertifiedBlock next) throws IOException {
+    CertifiedBlock certified = borrowed.addTo(next);
     BlockHeader header = certified.header();
     if (!header.getPreviousHash().equals(BlockHeaders.hash(newest))) {
       throw new IOException(
@@ -156,9 +173,9 @@ final class FrontendChannel implements ChainFollower.Target {
     boolean isConfig = certified.lastConfig() == header.getNumber();
     if (isConfig) {
       try {
-        ChannelConfig next = ChannelConfig.ofBlock(block);
+        ChannelConfig after = ChannelConfig.ofBlock(block);
         updates.onConfig(block);
-        config = next;
+        config = after;
       } catch (RefusedException e) {
         throw new IOException("its configuration cannot be used: " + e.getMessage(), e);
       }
@@ -167,6 +184,7 @@ final class FrontendChannel implements ChainFollower.Target {
     currentAtNanos = System.nanoTime();
     blocked = new CompletableFuture<>();
     ledger.append(certified.stored());
+    borrowed.onStored(header.getNumber());
     if (header.getNumber() % MARK_BLOCKS == 0) {
       StoredSignatures.markChecked(ledger);
     }

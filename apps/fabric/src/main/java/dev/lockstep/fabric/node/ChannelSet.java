@@ -145,8 +145,11 @@ final class ChannelSet implements Consortium.Channels {
   // ---- the consortium -----------------------------------------------------------------------
 
   Outcome propose(SignedProposal proposal) {
+    Directory before = consortium.directory();
     Outcome outcome = consortium.execute(proposal);
-    reportDirectory();
+    if (!consortium.directory().equals(before)) {
+      reportDirectory();
+    }
     return outcome;
   }
 

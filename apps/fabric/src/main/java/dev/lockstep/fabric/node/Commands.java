@@ -38,8 +38,7 @@ public final class Commands {
   // Only in version 2 of the rules.
   static final int PROPOSE = 16;
   static final int DIRECTORY = 17;
-  static final int TIP = 18;
-  static final int OBSTACLES = 19;
+  static final int OBSTACLES = 18;
 
   /** Most envelopes of one command. */
   public static final int MOST_ENVELOPES = 4096;
@@ -156,11 +155,6 @@ public final class Commands {
   /** The query for the consortium's {@code Directory}. */
   static byte[] directory() {
     return withRules(RulesVersion.V2, new byte[] {DIRECTORY});
-  }
-
-  /** The query for the header of a channel's newest block; the answer is empty for no channel. */
-  static byte[] tip(String channel) {
-    return withRules(RulesVersion.V2, new ByteWriter().u8(TIP).text(channel).toByteArray());
   }
 
   /** The query for the channels that keep a change of nodes from completing. */

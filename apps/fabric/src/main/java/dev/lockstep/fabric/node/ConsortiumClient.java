@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,15 +40,6 @@ public record ConsortiumClient(Invoker group, Digest cluster) {
   /** The channels that are served. */
   public List<Commands.ChannelHeight> heights() throws IOException {
     return await(group.invokeUnorderedAsync(Commands.heights()), Commands::readHeights);
-  }
-
-  /** The header of a channel's newest block. */
-  public BlockHeader tip(String channel) throws IOException {
-    byte[] reply = await(group.invokeUnorderedAsync(Commands.tip(channel)), bytes -> bytes);
-    if (reply.length == 0) {
-      throw new IOException("the group has no channel " + channel);
-    }
-    return BlockHeader.parseFrom(reply);
   }
 
   /** For each channel that keeps a change of nodes from completing, the reason. */

@@ -18,7 +18,7 @@ import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.rpc.NodeLinks;
 import dev.lockstep.fabric.rpc.NodeServer;
-import dev.lockstep.fabric.takeover.History;
+import dev.lockstep.network.TlsIdentity;
 import dev.lockstep.replica.ServiceReplica;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,7 +108,8 @@ public final class FabricNode implements AutoCloseable {
       server =
           new NodeServer(
               settings.cluster,
-              settings.credentials,
+              new TlsIdentity(
+                  settings.credentials.tlsKey(), List.of(settings.credentials.tlsCertificate())),
               settings.replica.revoked(),
               settings.host,
               settings.port,
@@ -127,8 +128,8 @@ public final class FabricNode implements AutoCloseable {
   }
 
   private Ledger servedLedgerOrNull(String name) {
-    return name.endsWith(History.OF_FRONTEND)
-        ? frontendLedgers.apply(name.substring(0, name.length() - History.OF_FRONTEND.length()))
+    return name.endsWith(NodeLinks.OF_FRONTEND)
+        ? frontendLedgers.apply(name.substring(0, name.length() - NodeLinks.OF_FRONTEND.length()))
         : channels.ledger(name);
   }
 
@@ -182,7 +183,7 @@ public final class FabricNode implements AutoCloseable {
   /**
    * Connects the frontend in the same process.
    *
-   * @param ledgers its chains, which empty frontends elsewhere may copy
+   * @param ledgers its chains, from which other frontends may borrow signatures
    * @param onChange called when channels or nodes may have changed; must not block
    */
   public void attach(Function<String, Ledger> ledgers, Runnable onChange) {

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -108,7 +107,7 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
   /** Begins to fetch what is missing. */
   synchronized void start(NodeLinks others) {
     links = others;
-    others.update(directory, Set.of());
+    others.update(directory);
     ledgers.keySet().forEach(channel -> follow(others, channel));
     fetcher.scheduleWithFixedDelay(() -> fetchHistory(others), 0, RETRY_SECONDS, TimeUnit.SECONDS);
   }
@@ -120,7 +119,7 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
                 channel,
                 sources,
                 nodes.signers(),
-                nodes.faults() + 1,
+                nodes::includesCorrect,
                 new Missing(channel),
                 executor,
                 onFatal));
@@ -202,8 +201,7 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
     onboarding.forEach(
         (channel, tip) -> {
           try {
-            if (history.adopt(channel, tip)
-                || history.fetch(channel, "", tip, null, others.sources())) {
+            if (history.adopt(channel, tip) || history.fetch(channel, tip, others.sources())) {
               add(history.open(channel, tip));
               onboarding.remove(channel);
             }
@@ -224,7 +222,7 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
     synchronized (this) {
       directory = now;
       if (links != null) {
-        links.update(now, Set.of());
+        links.update(now);
       }
     }
     watcher.run();

@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.Status;
+import org.hyperledger.fabric.protos.msp.SerializedIdentity;
 
 /**
  * The replicated ordering service: envelopes go in, blocks come out, the same on all nodes. Its
@@ -172,14 +173,9 @@ public final class OrderingService implements Service, RequestVerifier {
     switch (operation) {
       case Commands.HEIGHTS:
         return heights();
-      case Commands.GENESIS, Commands.TIP:
+      case Commands.GENESIS:
         ChannelState channel = channels.any(Commands.readGenesis(in));
-        if (channel == null) {
-          return new byte[0];
-        }
-        return operation == Commands.TIP
-            ? channel.newest.toByteArray()
-            : channel.genesis.toByteArray();
+        return channel == null ? new byte[0] : channel.genesis.toByteArray();
       case Commands.DIRECTORY:
         return channels.consortium().directory().encode();
       case Commands.OBSTACLES:
@@ -247,7 +243,9 @@ public final class OrderingService implements Service, RequestVerifier {
     return Instant.EPOCH.plus(context.timestampMicros(), ChronoUnit.MICROS);
   }
 
-  /** An admin of the orderers of a channel that is there may add others. */
+  /**
+   * An admin of the orderers of an existing channel may add others, if the consortium allows it.
+   */
   private Verdict join(byte[] request, RulesVersion version, MessageContext context) {
     try {
       ParsedEnvelope envelope = ParsedEnvelope.of(request);
@@ -261,12 +259,20 @@ public final class OrderingService implements Service, RequestVerifier {
       }
       ByteString genesis = envelope.payload().getData();
       Block block = Block.parseFrom(genesis);
-      String id = ChannelConfig.ofBlock(block, version).channelId();
+      ChannelConfig config = ChannelConfig.ofBlock(block, version);
+      String id = config.channelId();
       if (block.getHeader().getNumber() != 0) {
         return Verdict.refused(Status.BAD_REQUEST, "the block is no genesis block");
       }
       if (channels.any(id) != null) {
         return Verdict.refused(Status.BAD_REQUEST, "channel " + id + " exists already");
+      }
+      String refusal =
+          channels
+              .consortium()
+              .refusalOfAdmin(SerializedIdentity.parseFrom(envelope.creator()).getMspid(), config);
+      if (refusal != null) {
+        return Verdict.refused(Status.FORBIDDEN, refusal);
       }
       channels.requireRoom();
       channels.add(id, new Proposal.AddChannel(genesis, block.getHeader()), block);

@@ -4,7 +4,6 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.RevokedClients;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ClusterTrust;
-import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.network.TlsIdentity;
 import dev.lockstep.protocol.bytes.Digest;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
@@ -29,13 +28,10 @@ final class ClusterTls {
   private ClusterTls() {}
 
   /** For the server of a node. */
-  static SslContext server(
-      ClusterConfig cluster, ReplicaCredentials credentials, RevokedClients revoked) {
+  static SslContext server(ClusterConfig cluster, TlsIdentity identity, RevokedClients revoked) {
     ClusterTrust trust = cluster.trust();
     SslContextBuilder builder =
-        SslContextBuilder.forServer(
-                new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
-                    .keyManager())
+        SslContextBuilder.forServer(identity.keyManager())
             .clientAuth(ClientAuth.REQUIRE)
             .trustManager(
                 new Judge(

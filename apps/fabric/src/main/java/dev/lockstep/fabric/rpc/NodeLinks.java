@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +21,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class NodeLinks implements AutoCloseable {
+
+  /** Appended to a channel's name to ask a node for the blocks of the frontend in its process. */
+  public static final String OF_FRONTEND = "/frontend";
+
   /**
    * A node may register anew at any time, and each change restarts the followers. After a burst of
    * such changes there is a pause before each, so that a faulty node cannot stop delivery.
@@ -72,10 +75,28 @@ public final class NodeLinks implements AutoCloseable {
     connect(configured, Map.of());
   }
 
+  private record FrontendOf(GrpcNodeSource host) implements NodeSource {
+    @Override
+    public int node() {
+      return host.node();
+    }
+
+    @Override
+    public Stream open(String channel, long from, boolean headersOnly, Listener listener) {
+      return host.open(channel + OF_FRONTEND, from, headersOnly, listener);
+    }
+  }
+
+  private static Map<Integer, NodeSet.Server> allServers(NodeSet set) {
+    Map<Integer, NodeSet.Server> all = new LinkedHashMap<>(set.servers());
+    all.putAll(set.retired());
+    return all;
+  }
+
   private void connect(NodeSet next, Map<Integer, NodeSet.Server> before) {
     Map<Integer, GrpcNodeSource> old = new HashMap<>(sources);
     sources.clear();
-    next.servers()
+    allServers(next)
         .forEach(
             (node, server) -> {
               if (node != self) {
@@ -91,20 +112,32 @@ public final class NodeLinks implements AutoCloseable {
     return nodes;
   }
 
+  /** The other nodes that have not retired. */
   public synchronized List<GrpcNodeSource> sources() {
-    return List.copyOf(sources.values());
+    return sources.values().stream().filter(each -> !isRetired(each)).toList();
+  }
+
+  /** Who may have signatures that the present nodes lack: their frontends, and retired nodes. */
+  public synchronized List<NodeSource> lenders() {
+    return sources.values().stream()
+        .<NodeSource>map(each -> isRetired(each) ? each : new FrontendOf(each))
+        .toList();
+  }
+
+  private boolean isRetired(NodeSource source) {
+    return nodes.retired().containsKey(source.node());
   }
 
   /** Follows a chain until this is closed. */
   public synchronized void follow(FollowerFactory factory) {
     if (!closed) {
-      followers.add(new Following(factory, factory.follow(List.copyOf(sources.values()), nodes)));
+      followers.add(new Following(factory, factory.follow(List.copyOf(sources()), nodes)));
     }
   }
 
-  /** Takes up the nodes of a directory, and keeps these retired ones. */
-  public synchronized void update(Directory directory, Set<Integer> kept) {
-    wanted = configured.with(directory, cluster, kept);
+  /** Takes up the nodes of a directory. */
+  public synchronized void update(Directory directory) {
+    wanted = configured.with(directory, cluster);
     applyWanted();
   }
 
@@ -132,12 +165,12 @@ public final class NodeLinks implements AutoCloseable {
       return;
     }
     boolean sameNodes =
-        next.members() == nodes.members()
+        next.members().equals(nodes.members())
             && next.servers().keySet().equals(nodes.servers().keySet());
     if (sameNodes && !mayChangeNow()) {
       return;
     }
-    Map<Integer, NodeSet.Server> before = nodes.servers();
+    Map<Integer, NodeSet.Server> before = allServers(nodes);
     nodes = next;
     for (Following each : followers) {
       if (!each.restarting) {
@@ -152,7 +185,7 @@ public final class NodeLinks implements AutoCloseable {
   private synchronized void restart(Following following) {
     following.restarting = false;
     if (!closed) {
-      following.follower = following.factory.follow(List.copyOf(sources.values()), nodes);
+      following.follower = following.factory.follow(List.copyOf(sources()), nodes);
     }
   }
 

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.RevokedClients;
-import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.deliver.Access;
 import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.network.TlsIdentity;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -56,7 +56,7 @@ public final class NodeServer implements AutoCloseable {
    */
   public NodeServer(
       ClusterConfig cluster,
-      ReplicaCredentials credentials,
+      TlsIdentity identity,
       RevokedClients revoked,
       String host,
       int port,
@@ -91,7 +91,7 @@ public final class NodeServer implements AutoCloseable {
                             }))
                     .build());
     if (cluster.tls()) {
-      builder.sslContext(ClusterTls.server(cluster, credentials, revoked));
+      builder.sslContext(ClusterTls.server(cluster, identity, revoked));
     }
     server = builder.build().start();
   }

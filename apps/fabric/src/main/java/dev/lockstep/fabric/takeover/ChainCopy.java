@@ -49,23 +49,15 @@ public final class ChainCopy {
   /**
    * Copies what the folder lacks. The blocks that were checked stay there if this fails.
    *
-   * @param genesis the bytes to store as block 0, or null for those of the source
    * @param progress hears the number of each stored block
    * @throws IOException with one sentence if the source fails or a block is not valid
    */
-  public static Tip copy(
-      BlockSource source,
-      String channel,
-      Path folder,
-      byte @Nullable [] genesis,
-      LongConsumer progress)
+  public static Tip copy(BlockSource source, String channel, Path folder, LongConsumer progress)
       throws IOException {
     ChainCopy copy = new ChainCopy(channel, folder, progress);
     try {
       if (Files.exists(folder)) {
         copy.resume(Ledger.openExisting(channel, folder));
-      } else if (genesis != null) {
-        copy.resume(Ledger.open(channel, folder, genesis));
       }
       source.read(copy.tip == null ? 0 : copy.tip.header.getNumber(), copy::accept);
       if (copy.tip == null || !copy.reachedTip) {

@@ -18,6 +18,12 @@ final class DeliverReader implements NodeSource.Listener {
   /** Messages as byte arrays, and the end as a string. */
   private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
+  private final Pace pace;
+
+  DeliverReader(Pace pace) {
+    this.pace = pace;
+  }
+
   @Override
   public void onMessage(byte[] message) {
     events.add(message);
@@ -38,7 +44,15 @@ final class DeliverReader implements NodeSource.Listener {
     try {
       for (long left = blocks; left > 0; left--) {
         stream.request(1);
-        Object event = events.poll(SILENCE_SECONDS, TimeUnit.SECONDS);
+        long start = System.nanoTime();
+        Object event =
+            events.poll(
+                Math.min(pace.leftNanos(), TimeUnit.SECONDS.toNanos(SILENCE_SECONDS)),
+                TimeUnit.NANOSECONDS);
+        pace.onWaited(System.nanoTime() - start);
+        if (pace.isTooSlow()) {
+          throw new IOException(source + " is too slow");
+        }
         if (!(event instanceof byte[] message)) {
           throw new IOException(
               source
@@ -47,6 +61,7 @@ final class DeliverReader implements NodeSource.Listener {
         DeliverResponse response = DeliverResponse.parseFrom(message);
         if (response.hasBlock()) {
           sink.accept(response.getBlock());
+          pace.onBlock(response.getBlock().getData().getSerializedSize());
         } else if (response.getStatus() == Status.SUCCESS) {
           return;
         } else {

@@ -10,18 +10,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the blocks that the present nodes cannot sign for into a node's or frontend's folder of
+ * Brings the blocks that another ordering service made into a node's or frontend's folder of
  * blocks. They are copied aside, and become the channel's folder only when they end in a header
  * that the group vouches for. One source is therefore enough, and a faulty one costs only time.
  *
@@ -29,11 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public record History(Path data) {
-  /** Appended to a channel's name to ask a node for the blocks of the frontend in its process. */
-  public static final String OF_FRONTEND = "/frontend";
-
   private static final Logger LOG = LoggerFactory.getLogger(History.class);
   private static final int PROGRESS_BLOCKS = 10_000;
+  private static final Duration FIRST_PATIENCE = Duration.ofSeconds(10);
 
   /** Whether the channel has its folder. */
   public boolean has(String channel) {
@@ -54,7 +52,7 @@ public record History(Path data) {
       delete(partial);
       move(staged(channel), partial);
     }
-    ChainCopy.Tip tip = ChainCopy.copy(source, channel, partial, null, progress);
+    ChainCopy.Tip tip = ChainCopy.copy(source, channel, partial, progress);
     move(partial, staged(channel));
     return tip;
   }
@@ -99,38 +97,31 @@ public record History(Path data) {
   }
 
   /**
-   * Fetches the chain up to this header from the first node that has it.
+   * Fetches the chain up to this header from the first node that provides it at a fair {@link
+   * Pace}. If all that have it are too slow, they are asked again with more patience.
    *
-   * @param suffix empty for the nodes' own blocks, or {@link #OF_FRONTEND}
-   * @param genesis the bytes of block 0 if they are known
    * @return false if no node provided it
    */
-  public boolean fetch(
-      String channel,
-      String suffix,
-      BlockHeader tip,
-      byte @Nullable [] genesis,
-      List<? extends NodeSource> nodes)
+  public boolean fetch(String channel, BlockHeader tip, List<? extends NodeSource> nodes)
+      throws IOException {
+    return fetch(channel, tip, nodes, FIRST_PATIENCE);
+  }
+
+  boolean fetch(
+      String channel, BlockHeader tip, List<? extends NodeSource> nodes, Duration patience)
       throws IOException {
     Path partial = data.resolve(".fetching").resolve(channel);
+    boolean anyTooSlow = false;
     for (NodeSource node : nodes) {
       delete(partial);
-      BlockSource source =
-          (from, sink) -> {
-            DeliverReader reader = new DeliverReader();
-            NodeSource.Stream stream = node.open(channel + suffix, from, false, reader);
-            reader.read("node " + node.node(), stream, tip.getNumber() + 1 - from, sink);
-          };
+      Pace pace = new Pace(patience);
       try {
-        ChainCopy.Tip copied =
-            ChainCopy.copy(source, channel, partial, genesis, number -> log(channel, number, tip));
-        if (!isSame(copied.header(), tip)) {
-          throw new IOException("it sent another chain than the group's");
-        }
+        copy(channel, tip, node, pace, partial);
       } catch (InterruptedIOException e) {
         throw e;
-      } catch (IOException e) {
+      } catch (IOException | RuntimeException e) {
         LOG.info("channel {}: no history from node {}: {}", channel, node.node(), e.getMessage());
+        anyTooSlow |= pace.isTooSlow();
         continue;
       }
       move(partial, data.resolve(channel));
@@ -138,7 +129,21 @@ public record History(Path data) {
       return true;
     }
     delete(partial);
-    return false;
+    return anyTooSlow && fetch(channel, tip, nodes, patience.multipliedBy(4));
+  }
+
+  private static void copy(String channel, BlockHeader tip, NodeSource node, Pace pace, Path to)
+      throws IOException {
+    BlockSource source =
+        (from, sink) -> {
+          DeliverReader reader = new DeliverReader(pace);
+          NodeSource.Stream stream = node.open(channel, from, false, reader);
+          reader.read("node " + node.node(), stream, tip.getNumber() + 1 - from, sink);
+        };
+    ChainCopy.Tip copied = ChainCopy.copy(source, channel, to, number -> log(channel, number, tip));
+    if (!isSame(copied.header(), tip)) {
+      throw new IOException("it sent another chain than the group's");
+    }
   }
 
   private static void log(String channel, long number, BlockHeader tip) {

@@ -48,7 +48,7 @@ public record OrdererSource(
         new Envelopes(signer, channel).storedBlocks(from, certificateHash()).toByteArray();
     ManagedChannel connection = connect();
     try {
-      DeliverReader reader = new DeliverReader();
+      DeliverReader reader = new DeliverReader(Pace.any());
       ClientCall<byte[], Wire.Message> call = connection.newCall(Wire.DELIVER, CallOptions.DEFAULT);
       call.start(
           new ClientCall.Listener<>() {

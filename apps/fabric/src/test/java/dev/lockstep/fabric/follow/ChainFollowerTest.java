@@ -25,6 +25,7 @@ import org.hyperledger.fabric.protos.common.BlockData;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.orderer.DeliverResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Four nodes, one of which may do anything. */
@@ -208,6 +209,17 @@ class ChainFollowerTest {
   @Test
   void theSourceIsSilent() {
     check(follow(new FakeNode(0, chain, block -> null), correct(1), correct(2), correct(3)));
+  }
+
+  @Test
+  @Tag("slow")
+  void theSourceSendsEachBlockJustInTime() {
+    UnaryOperator<Block> late =
+        block -> {
+          LockSupport.parkNanos(block.hasData() ? TimeUnit.MILLISECONDS.toNanos(700) : 0);
+          return block;
+        };
+    check(follow(new FakeNode(0, chain, late), correct(1), correct(2), correct(3)));
   }
 
   @Test

@@ -24,9 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
@@ -48,6 +50,7 @@ class BlockValidationTest {
       List.of(TestEnvelope.message(CHANNEL, 10).signedBy(Samples.user("User1", 1)).toByteString());
   private final SigningIdentity renewed = Cases.renewedOrderer();
   private final List<NodeIdentity> identities = new ArrayList<>(Samples.nodes());
+  private final List<NodeSource> lenders = new CopyOnWriteArrayList<>();
   private FrontendChannel channel;
   private ChainFollower follower;
 
@@ -83,12 +86,16 @@ class BlockValidationTest {
   /** A node that is silent until it is started. */
   private final class Node implements NodeSource {
     private final int id;
-    private final BlockSigner signer;
+    private final LongFunction<Block> blocks;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
     Node(int id, BlockSigner signer) {
+      this(id, number -> block(number, signer));
+    }
+
+    Node(int id, LongFunction<Block> blocks) {
       this.id = id;
-      this.signer = signer;
+      this.blocks = blocks;
     }
 
     Node start() {
@@ -111,7 +118,7 @@ class BlockValidationTest {
           long number = next++;
           if (number <= BLOCKS) {
             byte[] message =
-                DeliverResponse.newBuilder().setBlock(block(number, signer)).build().toByteArray();
+                DeliverResponse.newBuilder().setBlock(blocks.apply(number)).build().toByteArray();
             started.thenRunAsync(() -> listener.onMessage(message), executor);
           }
         }
@@ -129,7 +136,7 @@ class BlockValidationTest {
   /** Follows the first three nodes, and returns the fourth, which is not started yet. */
   private Node follow(BlockSigner first) throws IOException {
     Node last = new Node(3, usual(3));
-    channel = new FrontendChannel(ledger(), () -> {});
+    channel = new FrontendChannel(ledger(), () -> {}, () -> lenders);
     List<NodeSource> nodes =
         List.of(
             new Node(0, first).start(),
@@ -172,6 +179,27 @@ class BlockValidationTest {
     channel.whenCaughtUp(BLOCKS + 1).get(2, TimeUnit.MINUTES);
     assertThat(channel.next()).isEqualTo(1);
     last.start();
+    assertPeersAcceptAll();
+  }
+
+  @Test
+  void missingSignaturesAreBorrowedAndForgedOnesAreNot() throws Exception {
+    lenders.add(new Node(4, usual(0))); // silent
+    lenders.add(new Node(5, number -> block(1, usual(0))).start()); // right for block 1 only
+    lenders.add(
+        new Node(
+                6,
+                number ->
+                    block(number).toBuilder().setMetadata(block(1, usual(0)).getMetadata()).build())
+            .start());
+    lenders.add(new Node(7, number -> block(number).toBuilder().clearMetadata().build()).start());
+    follow(BlockSigner.withCertificate(renewed));
+
+    Waiting.until("the first block is here", () -> channel.next() > 1);
+    channel.whenCaughtUp(BLOCKS + 1).get(2, TimeUnit.MINUTES);
+    assertThat(channel.next()).isEqualTo(2);
+
+    lenders.add(new Node(8, number -> block(number, usual(1), usual(2), usual(3))).start());
     assertPeersAcceptAll();
   }
 

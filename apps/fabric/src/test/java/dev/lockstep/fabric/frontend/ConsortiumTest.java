@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.admin.AdminClient;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Outcome;
@@ -13,10 +14,12 @@ import dev.lockstep.fabric.folder.NodeCard;
 import dev.lockstep.fabric.folder.NodeKeygen;
 import dev.lockstep.fabric.folder.NodeLayout;
 import dev.lockstep.fabric.folder.Operator;
+import dev.lockstep.fabric.folder.Processes;
 import dev.lockstep.fabric.folder.PublicFiles;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredConfigs;
 import dev.lockstep.fabric.load.Envelopes;
+import dev.lockstep.fabric.node.RetiredNode;
 import dev.lockstep.fabric.sample.TestOrganizations;
 import io.grpc.ManagedChannel;
 import java.nio.file.Files;
@@ -163,6 +166,7 @@ class ConsortiumTest {
     service.node(0).node().replica().whenRetired().get(2, TimeUnit.MINUTES);
     service.stop(0);
     service.stop(1);
+    ReplicaDirectory.openWithoutKeys(folder(0).resolve("replica-0")).retire();
     awaitTraffic();
     replace(1, 5, List.of(2, 3, 4), connection);
     Waiting.until(
@@ -182,9 +186,14 @@ class ConsortiumTest {
         .contains("ledger_blockchain_height{channel=\"shared\"}")
         .contains("participation_status{channel=\"shared\"} 1.0");
 
-    // Only one founder is left to sign the first blocks, so an empty frontend must copy them.
+    // Only one founder is left to sign the first blocks, so an empty frontend must borrow from
+    // another. One that is behind must too.
     service.close();
     Files.move(folder(5).resolve("frontend-5/blocks"), temp.resolve("lost"));
+    try (Ledger ledger =
+        Ledger.openExisting(CHANNEL, folder(4).resolve("frontend-4/blocks/" + CHANNEL))) {
+      ledger.setAsideFrom(2);
+    }
     for (int id : List.of(3, 4, 5)) {
       service.start(folder(id), id);
     }
@@ -193,6 +202,22 @@ class ConsortiumTest {
       service.awaitAllBlocks(id, CHANNEL);
       assertThat(service.verified(id, CHANNEL)).containsAll(acknowledged).doesNotHaveDuplicates();
     }
+
+    // When no frontend has the first blocks, the retired node's signatures are needed.
+    service.close();
+    for (int id : List.of(2, 3, 4, 5)) {
+      Files.move(folder(id).resolve("frontend-" + id + "/blocks"), temp.resolve("lost-" + id));
+      service.start(folder(id), id);
+    }
+    service.serve();
+    assertThat(service.frontend(3).heights()).containsEntry(CHANNEL, 1L);
+    RetiredNode retired = Processes.startRetired(folder(0).resolve("replica-0"));
+    try {
+      service.awaitAllBlocks(3, CHANNEL);
+    } finally {
+      retired.close();
+    }
+    assertThat(service.verified(3, CHANNEL)).containsAll(acknowledged);
 
     for (int id : List.of(3, 4, 5)) {
       assertThat(osnadmin(id).remove(CHANNEL)).startsWith("204");

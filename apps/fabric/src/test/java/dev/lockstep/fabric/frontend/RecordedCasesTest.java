@@ -63,7 +63,7 @@ class RecordedCasesTest {
             id,
             folder.resolve("chain-" + all.size()),
             Cases.bytes(id + "/genesis.block").toByteArray());
-    all.add(new FrontendChannel(ledger, () -> {}));
+    all.add(new FrontendChannel(ledger, () -> {}, List::of));
     return all.get(all.size() - 1);
   }
 

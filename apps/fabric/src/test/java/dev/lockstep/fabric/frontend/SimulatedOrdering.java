@@ -117,7 +117,9 @@ final class SimulatedOrdering {
     private void start() throws IOException {
       byte[] genesis =
           Files.readAllBytes(Samples.path("genesis/" + SimulatedWorld.CHANNEL + ".block"));
-      channel = new FrontendChannel(Ledger.open(SimulatedWorld.CHANNEL, data, genesis), () -> {});
+      channel =
+          new FrontendChannel(
+              Ledger.open(SimulatedWorld.CHANNEL, data, genesis), () -> {}, List::of);
       List<NodeSource> sources = new ArrayList<>();
       List<NodeIdentity> identities = new ArrayList<>();
       for (int i = 0; i < NODES; i++) {

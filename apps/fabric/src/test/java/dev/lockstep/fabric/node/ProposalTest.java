@@ -272,6 +272,8 @@ class ProposalTest {
     assertThat(submit(own).kind()).isEqualTo(Kind.PENDING);
     assertThat(propose(0, add(genesis)).text()).contains("withdrawn");
     byte[] before = snapshot();
+    told.clear();
+
     assertThat(submit(own).kind()).isEqualTo(Kind.STALE);
     long serial = signed(1, remove).serial();
     ReplicaSigner zero = new ReplicaSigner(KEYS.get(0));
@@ -281,6 +283,7 @@ class ProposalTest {
         .contains("not signed");
     assertThat(propose(4, remove).text()).contains("does not belong");
     assertThat(snapshot()).isEqualTo(before);
+    assertThat(told).isEmpty();
     // The record of node 1, with which node 0 would count for two organizations.
     assertThat(propose(0, new Proposal.Register(directory().nodes().get(1).record())).text())
         .contains("not signed with the key of its certificate");
@@ -384,6 +387,38 @@ class ProposalTest {
         .containsExactly(Kind.PENDING, Kind.PENDING, Kind.DONE);
     assertThat(roles().get(4)).isEqualTo(Role.RETIRED);
     assertThat(propose(4, new Proposal.Ready()).kind()).isEqualTo(Kind.REFUSED);
+  }
+
+  @Test
+  void aChangeIsNotCancelledWhileAChannelNeedsTheNewNode() throws Exception {
+    found();
+    propose(joining(0), 0, 1, 2);
+
+    makeConsenters(List.of(1, 4));
+
+    assertThat(propose(0, new Proposal.CancelChange()).text())
+        .contains("channel one needs the new node");
+    assertThat(roles().get(4)).isEqualTo(Role.JOINING);
+  }
+
+  private Commands.Verdict joinAsAdmin(Block block) throws Exception {
+    Envelope request = new Envelopes(organizations.admin(0), "any").join(block.toByteString());
+    return Commands.readVerdicts(execute(Commands.join(request.toByteString())), 1).get(0);
+  }
+
+  @Test
+  void oneAdminAddsAChannelOnlyIfItsOrganizationRunsAQuorum() throws Exception {
+    register();
+    propose(add(organizations.genesis("any", FOUNDERS, ImplicitMetaPolicy.Rule.ANY)), 0, 1, 2);
+    Block own = organizations.genesis("own", List.of(0));
+
+    assertThat(joinAsAdmin(own).info()).contains("does not run a quorum");
+
+    propose(1, new Proposal.Register(record(1, organizations.orderer(0))));
+    propose(2, new Proposal.Register(record(2, organizations.orderer(0))));
+    assertThat(joinAsAdmin(organizations.genesis("other", List.of(4))).info())
+        .contains("BlockValidation");
+    assertThat(joinAsAdmin(own).status()).isEqualTo(Status.SUCCESS);
   }
 
   @Test

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.Contact;
+import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.TestAuthority;
 import dev.lockstep.fabric.consortium.Directory;
+import dev.lockstep.fabric.consortium.Directory.Role;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.consortium.NodeSet;
+import dev.lockstep.fabric.follow.NodeSource;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.protocol.bytes.Bytes;
 import java.net.InetSocketAddress;
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one node registers must not harm the others. No connection is opened here. */
@@ -74,8 +79,42 @@ class RegisteredNodesTest {
   void everyAcceptedHostGetsALink(String host) throws Exception {
     NodeRecord record = record(Samples.orderer(1), host, 9);
     assertThat(record.problem(key(0))).isNull();
-    links.update(directory(record, 0), Set.of());
+    links.update(directory(record, 0));
     assertThat(links.sources()).hasSize(1);
+  }
+
+  private NodeSet withRoles(Role... roles) throws Exception {
+    NodeRecord record = record(Samples.orderer(1), "localhost", 9);
+    SortedMap<Integer, Directory.Node> all = new TreeMap<>();
+    for (int id = 0; id < roles.length; id++) {
+      ReplicaCredentials keys = KEYS.replicas().get(id % 4);
+      ClusterConfig.Member member =
+          new ClusterConfig.Member(
+              id, "localhost", 1, 2, 1, keys.tlsPin(), keys.signingPublicKey());
+      all.put(id, new Directory.Node(Contact.toView(member), key(id % 4), roles[id], 1, record));
+    }
+    links.update(new Directory(all, List.of(), new TreeMap<>(), new TreeSet<>()));
+    return links.nodes();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JOINING", "READY"})
+  void aJoiningNodeDoesNotVouchForABlock(Role role) throws Exception {
+    NodeSet nodes = withRoles(Role.LEAVING, Role.MEMBER, Role.MEMBER, Role.MEMBER, role);
+
+    assertThat(nodes.includesCorrect(Set.of(1, 4))).isFalse();
+    assertThat(nodes.includesCorrect(Set.of(0, 1))).isTrue();
+    assertThat(nodes.isQuorum(Set.of(0, 1))).isFalse();
+    assertThat(nodes.isQuorum(Set.of(0, 1, 4))).isTrue();
+  }
+
+  @Test
+  void aRetiredNodeOnlyLendsSignatures() throws Exception {
+    NodeSet nodes = withRoles(Role.RETIRED, Role.MEMBER, Role.MEMBER, Role.MEMBER, Role.MEMBER);
+
+    assertThat(nodes.includesCorrect(Set.of(0, 1))).isFalse();
+    assertThat(links.sources()).extracting(NodeSource::node).containsExactly(1, 2, 3, 4);
+    assertThat(links.lenders()).extracting(NodeSource::node).containsOnly(0, 1, 2, 3, 4);
   }
 
   @Test
@@ -96,11 +135,11 @@ class RegisteredNodesTest {
     SigningIdentity signer = Samples.orderer(1);
     Set<Integer> used = new HashSet<>();
     for (int port = 1; port <= 100; port++) {
-      links.update(directory(record(signer, "localhost", port), 0), Set.of());
+      links.update(directory(record(signer, "localhost", port), 0));
       used.add(links.nodes().servers().get(0).port());
     }
     assertThat(used).contains(1, 2, 3).hasSizeLessThan(50);
-    links.update(directory(record(signer, "localhost", 101), 0, 1), Set.of());
+    links.update(directory(record(signer, "localhost", 101), 0, 1));
     assertThat(links.sources()).as("a change of the members never waits").hasSize(2);
   }
 
@@ -109,7 +148,7 @@ class RegisteredNodesTest {
   void theLastOfManyAddressesIsUsedInTheEnd() throws Exception {
     SigningIdentity signer = Samples.orderer(1);
     for (int port = 1; port <= 100; port++) {
-      links.update(directory(record(signer, "localhost", port), 0), Set.of());
+      links.update(directory(record(signer, "localhost", port), 0));
     }
     long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
     while (links.nodes().servers().get(0).port() != 100 && System.nanoTime() - deadline < 0) {

@@ -13,9 +13,14 @@ import dev.lockstep.fabric.ledger.Ledger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
@@ -117,11 +122,11 @@ class HistoryTest {
     NodeSource faulty = new Node(0, List.of(chain.get(0), chain.get(1), forged));
     BlockHeader tip = chain.get(2).getHeader();
     History history = new History(folder);
-    assertThat(history.fetch("raftany10", "", tip, null, List.of(faulty))).isFalse();
+    assertThat(history.fetch("raftany10", tip, List.of(faulty))).isFalse();
     assertThat(history.has("raftany10")).isFalse();
     List<NodeSource> nodes =
         List.of(faulty, new Node(1, chain.subList(0, 1)), new Node(2, recorded("raftany10", 5)));
-    assertThat(history.fetch("raftany10", "", tip, null, nodes)).isTrue();
+    assertThat(history.fetch("raftany10", tip, nodes)).isTrue();
     try (Ledger ledger = history.open("raftany10", tip)) {
       assertThat(ledger.height()).isEqualTo(3);
     }
@@ -129,7 +134,46 @@ class HistoryTest {
         .hasMessageContaining("move it away");
   }
 
-  private record Node(int node, List<Block> chain) implements NodeSource {
+  @Test
+  void aSlowOrThrowingNodeIsPassedOver() throws Exception {
+    List<Block> chain = recorded("raftany10", 9);
+    AtomicInteger sent = new AtomicInteger();
+    Executor late = CompletableFuture.delayedExecutor(60, TimeUnit.MILLISECONDS);
+    NodeSource slow =
+        new Node(
+            0,
+            chain,
+            task -> {
+              sent.incrementAndGet();
+              late.execute(task);
+            });
+    NodeSource throwing =
+        new Node(
+            1,
+            chain,
+            task -> {
+              throw new IllegalStateException("unexpected");
+            });
+    BlockHeader tip = chain.get(8).getHeader();
+    Duration patience = Duration.ofMillis(100);
+
+    assertThat(
+            new History(folder.resolve("a"))
+                .fetch("raftany10", tip, List.of(slow, throwing, new Node(2, chain)), patience))
+        .isTrue();
+    assertThat(sent).hasValueLessThan(chain.size());
+
+    assertThat(new History(folder.resolve("b")).fetch("raftany10", tip, List.of(slow), patience))
+        .as("the only node is waited for")
+        .isTrue();
+  }
+
+  private record Node(int node, List<Block> chain, Executor sender) implements NodeSource {
+
+    Node(int node, List<Block> chain) {
+      this(node, chain, Runnable::run);
+    }
+
     @Override
     public Stream open(String channel, long from, boolean headersOnly, Listener listener) {
       return new Stream() {
@@ -140,8 +184,9 @@ class HistoryTest {
           if (next == chain.size()) {
             listener.onEnd("it is down");
           } else {
-            listener.onMessage(
-                DeliverResponse.newBuilder().setBlock(chain.get(next++)).build().toByteArray());
+            byte[] message =
+                DeliverResponse.newBuilder().setBlock(chain.get(next++)).build().toByteArray();
+            sender.execute(() -> listener.onMessage(message));
           }
         }
 
