@@ -43,6 +43,11 @@ public final class MessageContext {
   public record BatchContext(
       long instance, long regency, int leader, long timestampMicros, long nonceSeed) {}
 
+  /** What the command shares with the others of its batch. */
+  public BatchContext batch() {
+    return batch;
+  }
+
   /** The caller's identity, which its channel or signature authenticated. */
   public UUID client() {
     return client;

@@ -1,7 +1,9 @@
 package dev.lockstep.api;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -34,4 +36,24 @@ public interface ServiceHost {
 
   /** The id of this replica. */
   int replica();
+
+  /** The other replicas and learners to which this one is connected now. */
+  default List<Integer> peers() {
+    return List.of();
+  }
+
+  /**
+   * Asks the service of another replica through {@link DirectQueries}. The answer may be a lie, and
+   * must not reach the replicated state. The future fails after 10 s, or if the peer refuses.
+   */
+  default CompletableFuture<byte[]> askPeer(int replica, byte[] query) {
+    return CompletableFuture.failedFuture(new IllegalStateException("there are no peers"));
+  }
+
+  /**
+   * Runs a task on its own thread once the replica has started; call this in the constructor. The
+   * task must end when it is interrupted, which the replica does when it closes. If it throws, the
+   * replica stops. The host of a copy that only checks a snapshot never runs it.
+   */
+  default void runInBackground(Runnable task) {}
 }

@@ -3,6 +3,7 @@ package dev.lockstep.client;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
 import dev.lockstep.config.KnownViews;
+import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.Client;
@@ -11,6 +12,7 @@ import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +31,7 @@ final class KnownGroup {
   private final KnownViews remembered;
   private final Set<Integer> answered = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Ready> ready = new ConcurrentHashMap<>();
+  private final Map<Integer, NoteKey> noteKeys = new HashMap<>();
   private volatile View view;
   private volatile List<CertifiedView> chain = List.of();
 
@@ -75,8 +78,21 @@ final class KnownGroup {
   /** Where all replicas of the view are, those included that only follow. */
   List<Endpoint> follow(View next) {
     contacts.follow(next);
+    noteKeys.clear();
     List<Integer> replicas = next.everybody().map(View.Member::replica).toList();
     return contacts.of(replicas).map(KnownGroup::endpoint).toList();
+  }
+
+  /** The key with which the replica signs notes, if it is known. */
+  NoteKey noteKeyOrNull(int replica) {
+    return noteKeys.computeIfAbsent(
+        replica,
+        id ->
+            contacts
+                .of(List.of(id))
+                .map(each -> NoteKey.ofReplica(contacts.domains().now(), id, each.signingKey()))
+                .findFirst()
+                .orElse(null));
   }
 
   void ready(int replica, int in, Bytes word) {

@@ -4,6 +4,7 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.PushListener;
 import dev.lockstep.network.LinkHandler;
 import dev.lockstep.network.ReplicaLinks;
+import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.network.wire.ExceptionNotice;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
@@ -68,6 +69,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private Client client;
   private Bundler bundler;
   private ReplicaLinks links;
+  private DirectCalls direct;
   private PushListener pushListener;
 
   private final Set<Long> handles = new HashSet<>();
@@ -107,7 +109,8 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     callbacks = new Callbacks(onDone);
   }
 
-  void start(Function<ClientActions, Client> core, ReplicaLinks replicaLinks) {
+  void start(Function<ClientActions, Client> core, ReplicaLinks replicaLinks, DirectCalls calls) {
+    direct = calls;
     links = replicaLinks;
     loop.execute(
         () -> {
@@ -169,7 +172,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   }
 
   /** Whether the loop still takes tasks. */
-  private boolean executes(Runnable task) {
+  boolean executes(Runnable task) {
     try {
       loop.execute(task);
       return true;
@@ -288,7 +291,9 @@ final class ProxyLoop implements ClientActions, LinkHandler {
       badMessages.increment();
       return;
     }
-    if (message instanceof Message.ToClient toClient) {
+    if (DirectQuery.isAnswer(message)) {
+      guarded(() -> direct.onAnswer(replica, (Message.Reply) message));
+    } else if (message instanceof Message.ToClient toClient) {
       guarded(
           () -> {
             enter();
@@ -315,6 +320,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
         () -> {
           enter();
           client.onReconnect(replica);
+          direct.onConnected(replica);
         });
   }
 
@@ -463,6 +469,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     }
     closed = true;
     links.close();
+    direct.close();
     because(CLOSED, bundler::close);
     callbacks.runAll();
     failSubmitted();

@@ -13,6 +13,7 @@ import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ClientSigner;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ClusterVerifier;
+import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.network.NetworkCounters;
 import dev.lockstep.network.NetworkLimits;
 import dev.lockstep.network.ReplicaLinks;
@@ -65,6 +66,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   private static final long CLOSE_MILLIS = 1000;
 
   private final ProxyLoop proxyLoop;
+  private final DirectCalls direct;
   private final EventLoopGroup ownGroup;
   private final Semaphore inFlight;
 
@@ -100,8 +102,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     keepAlive =
         ownGroup == null
             ? null
-            : new KeepAlive(
-                loop, () -> inFlight.availablePermits() < room || proxyLoop.isListening());
+            : new KeepAlive(loop, () -> inFlight.availablePermits() < room || isWaiting());
     metrics =
         builder.meters == null
             ? null
@@ -136,8 +137,15 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
             builder.settings.timing(),
             randomDigest(),
             Math.max(builder.maxInFlight, builder.settings.queuedCalls()));
+    direct = new DirectCalls(proxyLoop, links);
     proxyLoop.start(
-        actions -> new Client(config, Rules.standard().quorum(), signer, verifier, actions), links);
+        actions -> new Client(config, Rules.standard().quorum(), signer, verifier, actions),
+        links,
+        direct);
+  }
+
+  private boolean isWaiting() {
+    return proxyLoop.isListening() || direct.isBusy();
   }
 
   private static Trust trust(ClusterTrust trust) {
@@ -253,6 +261,43 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** The longest operation that the group accepts: {@code limits.request-bytes}. */
   public int maxOperationBytes() {
     return loop().group().view().limits().requestBytes();
+  }
+
+  /** The newest view that was proved to this client. */
+  public View view() {
+    return loop().group().view();
+  }
+
+  /**
+   * Asks the service of one replica, see {@link dev.lockstep.api.DirectQueries}. That replica may
+   * lie, so check the answer against a hash or a signature.
+   *
+   * @param query at most 64 KiB
+   * @return completes on the client's network thread, or fails with an {@link InvocationException}
+   */
+  public CompletableFuture<byte[]> askOne(int replica, byte[] query) {
+    if (view().anyOrNull(replica) == null) {
+      return CompletableFuture.failedFuture(
+          DirectCalls.refusal("there is no replica " + replica + " in view " + view().id()));
+    }
+    return ask(query, new DirectCalls.OneAnswer(replica));
+  }
+
+  /**
+   * Has f+1 members of the current view sign the same statement, see {@link
+   * dev.lockstep.api.Attesting}. {@link dev.lockstep.config.Trust} verifies the note offline.
+   *
+   * @param query at most 64 KiB
+   * @return completes on the client's network thread, or fails with an {@link InvocationException}
+   */
+  public CompletableFuture<SignedNote> attest(byte[] query) {
+    return ask(query, new Attestation(loop().group()));
+  }
+
+  private <T> CompletableFuture<T> ask(byte[] query, DirectCalls.Goal<T> goal) {
+    CompletableFuture<T> result = direct.start(query, goal, callTimeoutMicros);
+    holdJvm();
+    return result;
   }
 
   /** What its connections came to. */

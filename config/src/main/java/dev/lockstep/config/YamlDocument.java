@@ -30,7 +30,7 @@ public final class YamlDocument {
   /** The top-level key that holds the format version. */
   public static final String VERSION = "version";
 
-  private static final long MAX_BYTES = 1 << 20;
+  static final long MAX_BYTES = 1 << 20;
   private static final Pattern QUOTED_OR_COMMENT =
       Pattern.compile("\"[^\"]*+\"|'[^']*+'|(?:^|(?<=[ \t]))#.*");
   private static final Pattern INVISIBLE = Pattern.compile("[[\\p{Zs}\\p{Cf}]&&[^ ]]");

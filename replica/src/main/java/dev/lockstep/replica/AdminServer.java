@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.StateSize;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -27,6 +28,7 @@ final class AdminServer implements AutoCloseable {
   private final Supplier<GroupStanding> group;
   private final Supplier<String> metrics;
   private final StateSize sizeOrNull;
+  private final ServiceWarnings warnings;
 
   /**
    * @param failStop is told when one of its threads fails
@@ -41,12 +43,14 @@ final class AdminServer implements AutoCloseable {
       Supplier<ReplicaStatus> status,
       Supplier<GroupStanding> group,
       Supplier<String> metrics,
-      StateSize sizeOrNull)
+      StateSize sizeOrNull,
+      ServiceWarnings warnings)
       throws IOException {
     this.status = status;
     this.group = group;
     this.metrics = metrics;
     this.sizeOrNull = sizeOrNull;
+    this.warnings = warnings;
     server = new AdminHttp(failStop.threads(name), failStop::failed, address, hosts, this::page);
   }
 
@@ -120,6 +124,7 @@ final class AdminServer implements AutoCloseable {
           .put("pieces", transfer.pieces())
           .put("piecesDone", transfer.piecesDone());
     }
+    warnings.warnings().forEach(json.putArray("warnings")::add);
     now.connected().forEach(json.putArray("connected")::add);
     now.alsoLost().forEach(json.putArray("alsoLost")::add);
     if (now.isLive()) {

@@ -2,6 +2,8 @@ package dev.lockstep.replica;
 
 import dev.lockstep.network.ClientConnection;
 import dev.lockstep.network.ClientListener;
+import dev.lockstep.network.wire.DirectQuery;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.replica.RequestIntake.Asking;
 import dev.lockstep.replica.RequestIntake.Incoming;
@@ -11,6 +13,7 @@ import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +27,7 @@ final class ClientGate implements ClientListener.Handler {
   private final Executor protocol;
   private final RequestHandover handover;
   private final Consumer<Asking> questions;
+  private final BiConsumer<ClientId, DirectQuery> queries;
   private final RequestIntake intake;
   private final ClientRoutes routes;
   private final ReplicaCounters counters;
@@ -32,17 +36,20 @@ final class ClientGate implements ClientListener.Handler {
   /**
    * @param protocol the protocol loop, to which the routes belong
    * @param questions called there
+   * @param queries called there
    */
   ClientGate(
       Executor protocol,
       RequestHandover handover,
       Consumer<Asking> questions,
+      BiConsumer<ClientId, DirectQuery> queries,
       RequestIntake intake,
       ClientRoutes routes,
       ReplicaCounters counters) {
     this.protocol = protocol;
     this.handover = handover;
     this.questions = questions;
+    this.queries = queries;
     this.intake = intake;
     this.routes = routes;
     this.counters = counters;
@@ -84,6 +91,8 @@ final class ClientGate implements ClientListener.Handler {
     } else if (judged instanceof Unwanted unwanted) {
       connection.send(Codec.encode(unwanted.refusal()));
       connection.flush();
+    } else if (judged instanceof RequestIntake.Direct direct) {
+      protocol.execute(() -> queries.accept(direct.client(), direct.query()));
     } else if (judged instanceof Asking asking) {
       protocol.execute(() -> questions.accept(asking));
       lane.penalize(connection); // an answer is long, and nobody needs many

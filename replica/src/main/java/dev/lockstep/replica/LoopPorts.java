@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.network.PeerLinks;
+import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.crypto.Signer;
@@ -131,6 +132,10 @@ final class LoopPorts implements Actions {
 
   @Override
   public void reply(ClientId client, Message.ToClient message) {
+    if (DirectQueryServer.isPeer(client) && DirectQuery.isAnswer(message)) {
+      peers.send((int) client.low(), Codec.encode(message));
+      return;
+    }
     byte[] notice =
         message instanceof Message.Reply reply && reply.outcome() == Outcome.EXECUTED
             ? executor.thrown().noticeOf(client, reply.requestDigest())

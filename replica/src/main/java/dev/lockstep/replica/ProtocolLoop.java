@@ -1,9 +1,11 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.network.LinkHandler;
+import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
@@ -60,6 +62,11 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
 
   private LoopPorts ports;
   private FloodingPeers flooding;
+
+  /** Set before any connection is made. */
+  private DirectQueryServer direct;
+
+  private PeerQueries asked;
 
   /** Null but while stored decisions are executed before the start. */
   private Runnable replayed;
@@ -123,6 +130,22 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     guarded(() -> replica.start(state, nowMicros(), wallMicros()));
     inTurn = true;
     endTurn();
+  }
+
+  /** Names the two ends of direct queries. Before the start. */
+  void setDirect(DirectQueryServer server, PeerQueries own) {
+    direct = server;
+    asked = own;
+  }
+
+  /** Runs something with the core, within a turn. Any thread. */
+  void post(Consumer<Replica> event) {
+    loop.execute(() -> feed(event));
+  }
+
+  /** A client asks this replica alone. */
+  void onDirect(ClientId client, DirectQuery query) {
+    feed(core -> direct.onQuery(core, client, query));
   }
 
   EventLoop loop() {
@@ -262,6 +285,12 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     if (!enter()) {
       return;
     }
+    DirectQuery query = DirectQueryServer.decode(bytes);
+    if (query != null && view().anyOrNull(peer) != null) {
+      flooding.onMessage(peer);
+      onDirect(new ClientId(0, peer), query);
+      return;
+    }
     Message message;
     try {
       message = Codec.decode(bytes, limits);
@@ -273,6 +302,8 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     flooding.onMessage(peer);
     if (message instanceof Message.ReplicaMessage fromReplica) {
       guarded(() -> replica.onMessage(peer, fromReplica));
+    } else if (DirectQuery.isAnswer(message)) {
+      guarded(() -> asked.onAnswer(peer, (Message.Reply) message));
     } else {
       counters.badPeerMessage(peer);
     }
@@ -342,7 +373,11 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
               core.onRead(read.client(), read.request(), read.replier(), read.result());
             } else if (result instanceof ServiceExecutor.Throttled throttled) {
               ServiceExecutor.Query query = throttled.query();
-              core.onReadThrottled(query.request(), query.replier(), throttled.dropped());
+              if (query.directOrNull() == null) {
+                core.onReadThrottled(query.request(), query.replier(), throttled.dropped());
+              } else if (throttled.dropped()) {
+                query.directOrNull().onDropped();
+              }
             } else if (result instanceof ServiceExecutor.Installed installed) {
               core.onInstalled(installed.instance(), installed.done());
             }

@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.ManagedService;
+import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.StateSize;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
@@ -14,6 +15,7 @@ import dev.lockstep.network.PeerLinks;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
+import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.ReplicaConfig;
@@ -115,7 +117,7 @@ final class ReplicaAssembly {
             self,
             cluster,
             settings.durability(),
-            given.service.getClass().getName(),
+            given.innermost().getClass().getName(),
             protocol,
             routes,
             failStop);
@@ -170,6 +172,7 @@ final class ReplicaAssembly {
                   loop,
                   new RequestHandover(loop, protocol::onRequests),
                   protocol::onAsking,
+                  protocol::onDirect,
                   new RequestIntake(
                       protocol::view,
                       cluster.domains().now(),
@@ -256,13 +259,18 @@ final class ReplicaAssembly {
           GroupContacts.trusting(
               log.start(StartCheckpoint.restore(self, store, executor::restore)), given.views);
       started = state.kind();
+      Actions actions = given.interceptor.apply(ports);
+      PeerQueries asked = new PeerQueries(protocol, peers);
+      protocol.setDirect(
+          new DirectQueryServer(given, protocol, executor, actions, threads.reader(), counters),
+          asked);
       Replica core =
           new Replica(
               coreConfig(),
               cluster.legacyRules() ? Rules.standard().withLegacyDelivery() : Rules.standard(),
               signer,
               verifier,
-              given.interceptor.apply(ports));
+              actions);
       new LogReplay(self, log, failStop)
           .run(
               state.checkpoint() == null ? 0 : state.checkpoint().instance(),
@@ -271,7 +279,7 @@ final class ReplicaAssembly {
       protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
       new Upkeep(self, cluster, settings, space, network.trust(), clients, status, threads.reader())
           .begin(protocol.loop());
-      new ReplicaWatch(self, given.service, status, metrics.registry())
+      new ReplicaWatch(self, given.innermost(), status, metrics.registry())
           .begin(protocol.loop(), threads.reader());
       peerAddress = peers.start().join();
       protocol.loop().execute(contacts::connect);
@@ -286,9 +294,11 @@ final class ReplicaAssembly {
                 status::ask,
                 status::group,
                 metrics::scrape,
-                given.service instanceof StateSize size ? size : null);
+                given.innermost() instanceof StateSize size ? size : null,
+                given.service instanceof ServiceWarnings own ? own : List::of);
         admin.bindTo(metrics.registry());
       }
+      hosts.stream().limit(1).forEach(host -> host.start(asked, threads.named("background")));
       if (given.meters != null) {
         metrics.mirror(new MeterMirror(given.meters, cluster.name(), self));
       }
@@ -430,6 +440,7 @@ final class ReplicaAssembly {
     ending("service", executor::end);
     ending("signatures", signatures::end);
     ending("checkpoints", checkpoints::end);
+    hosts.forEach(host -> ending("background tasks", host::stop));
     if (checkpoints.hasEnded()) {
       hosts.forEach(ReplicaHost::release);
       closeLog();

@@ -9,8 +9,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +27,8 @@ import org.slf4j.LoggerFactory;
 final class ReplicaHost implements ServiceHost {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
+  private static final long STOP_MILLIS = 10_000;
+
   private final ClusterConfig cluster;
   private final int replica;
 
@@ -30,6 +37,11 @@ final class ReplicaHost implements ServiceHost {
 
   private final boolean scratch;
   private @Nullable Path created;
+  private final List<Runnable> tasks = new ArrayList<>();
+  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+
+  /** Null until the replica has started, and always for a scratch host. */
+  private volatile @Nullable PeerQueries queries;
 
   private ReplicaHost(
       ClusterConfig cluster, ReplicaSettings settings, String folder, boolean scratch) {
@@ -84,6 +96,41 @@ final class ReplicaHost implements ServiceHost {
   @Override
   public int replica() {
     return replica;
+  }
+
+  @Override
+  public List<Integer> peers() {
+    PeerQueries started = queries;
+    return started == null ? List.of() : started.peers();
+  }
+
+  @Override
+  public CompletableFuture<byte[]> askPeer(int peer, byte[] query) {
+    PeerQueries started = queries;
+    return started == null ? ServiceHost.super.askPeer(peer, query) : started.ask(peer, query);
+  }
+
+  @Override
+  public synchronized void runInBackground(Runnable task) {
+    if (queries != null) {
+      throw new IllegalStateException("the replica has started; call this in the constructor");
+    }
+    tasks.add(task);
+  }
+
+  /** The replica has started. */
+  synchronized void start(PeerQueries peerQueries, ThreadFactory factory) {
+    queries = peerQueries;
+    tasks.forEach(task -> threads.add(factory.newThread(task)));
+    threads.forEach(Thread::start);
+  }
+
+  /** Interrupts the background tasks, and waits for them. */
+  void stop() throws InterruptedException {
+    threads.forEach(Thread::interrupt);
+    for (Thread thread : threads) {
+      thread.join(STOP_MILLIS);
+    }
   }
 
   /** Deletes the folder if it is a scratch or temporary one. */

@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -34,6 +35,9 @@ final class RequestIntake {
 
   /** A client asks who the members are now. */
   record Asking(ClientId client, Message.FetchViews fetch) implements Judged {}
+
+  /** A client asks this replica alone. */
+  record Direct(ClientId client, DirectQuery query) implements Judged {}
 
   /** No request, or not of whom it came from. */
   record Bad() implements Judged {}
@@ -70,6 +74,10 @@ final class RequestIntake {
 
   /** Judges a message that came on a channel of this client; what is refused is counted. */
   Judged judge(ClientId client, byte[] bytes) {
+    DirectQuery query = DirectQueryServer.decode(bytes);
+    if (query != null) {
+      return DirectQueryServer.isPeer(client) ? bad() : new Direct(client, query);
+    }
     Message message;
     try {
       message = Codec.decode(bytes, limits);

@@ -50,7 +50,12 @@ final class ServiceExecutor {
 
   record Batch(Delivery delivery) implements Work {}
 
-  record Query(ClientId client, Request request, int replier) implements Work {}
+  record Query(ClientId client, Request request, int replier, DirectQueryServer.Call directOrNull)
+      implements Work {
+    Query(ClientId client, Request request, int replier) {
+      this(client, request, replier, null);
+    }
+  }
 
   /** The state is to be fixed as it is. */
   record Fix(OwnCheckpoint taking) implements Work {}
@@ -361,11 +366,9 @@ final class ServiceExecutor {
       if (query == null) {
         return;
       }
-      Read read = read(query);
-      results.add(read);
+      int bytes = serve(query);
       long start = now;
       now = clock.getAsLong();
-      int bytes = read.result().bytes().length();
       accounts.onRead(query.client(), query.request().commands(), bytes, start, now);
     }
   }
@@ -417,17 +420,22 @@ final class ServiceExecutor {
     throw new IllegalArgumentException("nothing that has a result: " + work);
   }
 
-  private Read read(Query query) {
+  /** Returns the length of the answer. */
+  private int serve(Query query) {
     MessageContext context =
         new MessageContext(
             last, uuid(query.client()), query.request().session(), query.request().sequence(), -1);
+    if (query.directOrNull() != null) {
+      return query.directOrNull().execute(context);
+    }
     Map<Integer, String> threw = new HashMap<>();
     int[] next = {0};
     Bytes result =
         Bundle.execute(
             query.request(), command -> read(command, context, next[0]++, threw), resultBytes);
     thrown.record(query.client(), query.request(), threw);
-    return new Read(query.client(), query.request(), query.replier(), hashed(result));
+    results.add(new Read(query.client(), query.request(), query.replier(), hashed(result)));
+    return result.length();
   }
 
   private byte[] read(

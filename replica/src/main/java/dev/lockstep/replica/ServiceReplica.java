@@ -5,6 +5,7 @@ import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
@@ -136,6 +137,15 @@ public final class ServiceReplica implements AutoCloseable {
       this.state = state;
       replier = service instanceof Replier own ? own : null;
       requestVerifier = service instanceof RequestVerifier own ? own : null;
+    }
+
+    /** The service without its wrappers. */
+    Executable innermost() {
+      Executable inner = service;
+      while (inner instanceof ServiceWrapper wrapper) {
+        inner = wrapper.inner();
+      }
+      return inner;
     }
 
     private Builder in(ReplicaDirectory folder) {

@@ -64,6 +64,7 @@ class ClientGateTest {
           protocol.loop(),
           new RequestHandover(protocol.loop(), arrived::addAll),
           questions::add,
+          (client, query) -> {},
           new RequestIntake(
               () -> view,
               Digest.ZERO,

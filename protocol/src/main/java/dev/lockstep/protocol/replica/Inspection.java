@@ -46,6 +46,14 @@ public final class Inspection {
         && !parts.peers.isLearning(peer);
   }
 
+  /**
+   * Whether the service's state after this instance may be attested to third parties: it is
+   * delivered, and rests neither on an unverified transfer nor on the keys of a past view.
+   */
+  public boolean mayAttest(long instance) {
+    return !parts.voice.isHalted() && instance <= parts.log.last() && parts.voice.mayPush(instance);
+  }
+
   /** Number of requests held on the word of a peer alone. */
   public int sponsoredRequests(int peer) {
     return parts.pool.sponsoredBy(peer);

@@ -2,15 +2,9 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.config.ClientDirectory;
-import dev.lockstep.config.ClientSettings;
-import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.protocol.client.ClientConfig.Timing;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /** How commands reach the service of a cluster. */
 @FunctionalInterface
@@ -35,19 +29,7 @@ interface Connector {
   /** Over the network, with the keys that are in the folder. */
   static Connection overNetwork(Path directory, Duration patience) throws IOException {
     Applications.checkUse(Application.CoreCommand.CLIENT, directory);
-    ClientDirectory client =
-        ClientDirectory.open(
-            Files.isRegularFile(directory.resolve("client.yaml"))
-                ? directory
-                : ClusterDirectory.open(directory).firstClient());
-    Timing timing = client.settings().timing();
-    long micros = TimeUnit.NANOSECONDS.toMicros(patience.toNanos());
-    ServiceProxy proxy =
-        ServiceProxy.builder(client.cluster(), client.credentials())
-            .views(client.views())
-            .settings(
-                new ClientSettings(timing.withCallTimeout(micros), client.settings().queuedCalls()))
-            .build();
+    ServiceProxy proxy = ClientFolders.connect(ClientFolders.open(directory), patience);
     return of(proxy, proxy::close);
   }
 

@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
+import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
@@ -43,6 +44,7 @@ public final class Main implements Runnable {
           StatusCommand.class,
           ViewCommand.class,
           LeaderCommand.class,
+          TrustCommand.class,
           DownCommand.class,
           RollCommand.class,
           ReplicaCommand.class,
@@ -190,6 +192,7 @@ public final class Main implements Runnable {
     }
     if (e instanceof CommandFailure
         || e instanceof GroupException
+        || e instanceof VerificationException
         || e instanceof InvocationException
         || e instanceof ServiceException) {
       report(command, sentence(e.getMessage()));

@@ -184,6 +184,10 @@ public final class StatusCommand implements Callable<Integer> {
               row.path("replica").asText(), Text.printable(row.path(remark).asText()));
         }
       }
+      for (JsonNode warning : row.path("warnings")) {
+        out.printf(
+            "Replica %s: %s.%n", row.path("replica").asText(), Text.printable(warning.asText()));
+      }
       JsonNode alsoLost = row.path("alsoLost");
       // Replicas of release 1e4b0723 do not report needsRestore.
       if (row.path("needsRestore").asBoolean(alsoLost.size() + 1 > Math.max(1, faults))) {

@@ -1,0 +1,179 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.Attesting;
+import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.config.Durability;
+import dev.lockstep.crypto.NoteKey;
+import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.network.wire.DirectQuery;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.port.Transport;
+import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.View;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the direct queries of clients and peers. A query is admitted on the protocol loop, waits
+ * with the reads for the service, and is answered from the loop again. Signatures are made on a
+ * worker thread.
+ */
+@NullMarked
+final class DirectQueryServer {
+  /** Queries of one identity that may wait; they bound the answers that it has in memory too. */
+  static final int MAX_PER_CLIENT = 16;
+
+  static final int MAX_TOTAL = 512;
+  private static final int MAX_QUERY_BYTES = 64 << 10;
+
+  private final Object service;
+  private final boolean signs;
+  private final int maxAnswerBytes;
+  private final ProtocolLoop protocol;
+  private final ServiceExecutor executor;
+  private final Transport out;
+  private final NoteSigner notes;
+  private final Executor worker;
+  private final ServiceFailures failures;
+
+  // On the loop.
+  private final Map<ClientId, Integer> waiting = new HashMap<>();
+  private int total;
+
+  /** Answers leave through {@code out}, where a test's interceptor sees them like any reply. */
+  DirectQueryServer(
+      ServiceReplica.Builder given,
+      ProtocolLoop protocol,
+      ServiceExecutor executor,
+      Transport out,
+      Executor worker,
+      ReplicaCounters counters) {
+    service = given.service;
+    signs =
+        given.cluster.mode() == View.Mode.BYZANTINE
+            && given.settings.durability() == Durability.DURABLE
+            && given.settings.data().isPresent();
+    maxAnswerBytes =
+        Math.min(DirectQueries.MAX_ANSWER_BYTES, given.cluster.limits().replyCacheBytes() - 1);
+    this.protocol = protocol;
+    this.executor = executor;
+    this.out = out;
+    this.worker = worker;
+    notes = new NoteSigner(given.cluster.domains().now(), new ReplicaSigner(given.credentials));
+    failures = new ServiceFailures(given.settings.id(), counters, System::nanoTime);
+  }
+
+  /** Returns null unless the frame is a direct query within the limit. */
+  static @Nullable DirectQuery decode(byte[] frame) {
+    return DirectQuery.decode(frame, MAX_QUERY_BYTES);
+  }
+
+  /** Whether the identity stands for a replica. No key has such a digest. */
+  static boolean isPeer(ClientId client) {
+    return client.high() == 0;
+  }
+
+  /** On the loop, within a turn. */
+  void onQuery(Replica core, ClientId client, DirectQuery query) {
+    String refusal = refusal(query);
+    if (refusal != null) {
+      reply(client, query, DirectQuery.Answer.refused(refusal));
+    } else if (core.status().isTentative()) {
+      reply(client, query, DirectQuery.Answer.later());
+    } else if (total >= MAX_TOTAL || waiting.getOrDefault(client, 0) >= MAX_PER_CLIENT) {
+      out.reply(client, query.busy(protocol.view().id()));
+    } else {
+      waiting.merge(client, 1, Integer::sum);
+      total++;
+      Request read =
+          new Request(Request.Kind.UNORDERED, client, 0, query.id(), query.query(), Bytes.EMPTY);
+      executor.submit(List.of(new ServiceExecutor.Query(client, read, 0, new Call(client, query))));
+    }
+  }
+
+  private @Nullable String refusal(DirectQuery query) {
+    if (!query.attest()) {
+      return service instanceof DirectQueries ? null : "its service answers no direct queries";
+    } else if (!(service instanceof Attesting)) {
+      return "its service attests nothing";
+    }
+    // Otherwise a power failure could undo what was signed, and two histories would be attested.
+    return signs ? null : "only durable replicas of a Byzantine group sign";
+  }
+
+  private void reply(ClientId client, DirectQuery query, DirectQuery.Answer answer) {
+    out.reply(client, query.reply(protocol.view().id(), answer));
+  }
+
+  /** An admitted query, from the read queue to its reply. */
+  final class Call {
+    private final ClientId client;
+    private final DirectQuery query;
+
+    private Call(ClientId client, DirectQuery query) {
+      this.client = client;
+      this.query = query;
+    }
+
+    /** Asks the service, on its thread. Returns the length of the answer. */
+    int execute(MessageContext context) {
+      DirectQuery.Answer answer = ask(context);
+      protocol.post(core -> onExecuted(core, context.instance(), answer));
+      return answer.payload().length;
+    }
+
+    private DirectQuery.Answer ask(MessageContext context) {
+      byte[] payload;
+      try {
+        if (query.attest()) {
+          Attesting.Statement stated = ((Attesting) service).attest(query.query().array(), context);
+          if (stated == null) {
+            return DirectQuery.Answer.later();
+          }
+          payload = notes.text(stated);
+        } else {
+          byte[] answered = ((DirectQueries) service).answer(query.query().array(), context);
+          payload = answered == null ? new byte[0] : answered;
+        }
+      } catch (Throwable e) {
+        failures.onException(context, e);
+        return DirectQuery.Answer.refused("its service threw " + e.getClass().getName());
+      }
+      return payload.length + (query.attest() ? NoteKey.SIGNATURE_BYTES : 0) > maxAnswerBytes
+          ? DirectQuery.Answer.refused("the answer has more than " + maxAnswerBytes + " bytes")
+          : new DirectQuery.Answer(DirectQuery.Status.ANSWERED, payload);
+    }
+
+    private void onExecuted(Replica core, long instance, DirectQuery.Answer answer) {
+      if (!query.attest() || answer.status() != DirectQuery.Status.ANSWERED) {
+        finish(answer);
+      } else if (!core.inspect().mayAttest(instance)) {
+        finish(DirectQuery.Answer.later());
+      } else {
+        worker.execute(
+            () -> {
+              byte[] signed = notes.sign(answer.payload());
+              protocol.post(any -> finish(new DirectQuery.Answer(answer.status(), signed)));
+            });
+      }
+    }
+
+    /** The read queue has dropped the query. On the loop. */
+    void onDropped() {
+      finish(DirectQuery.Answer.later());
+    }
+
+    private void finish(DirectQuery.Answer answer) {
+      waiting.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
+      total--;
+      reply(client, query, answer);
+    }
+  }
+}
