@@ -451,6 +451,12 @@ public record ClusterConfig(
       return this;
     }
 
+    /** The same for managers whose private keys are elsewhere. */
+    public Builder managers(View.Managers others) {
+      managers = others;
+      return this;
+    }
+
     /** Lets in everybody. */
     public Builder open() {
       authority = null;

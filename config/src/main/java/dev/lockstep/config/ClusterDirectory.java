@@ -190,7 +190,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
   public static List<ClusterConfig.Member> members(List<Path> files) throws IOException {
     List<ClusterConfig.Member> members = new ArrayList<>();
     for (Path file : files) {
-      members.addAll(ClusterFile.readMembers(file));
+      Owner.read(file).forEach(owner -> members.add(owner.replica()));
     }
     return members;
   }
@@ -330,8 +330,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
 
   /** The managers' keys that are here. */
   public List<ManagerKey> managerKeys() throws IOException {
-    Path file = path.resolve(MANAGER_KEY);
-    return Files.exists(file) ? List.of(ManagerKey.load(file)) : List.of();
+    return Owner.keysIn(path);
   }
 
   /** The folders of those replicas of the group that are here. */

@@ -126,14 +126,16 @@ final class ClusterFile {
   }
 
   /** Reads what {@link #write(Member)} wrote; some of them may be in one file. */
-  static List<Member> readMembers(Path file) throws IOException {
+  static List<Owner> readOwners(Path file) throws IOException {
     Section top = Section.read(file);
-    List<Member> members = new ArrayList<>();
+    List<Owner> owners = new ArrayList<>();
     for (Section replica : top.sections("replicas")) {
-      members.add(member(replica));
+      boolean hasKey = replica.has(Owner.MANAGER_KEY);
+      Bytes key = hasKey ? replica.parsed(Owner.MANAGER_KEY, SigningPublicKey::parse).raw() : null;
+      owners.add(new Owner(member(replica), key));
     }
     top.end();
-    return members;
+    return owners;
   }
 
   /** What a replica tells those who make a cluster with it. */

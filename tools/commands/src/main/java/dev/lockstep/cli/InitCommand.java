@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.config.Owner;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
@@ -65,6 +66,21 @@ final class InitCommand implements Callable<Integer> {
 
   @Mixin private InitOptions options;
 
+  /** Who may change the group. */
+  private enum Managers {
+    SINGLE,
+    MEMBERS
+  }
+
+  @Option(
+      names = "--managers",
+      paramLabel = "single|members",
+      defaultValue = "single",
+      description =
+          "Who may change the group. single: one new key; members: all but F of the owners of the"
+              + " replicas in --join (default: ${DEFAULT-VALUE}).")
+  private Managers managers;
+
   @Option(
       names = "--window",
       paramLabel = "W",
@@ -124,7 +140,19 @@ final class InitCommand implements Callable<Integer> {
 
   private ClusterDirectory create() throws IOException {
     options.refuseWithJoin("--replicas");
-    return options.create(name, options.joins() ? 0 : count(mode()), this::configure);
+    List<Owner> owners = options.owners();
+    if (managers == Managers.MEMBERS && owners.size() < 2) {
+      throw bad("--managers members needs --join with the files of at least 2 replicas");
+    }
+    return options.create(
+        name,
+        options.joins() ? 0 : count(mode()),
+        (builder, keys) -> {
+          configure(builder, keys);
+          if (managers == Managers.MEMBERS) {
+            builder.managers(Owner.asManagers(owners, builder.build().faults()));
+          }
+        });
   }
 
   private View.Mode mode() {
@@ -251,10 +279,15 @@ final class InitCommand implements Callable<Integer> {
     if (!cluster.isOpen()) {
       rows.put(made.path().resolve("authority") + "/", "certifies clients; keep it safe");
     }
-    rows.put(made.path().resolve("manager") + "/", "changes the group; keep it safe");
+    if (managers == Managers.SINGLE) {
+      rows.put(made.path().resolve("manager") + "/", "changes the group; keep it safe");
+    }
     int width = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
     rows.forEach(
         (path, what) -> out.println("  " + path + " ".repeat(width - path.length() + 2) + what));
+    if (managers == Managers.MEMBERS) {
+      out.printf("A change needs the approval of %d owners.%n", cluster.managers().needed());
+    }
     if (cluster.faults() == 0) {
       out.printf(
           "WARNING: this group stalls when any of its replicas is down; use at least %d.%n",

@@ -4,9 +4,11 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Hosts;
+import dev.lockstep.config.Owner;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -39,6 +41,15 @@ public final class InitOptions extends PlacementOptions {
   /** Whether the replicas exist already, so that their folders are not written. */
   public boolean joins() {
     return join != null;
+  }
+
+  /** The owners of the replicas in {@code --join}; empty without that option. */
+  List<Owner> owners() throws IOException {
+    List<Owner> owners = new ArrayList<>();
+    for (Path file : join == null ? List.<Path>of() : join) {
+      owners.addAll(Owner.read(file));
+    }
+    return owners;
   }
 
   /** Refuses options of the command that only apply to new replicas, if {@code --join} is given. */

@@ -2,9 +2,11 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Owner;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Spec;
       "Create one replica for a future cluster, with keys that never leave this machine.",
       "The replica is written to DIR/replica-ID. Send its public.yaml to the"
           + " person who runs 'lockstep init --join', and put the resulting"
-          + " cluster.yaml into DIR."
+          + " cluster.yaml into DIR. The owner's manager key is written to DIR/manager-ID."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -70,6 +72,10 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--base-port is " + basePort + " but must be 1 to " + MOST_PORT);
     }
+    Path managerFolder = Owner.folder(directory, id);
+    if (Files.exists(managerFolder)) {
+      throw new IOException(managerFolder + " exists already, and keys are never overwritten");
+    }
     Path made;
     try {
       made =
@@ -78,11 +84,15 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
+    Owner.generateKey(directory, id, made);
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "Replica %d is in %s/. Give %s to whoever runs 'lockstep init --join', and put the"
             + " cluster.yaml that comes back into %s/.%n",
         id, made.getParent(), made, directory);
+    out.printf(
+        "Your manager key is in %s/. It counts in a group made with '--managers members'.%n",
+        managerFolder);
     out.flush();
     return 0;
   }

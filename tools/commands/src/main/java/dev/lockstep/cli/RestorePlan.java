@@ -5,7 +5,9 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.Hosts;
+import dev.lockstep.config.Owner;
 import dev.lockstep.config.ViewProofs;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
@@ -159,13 +161,16 @@ final class RestorePlan {
     if (!begun) {
       ViewChange group = ViewChange.of(today());
       List<Integer> leaders = new ArrayList<>(today().leaderOrder());
+      Map<Integer, Bytes> owners = Owner.keysOf(today());
       for (Map.Entry<Integer, String> each : withValidHosts(lost).entrySet()) {
         View.Member old = today().anyOrNull(each.getKey());
         View.Member made = make(old, each.getValue(), durability);
         group = group.without(old.replica());
         group = today().contains(old.replica()) ? group.withMember(made) : group.withLearner(made);
+        owners.put(made.replica(), owners.get(old.replica()));
         leaders.replaceAll(id -> id == old.replica() ? made.replica() : id);
       }
+      group = Owner.withManagers(today(), group, owners);
       List<Domains.Restored> all =
           new ArrayList<>(backup.cluster().restoredAfter(backup.instance()).restored());
       boolean same =

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Units;
 import dev.lockstep.crypto.ClusterTrust;
@@ -33,10 +34,11 @@ import picocli.CommandLine.Spec;
     description = {
       "Show or change the members and limits of a running group.",
       "Clients follow changes automatically. Changes need the key in"
-          + " DIR/manager. A replica that is removed serves others as long as they"
+          + " DIR/manager, or --propose and the managers' approval. A replica that is removed serves others as long as they"
           + " need it, and then exits. An interrupted command is finished by running"
           + " it again."
     },
+    subcommands = {ViewApproveCommand.class, ViewSubmitCommand.class},
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
@@ -53,6 +55,13 @@ final class ViewCommand implements Runnable {
       description = "How long to wait for each step (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
+  @Option(
+      names = "--propose",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "Only write the change to this file, for 'approve' and 'submit'.")
+  private Path proposal;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -63,12 +72,26 @@ final class ViewCommand implements Runnable {
     throw new ParameterException(spec.commandLine(), "Missing subcommand");
   }
 
-  private GroupSession open() throws IOException, InterruptedException {
+  ClusterDirectory directory() throws IOException {
+    return folder.open();
+  }
+
+  void refuseProposal() {
+    if (proposal != null) {
+      throw new ParameterException(spec.commandLine(), "--propose is for commands that make a change");
+    }
+  }
+
+  GroupSession open() throws IOException, InterruptedException {
     if (timeout < 1) {
       throw new ParameterException(
           spec.commandLine(), "--timeout is " + timeout + " but must be at least 1");
     }
-    return GroupSessions.open(folder.open(), out(), timeout);
+    GroupSession group = GroupSessions.open(folder.open(), out(), timeout);
+    if (proposal != null) {
+      group.proposeTo(proposal);
+    }
+    return group;
   }
 
   private PrintWriter out() {
@@ -80,6 +103,7 @@ final class ViewCommand implements Runnable {
   @Command(name = "show", description = "Show the current view.", mixinStandardHelpOptions = true)
   int show(@Option(names = "--json", description = "Print one JSON object.") boolean json)
       throws IOException, InterruptedException {
+    refuseProposal();
     try (GroupSession group = open()) {
       ViewReport.show(group, out(), json);
       return 0;
@@ -92,6 +116,7 @@ final class ViewCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int history(@Option(names = "--json", description = "Print one JSON array.") boolean json)
       throws IOException, InterruptedException {
+    refuseProposal();
     try (GroupSession group = open()) {
       ViewReport.history(group, out(), json);
       return 0;
@@ -111,6 +136,7 @@ final class ViewCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int add(
       @Mixin ServiceOptions service,
+      @Mixin PublicFileOption owner,
       @Option(
               names = "--learner",
               description = "Keep it a learner: it holds the state but does not vote.")
@@ -130,7 +156,14 @@ final class ViewCommand implements Runnable {
           Integer basePort)
       throws IOException, InterruptedException {
     int port = basePort == null ? 0 : checked(basePort);
+    if (owner.isGiven() && (host != null || basePort != null)) {
+      throw new ParameterException(spec.commandLine(), "--public names the host and the ports itself");
+    }
     try (GroupSession group = open()) {
+      if (owner.isGiven()) {
+        owner.add(group);
+        return 0;
+      }
       Optional<ChosenService> chosen = service.chooseLike(LocalReplicas.ifAny(group.directory()));
       String command =
           "add"
@@ -160,6 +193,7 @@ final class ViewCommand implements Runnable {
   private Joiner learner(
       GroupSession group, String command, int basePort, Optional<ChosenService> chosen)
       throws IOException, InterruptedException {
+    Joiner.refuseProposal(group);
     ChosenService service =
         chosen.orElseThrow(
             () -> new IOException("no replica here knows the group's service; give --service"));
@@ -181,10 +215,12 @@ final class ViewCommand implements Runnable {
       name = "promote",
       description = "Make a learner a member, when it has the state.",
       mixinStandardHelpOptions = true)
-  int promote(@Parameters(paramLabel = "ID", description = "The number of the replica.") int id)
+  int promote(@Parameters(paramLabel = "ID", description = "The number of the replica.") int id, @Mixin PublicFileOption owner)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
+      owner.describe(group, id);
       if (group.wasRemoved(id)
+          || group.isProposing()
           || group.directory().cluster().everybody().noneMatch(each -> each.id() == id)) {
         requireThere(group, List.of(id));
       }
@@ -259,10 +295,15 @@ final class ViewCommand implements Runnable {
               arity = "1..*",
               description = "The ids of the replicas to replace.")
           List<Integer> ids,
-      @Mixin ServiceOptions service)
+      @Mixin ServiceOptions service,
+      @Mixin PublicFileOption owner)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
       List<Integer> leaving = notRemovedYet(group, ids);
+      if (owner.isGiven()) {
+        owner.replace(group, leaving);
+        return 0;
+      }
       Optional<ChosenService> chosen = service.chooseLike(LocalReplicas.ifAny(group.directory()));
       for (int old : leaving) {
         learner(group, "replace " + old, 0, chosen).takePlaceOf(old);

@@ -1,5 +1,14 @@
 package dev.lockstep.launch;
 
+import java.nio.file.Files;
+import java.util.function.Function;
+import java.util.HashMap;
+import java.util.Map;
+import dev.lockstep.config.Owner;
+import java.nio.file.Path;
+import dev.lockstep.protocol.view.Signed;
+import java.io.UncheckedIOException;
+import dev.lockstep.config.ViewProposal;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
@@ -49,7 +58,9 @@ public final class GroupSession implements AutoCloseable {
   private final ServiceProxy proxy;
   private final GroupManager manager;
   private final List<ManagerKey> keys;
+  private final Map<Integer, Bytes> newcomers = new HashMap<>();
   private ClusterDirectory directory;
+  private @Nullable Path proposalFile;
 
   /**
    * Finds out who the group is now.
@@ -123,13 +134,32 @@ public final class GroupSession implements AutoCloseable {
             || manager.chain().stream().anyMatch(each -> each.view().anyOrNull(id) != null));
   }
 
+  /** From now on, {@link #change} writes the change to this new file instead of making it. */
+  public void proposeTo(Path file) {
+    proposalFile = file;
+  }
+
+  /** Whether changes are only proposed. */
+  public boolean isProposing() {
+    return proposalFile != null;
+  }
+
+  /** Names the manager key for a replica that becomes a member, unless it has one. */
+  void nameOwner(int replica, Bytes managerKey) {
+    newcomers.putIfAbsent(replica, managerKey);
+  }
+
   /** Refuses a change before anything is prepared for it that the group would not accept. */
   public void requireManagerKey() {
     List<Bytes> managers = manager.view().managers().keys();
-    if (keys.stream().map(ManagerKey::publicKey).noneMatch(managers::contains)) {
+    int needed = manager.view().managers().needed();
+    if (!isProposing()
+        && keys.stream().map(ManagerKey::publicKey).filter(managers::contains).count() < needed) {
       throw new GroupException(
-          "changing the group needs a manager's key in "
-              + directory.path().resolve("manager").resolve("key.pem"));
+          needed > 1
+              ? "changing the group needs the approval of " + needed + " managers; add --propose FILE"
+              : "changing the group needs a manager's key in "
+                  + directory.path().resolve("manager").resolve("key.pem"));
     }
   }
 
@@ -160,14 +190,90 @@ public final class GroupSession implements AutoCloseable {
     }
   }
 
-  /** Has the group changed, and says what it is then. */
-  public void change(UnaryOperator<ViewChange> change) throws InterruptedException {
+  /** Has the group changed, and says what it is then; or proposes the change. */
+  public void change(UnaryOperator<ViewChange> wanted) throws InterruptedException {
+    UnaryOperator<ViewChange> change =
+        now -> {
+          try {
+            return Owner.withManagers(manager.view(), wanted.apply(now), newcomers);
+          } catch (IllegalArgumentException e) {
+            throw new GroupException("nothing was changed: " + e.getMessage());
+          }
+        };
+    if (proposalFile != null) {
+      propose(change.apply(ViewChange.of(manager.view())), proposalFile);
+      return;
+    }
     requireManagerKey();
+    carryOut(change, manager::approvals);
+  }
+
+  private void carryOut(UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals)
+      throws InterruptedException {
     requireOperable(change);
     try {
-      submit(change);
+      submit(change, approvals);
     } catch (IllegalStateException e) {
       throw refusal(e);
+    }
+  }
+
+  private void propose(ViewChange change, Path file) {
+    ViewProposal proposal = new ViewProposal(directory.cluster(), change, List.of(), manager.chain());
+    View base = baseOf(proposal);
+    try {
+      if (Files.exists(file)) {
+        throw new IOException(file + " exists already; choose a new file for the proposal");
+      }
+      proposal.write(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    say(
+        "%s needs %d of the managers to run 'lockstep view DIR approve'. Then run 'lockstep view DIR submit'.",
+        file, base.managers().needed());
+  }
+
+  private View baseOf(ViewProposal proposal) {
+    try {
+      return proposal.base(manager.chain());
+    } catch (IllegalArgumentException e) {
+      throw new GroupException("the group would refuse the change: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Has the group make a change that its managers have approved.
+   *
+   * @param more approvals from other copies of the proposal
+   */
+  public void submit(ViewProposal proposal, List<Signed> more)
+      throws IOException, InterruptedException {
+    View base = baseOf(proposal);
+    List<Signed> approvals = proposal.withApprovals(base, more).approvals();
+    if (approvals.size() < base.managers().needed()) {
+      throw new GroupException(
+          "the change needs the approval of %d managers and has %d"
+              .formatted(base.managers().needed(), approvals.size()));
+    }
+    for (int id : ids(proposal.change().members())) {
+      new Joiner(this, id).awaitReady();
+    }
+    carryOut(now -> proposal.change(), change -> approvals);
+    saveReplicas();
+    ids(base.everybody().toList()).forEach(this::sayRemoved);
+  }
+
+  /** Adds the view's new replicas and addresses to {@code cluster.yaml}. */
+  void saveReplicas() throws IOException {
+    ClusterConfig current;
+    try {
+      current = withAddressesOfView();
+    } catch (IllegalArgumentException e) {
+      throw new GroupException(directory.clusterFile() + " is not updated: " + e.getMessage());
+    }
+    if (!isProposing() && !current.equals(directory.cluster())) {
+      directory = directory.with(current);
     }
   }
 
@@ -176,10 +282,10 @@ public final class GroupSession implements AutoCloseable {
   }
 
   /** Throws {@link IllegalStateException} if it is certain that nothing has changed. */
-  private void submit(UnaryOperator<ViewChange> change) throws InterruptedException {
+  private void submit(UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals) throws InterruptedException {
     View now;
     try {
-      now = manager.change(change, timeoutSeconds);
+      now = manager.change(change, approvals, timeoutSeconds);
     } catch (TimeoutException e) {
       throw new GroupException(e.getMessage() + "; see 'lockstep view DIR show' later");
     }
@@ -216,6 +322,10 @@ public final class GroupSession implements AutoCloseable {
     }
     Bytes address = Contact.address(changed.member(id));
     UnaryOperator<ViewChange> change = now -> now.withAddress(id, address);
+    if (isProposing()) {
+      change(change);
+      return;
+    }
     requireManagerKey();
     requireOperable(change);
     ClusterConfig before = directory.cluster();
@@ -225,7 +335,7 @@ public final class GroupSession implements AutoCloseable {
       say("Every quorum needs replica %d: the group pauses until it runs at its new address.", id);
     }
     try {
-      submit(change);
+      submit(change, manager::approvals);
     } catch (IllegalStateException e) {
       directory = directory.with(before);
       throw refusal(e);
@@ -250,6 +360,9 @@ public final class GroupSession implements AutoCloseable {
 
   /** Says what becomes of the signing key of a replica that was removed. */
   public void sayRemoved(int id) {
+    if (!wasRemoved(id)) {
+      return;
+    }
     say(
         "Replica %d erases its signing-key.pem when it learns that it was removed. If it is down,"
             + " destroy that file yourself. Destroy all copies too.",

@@ -5,7 +5,9 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
@@ -52,6 +54,7 @@ public final class Joiner {
    */
   public static Joiner prepare(
       GroupSession group, String command, @Nullable String host, int basePort) throws IOException {
+    refuseProposal(group);
     group.requireManagerKey();
     for (ClusterConfig.Member joined : group.directory().cluster().joined()) {
       Joiner found = new Joiner(group, joined.id());
@@ -64,6 +67,14 @@ public final class Joiner {
     Files.writeString(made.folder.resolve(UNFINISHED), command + "\n");
     group.say("Replica %d: its folder is %s/", made.id, made.folder);
     return made;
+  }
+
+  /** Keys are not made for a change that may never be approved. */
+  public static void refuseProposal(GroupSession group) throws IOException {
+    if (group.isProposing()) {
+      throw new IOException(
+          "--propose needs --public FILE here; 'lockstep replica-keygen' writes that file");
+    }
   }
 
   private String unfinishedCommand() throws IOException {
@@ -218,6 +229,10 @@ public final class Joiner {
   public void takePlaceOf(int old) throws IOException, InterruptedException {
     View view = group.manager().view();
     View.Member joiner = view.anyOrNull(id).withWeight(view.anyOrNull(old).weight());
+    Bytes owner = Owner.keysOf(view).get(old);
+    if (owner != null) {
+      group.nameOwner(id, owner);
+    }
     group.change(now -> (view.contains(old) ? now.withMember(joiner) : now).without(old));
     finish();
   }

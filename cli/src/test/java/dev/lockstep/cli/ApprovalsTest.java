@@ -1,0 +1,197 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Owner;
+import dev.lockstep.config.ViewProposal;
+import dev.lockstep.protocol.view.Signed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+class ApprovalsTest {
+  private TestGroup group;
+
+  @BeforeEach
+  void begin(@TempDir Path folder) throws IOException {
+    group = new TestGroup(folder);
+  }
+
+  @AfterEach
+  void end() {
+    group.close();
+  }
+
+  private String keygen(int id) {
+    group.ok(
+        "replica-keygen @o%d %d --host 127.0.0.1 --base-port %d"
+            .formatted(id, id, group.basePort() + 10 * id));
+    return group.path("o%d/replica-%d/public.yaml".formatted(id, id)).toString();
+  }
+
+  private void copy(String from, String to) throws IOException {
+    Files.copy(group.path(from), group.path(to), StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** The owners' folders are o0, o1 and so on. The folder g has a client and no manager key. */
+  private void found(int owners) throws IOException {
+    String files =
+        IntStream.range(0, owners).mapToObj(this::keygen).collect(Collectors.joining(","));
+    group.ok("init @g --managers members --join " + files);
+    assertThat(group.path("g/manager")).doesNotExist();
+    for (int id = 0; id < owners; id++) {
+      copy("g/cluster.yaml", "o" + id + "/cluster.yaml");
+    }
+  }
+
+  private void approveAndSubmit(String file, int... owners) {
+    IntStream.of(owners).forEach(id -> group.ok("view @o" + id + " approve " + file));
+    group.ok("view @g submit " + file);
+  }
+
+  @Test
+  @Tag("slow")
+  void threeOwnersReplaceAMemberWhoseOwnerDoesNotAnswer() throws IOException {
+    found(4);
+    IntStream.of(0, 1, 2).forEach(id -> group.ok("up @o" + id + " --service kv"));
+    group.ok("kv @g put a 1");
+    String replace = "view @g replace 3 --public " + keygen(4);
+    assertThat(group.refused(replace)).contains("--propose");
+
+    group.ok(replace + " --propose @first");
+    assertThat(group.ok("view @o0 approve @first")).contains("+ learner 4 at 127.0.0.1", "1 of 3");
+    group.ok("view @o0 approve @first");
+    group.ok("view @o1 approve @first");
+    assertThat(group.refused("view @g submit @first")).contains("3 managers and has 2");
+    approveAndSubmit("@first", 2);
+    assertThat(group.refused("view @g submit @first")).contains("made for view 0");
+    copy("g/cluster.yaml", "o4/cluster.yaml");
+    copy("g/views", "o4/views");
+    group.ok("up @o4 --service kv");
+
+    group.ok(replace + " --propose @second");
+    for (int id = 0; id < 3; id++) {
+      copy("second", "second" + id);
+      assertThat(group.ok("view @o%d approve @second%d".formatted(id, id)))
+          .contains("- member 3 ", "+ member 4 ", "of member 3", "of member 4")
+          .doesNotContain("member 2", "ViewChange");
+    }
+    group.ok("view @g submit @second0 @second1 @second2");
+    assertThat(group.ok("view @g history")).contains("replicas [0, 1, 2, 4]");
+
+    group.ok("view @g set-limits --batch-bytes 2MiB --propose @third");
+    assertThat(group.refused("view @o3 approve @third")).contains("no key of a manager");
+    group.ok("view @o0 approve @third");
+    group.ok("view @o1 approve @third");
+    signAsRemovedOwner(group.path("third"));
+    assertThat(group.refused("view @g submit @third")).contains("has 2");
+    approveAndSubmit("@third", 4);
+    assertThat(group.ok("view @g show")).contains("batch-bytes 2MiB");
+    assertThat(group.ok("kv @g get a")).isEqualTo("1\n");
+    assertNoPrivateKeyWasCopied();
+  }
+
+  /** At the position that the owner had, which is now the newcomer's. */
+  private void signAsRemovedOwner(Path file) throws IOException {
+    ClusterDirectory removed = ClusterDirectory.open(group.path("o3"));
+    ViewProposal proposal = ViewProposal.read(file, removed.cluster());
+    List<Signed> all = new ArrayList<>(proposal.approvals());
+    all.addAll(proposal.sign(removed.cluster().view(), removed.managerKeys()));
+    assertThat(all).hasSize(3);
+    new ViewProposal(removed.cluster(), proposal.change(), all, proposal.views()).write(file);
+  }
+
+  private void assertNoPrivateKeyWasCopied() throws IOException {
+    List<String> keys = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(group.path("."))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        if (text.contains("PRIVATE KEY")) {
+          keys.add(text);
+        }
+      }
+    }
+    // Three of each owner, the client's and the authority's.
+    assertThat(keys).hasSize(5 * 3 + 2).doesNotHaveDuplicates();
+  }
+
+  @Test
+  @Tag("slow")
+  void theManagersFollowEveryChangeOfMembers() throws IOException {
+    found(2);
+    IntStream.of(0, 1).forEach(id -> group.ok("up @o" + id + " --service kv"));
+    String newcomer = keygen(2);
+    group.ok("view @g add --public " + newcomer + " --propose @add");
+    approveAndSubmit("@add", 0, 1);
+    copy("g/cluster.yaml", "o2/cluster.yaml");
+    copy("g/views", "o2/views");
+    group.ok("up @o2 --service kv");
+    assertThat(group.refused("view @g promote 2 --propose @promote")).contains("public.yaml");
+    group.ok("view @g promote 2 --public " + newcomer + " --propose @promote");
+    approveAndSubmit("@promote", 0, 1);
+    group.ok("view @g remove 0 --propose @remove");
+    approveAndSubmit("@remove", 0, 1, 2);
+    group.ok("view @g set-weights 1=2 --propose @weights");
+    approveAndSubmit("@weights", 1, 2);
+    assertThat(Owner.keysOf(ClusterDirectory.open(group.path("g")).view())).containsOnlyKeys(1, 2);
+  }
+
+  @Test
+  void aProposalChangesNothingUntilItIsSubmitted() throws IOException {
+    group.init("--replicas 1");
+    group.ok("up @g --service counter");
+    String cluster = Files.readString(group.path("g/cluster.yaml"));
+    group.ok("view @g set-address 0 --base-port " + (group.basePort() + 50) + " --propose @move");
+    group.ok("view @g --propose @revoke revoke c12ab-34cd");
+    assertThat(group.path("g/cluster.yaml")).hasContent(cluster);
+    assertThat(group.refused("view @g set-faults 1 --propose @bad")).contains("needs 4");
+    assertThat(group.refused("view @g revoke c1-2 --propose @move")).contains("exists already");
+    assertThat(group.refused("view @g add --propose @bad")).contains("--public");
+    assertThat(group.refused("view @g show --propose @bad")).contains("--propose");
+    assertThat(group.path("bad")).doesNotExist();
+    assertThat(group.refused("view @g approve @g/cluster.yaml")).contains("not a proposal");
+    assertThat(group.ok("view @g approve --dry-run @revoke"))
+        .contains("+ revoked c12ab-34cd", "0 of 1");
+    assertThat(group.refused("view @g submit @revoke")).contains("has 0");
+    assertThat(group.refused("view @g submit @revoke @move")).contains("different changes");
+    group.ok("view @g approve @revoke");
+    group.ok("view @g submit @revoke");
+    assertThat(group.refused("view @g approve @move")).contains("made for view 0");
+
+    String damaged =
+        Files.readString(group.path("move")).replaceFirst("change: \"....", "change: \"");
+    Files.writeString(group.path("move"), damaged);
+    assertThat(group.refused("view @g approve @move")).contains("damaged");
+    assertThat(group.path("move")).hasContent(damaged);
+
+    assertThat(group.ok("trust @g @trust")).contains("view 1");
+    assertThat(group.refused("trust @g @revoke")).contains("not a trust file");
+  }
+
+  @Test
+  void ownersNeedKeysOfTheirOwn() throws IOException {
+    assertThat(group.refused("init @g --managers members")).contains("--join");
+    String first = keygen(0);
+    Path second = Path.of(keygen(1));
+    Files.writeString(second, Files.readString(second).replaceAll(" +manager-key.*\n", ""));
+    assertThat(group.refused("init @g --managers members --join " + first + "," + second))
+        .contains("replica 1", "manager-key");
+    assertThat(group.path("g")).doesNotExist();
+    group.ok("init @g --join " + first + "," + second);
+  }
+}

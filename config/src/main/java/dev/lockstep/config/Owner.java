@@ -1,0 +1,134 @@
+package dev.lockstep.config;
+
+import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.crypto.SigningPublicKey;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owner of a replica, as the public file of {@code lockstep replica-keygen} describes it.
+ *
+ * <p>A group is managed by its owners if it has one manager for each member and n - f of them must
+ * sign. The managers are then listed in the order of the members, and change with them.
+ *
+ * @param managerKey null in a file of an earlier release
+ */
+@NullMarked
+public record Owner(ClusterConfig.Member replica, @Nullable Bytes managerKey) {
+  static final String MANAGER_KEY = "manager-key";
+  private static final String KEY_FILE = "key.pem";
+
+  /** Where the manager key of a replica's owner is, outside the folder that goes to a server. */
+  public static Path folder(Path clusterFolder, int replica) {
+    return clusterFolder.resolve("manager-" + replica);
+  }
+
+  /** Makes the owner's manager key, and adds its public half to the replica's public file. */
+  public static void generateKey(Path clusterFolder, int replica, Path publicFile)
+      throws IOException {
+    ManagerKey key = ManagerKey.generate();
+    key.write(Folders.createPrivate(folder(clusterFolder, replica)).resolve(KEY_FILE));
+    Files.writeString(
+        publicFile,
+        "    %s: \"%s\"\n".formatted(MANAGER_KEY, new SigningPublicKey(key.publicKey())),
+        StandardOpenOption.APPEND);
+  }
+
+  /** The keys in {@code manager/} and in all {@code manager-N/}. */
+  static List<ManagerKey> keysIn(Path clusterFolder) throws IOException {
+    List<ManagerKey> keys = new ArrayList<>();
+    try (Stream<Path> folders = Files.list(clusterFolder)) {
+      for (Path folder : folders.sorted().toList()) {
+        if (String.valueOf(folder.getFileName()).matches("manager(-\\d+)?")
+            && Files.exists(folder.resolve(KEY_FILE))) {
+          keys.add(ManagerKey.load(folder.resolve(KEY_FILE)));
+        }
+      }
+    }
+    return List.copyOf(new LinkedHashSet<>(keys));
+  }
+
+  /**
+   * Reads a public file, which may hold several replicas.
+   *
+   * @throws IOException with one sentence that names the file and what is wrong
+   */
+  public static List<Owner> read(Path file) throws IOException {
+    return ClusterFile.readOwners(file);
+  }
+
+  /**
+   * The managers of a new group with these owners.
+   *
+   * @throws IllegalArgumentException with one sentence
+   */
+  public static View.Managers asManagers(List<Owner> owners, int faults) {
+    Map<Integer, Bytes> keys = new HashMap<>();
+    owners.forEach(owner -> keys.put(owner.replica().id(), owner.managerKey()));
+    return managers(
+        owners.stream().map(each -> each.replica().id()).sorted().toList(), keys, faults);
+  }
+
+  /** The manager key of each member; empty unless the owners manage the group. */
+  public static Map<Integer, Bytes> keysOf(View view) {
+    Map<Integer, Bytes> keys = new TreeMap<>();
+    View.Managers managers = view.managers();
+    if (view.size() > 1
+        && managers.keys().size() == view.size()
+        && managers.needed() == view.size() - view.faults()) {
+      for (int i = 0; i < view.size(); i++) {
+        keys.put(view.members().get(i).replica(), managers.keys().get(i));
+      }
+    }
+    return keys;
+  }
+
+  /**
+   * The change with the managers that follow from its members, if the owners manage the group.
+   *
+   * @param newcomers the manager keys for replicas that become members
+   * @throws IllegalArgumentException with one sentence if one is missing
+   */
+  public static ViewChange withManagers(
+      View base, ViewChange change, Map<Integer, Bytes> newcomers) {
+    Map<Integer, Bytes> current = keysOf(base);
+    if (current.isEmpty() || !change.managers().equals(base.managers())) {
+      return change;
+    }
+    Map<Integer, Bytes> keys = new HashMap<>(newcomers);
+    keys.putAll(current);
+    List<Integer> members = change.members().stream().map(View.Member::replica).toList();
+    return change.withManagers(managers(members, keys, change.faults()));
+  }
+
+  private static View.Managers managers(
+      List<Integer> members, Map<Integer, Bytes> keys, int faults) {
+    List<Bytes> ordered = new ArrayList<>();
+    for (int member : members) {
+      Bytes key = keys.get(member);
+      Rule.require(
+          key != null,
+          "the owners manage this group, so replica %d needs a public.yaml with a %s"
+              .formatted(member, MANAGER_KEY));
+      Rule.require(!ordered.contains(key), "replica " + member + " has another one's manager key");
+      ordered.add(key);
+    }
+    // A group that is too small for its faults is refused later, with the better message.
+    return new View.Managers(
+        ordered, Math.min(members.size(), Math.max(1, members.size() - faults)));
+  }
+}
