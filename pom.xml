@@ -55,6 +55,8 @@
     <module>tools/commands</module>
     <module>apps/fabric</module>
     <module>apps/fabric-cli</module>
+    <module>apps/ledger</module>
+    <module>apps/ledger-cli</module>
     <module>apps/sql/messages</module>
     <module>apps/sql/client</module>
     <module>apps/sql/server</module>
@@ -200,6 +202,16 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-fabric-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-ledger</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-ledger-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -4,6 +4,8 @@ import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -30,13 +32,27 @@ public interface Application {
   Class<?> command();
 
   /** Whether this is a cluster folder of the application, or a replica or client folder in one. */
-  boolean owns(Path folder) throws IOException;
+  default boolean owns(Path folder) throws IOException {
+    return false;
+  }
 
   /**
    * The background processes of a cluster folder that belong on this machine, for {@link
    * BackgroundProcesses}.
    */
-  List<ProcessSpec> processes(Path clusterFolder) throws IOException;
+  default List<ProcessSpec> processes(Path clusterFolder) throws IOException {
+    return List.of();
+  }
+
+  /**
+   * For an application whose groups the core commands run: what it adds to them, if the group's
+   * parameters ask for it.
+   *
+   * @throws IllegalArgumentException with one sentence if its parameters are wrong
+   */
+  default Optional<GroupExtension> extension(Map<String, String> parameters) {
+    return Optional.empty();
+  }
 
   /**
    * Called before a core command works on a folder that this application {@link #owns}. The default

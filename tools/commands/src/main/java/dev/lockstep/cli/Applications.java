@@ -1,15 +1,17 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.config.ClusterConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link Application}s on the class path. */
 @NullMarked
-final class Applications {
+public final class Applications {
   private static final List<Application> ALL =
       ServiceLoader.load(Application.class, Application.class.getClassLoader()).stream()
           .map(ServiceLoader.Provider::get)
@@ -30,5 +32,23 @@ final class Applications {
         application.checkUse(command, folder);
       }
     }
+  }
+
+  /** What applications add to the core commands for this group. */
+  public static GroupExtension extension(ClusterConfig cluster) throws IOException {
+    try {
+      return extension(cluster.parameters());
+    } catch (IllegalArgumentException e) {
+      throw new IOException("cluster.yaml: " + e.getMessage(), e);
+    }
+  }
+
+  static GroupExtension extension(Map<String, String> parameters) {
+    GroupExtension found =
+        ALL.stream().flatMap(each -> each.extension(parameters).stream()).findFirst().orElse(null);
+    if (found == null && parameters.containsKey(GroupExtension.LEDGER)) {
+      throw new IllegalArgumentException("a ledger needs lockstep-ledger-cli on the class path");
+    }
+    return found == null ? GroupExtension.NONE : found;
   }
 }

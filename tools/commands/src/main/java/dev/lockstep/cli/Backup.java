@@ -5,8 +5,11 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.config.YamlDocument;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogVerifier;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
@@ -27,6 +30,27 @@ record Backup(Path path, ClusterConfig cluster, ProvenViews views, long instance
   static final String FORMAT = "backup.yaml";
 
   static final int VERSION = 1;
+
+  /** The service's own folder, in a backup and in a data folder. */
+  static final String SERVICE = "service";
+
+  /** Works on the service's part of a checkpoint. */
+  interface SnapshotUse {
+    void accept(GroupExtension extension, InputStream snapshot) throws IOException;
+  }
+
+  /** Does nothing for a backup without a checkpoint, whose log rewrites the service's files. */
+  static void withSnapshot(Path backup, ClusterConfig cluster, SnapshotUse use) throws IOException {
+    GroupExtension extension = Applications.extension(cluster);
+    if (extension != GroupExtension.NONE) {
+      try (CheckpointReader newest =
+          CheckpointStore.readNewest(backup.resolve(STATE), cluster.clusterDigest())) {
+        if (newest != null) {
+          use.accept(extension, newest.content());
+        }
+      }
+    }
+  }
 
   /** Reads and audits a backup; changes nothing. */
   static Backup open(Path path) throws IOException {
@@ -49,6 +73,7 @@ record Backup(Path path, ClusterConfig cluster, ProvenViews views, long instance
     if (instance == 0) {
       throw new IOException(path + " holds no checkpoint and no decision");
     }
+    withSnapshot(path, cluster, (extension, in) -> extension.checkFiles(in, path.resolve(SERVICE)));
     return new Backup(path, cluster, views, instance);
   }
 }

@@ -59,6 +59,12 @@ final class BackupCommand implements Callable<Integer> {
       made =
           new StateCopy(data, cluster.storageDigest(), LogCommand.views(replica))
               .backUpTo(target.resolve(Backup.STATE), replica.settings().id());
+      Backup.withSnapshot(
+          target,
+          cluster,
+          (extension, in) ->
+              extension.copyFiles(
+                  in, data.resolve(Backup.SERVICE), target.resolve(Backup.SERVICE)));
       Files.writeString(
           target.resolve(Backup.FORMAT),
           "# A backup of a Lockstep group, for 'lockstep restore'.\nversion: "

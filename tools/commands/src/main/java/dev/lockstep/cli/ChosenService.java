@@ -82,10 +82,13 @@ record ChosenService(ServiceRecord named, boolean isChange) {
    * @throws IllegalArgumentException with one sentence if there is no such service
    */
   ServiceReplica.Builder replica(ReplicaDirectory directory) {
-    String service = named.service();
-    return isBuiltIn(service)
-        ? builder(directory, host -> Services.create(service))
-        : builder(directory, host -> loadAnew().create(host));
+    GroupExtension extension = Applications.extension(directory.cluster().parameters());
+    return builder(
+        directory, host -> (Executable & Recoverable) extension.wrap(host, create(host)));
+  }
+
+  Executable create(ServiceHost host) {
+    return isBuiltIn(named.service()) ? Services.create(named.service()) : loadAnew().create(host);
   }
 
   /** The command retires the folder itself, to report a failure. */

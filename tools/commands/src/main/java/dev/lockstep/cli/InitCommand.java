@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.config.Durability;
+import java.util.HashMap;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
@@ -100,6 +102,11 @@ final class InitCommand implements Callable<Integer> {
       paramLabel = "SIZE",
       description = "The largest command, like 2MiB, up to 7MiB (default: 100000 bytes).")
   private String requestBytes;
+
+  @Option(
+      names = "--ledger",
+      description = "Record every command and result in a ledger that gives verifiable receipts.")
+  private boolean ledger;
 
   @Option(names = "--signed", description = "Clients sign every request.")
   private boolean signed;
@@ -204,17 +211,25 @@ final class InitCommand implements Callable<Integer> {
     if (open) {
       builder.open();
     }
-    Set<String> named = new HashSet<>();
+    Map<String, String> named = new HashMap<>();
+    if (ledger) {
+      named.put(GroupExtension.LEDGER, "1");
+    }
     for (String parameter : parameters) {
       String[] pair = parameter.split("=", 2);
       if (pair.length < 2) {
         throw bad("--parameter is '" + Text.printable(parameter) + "' but must be KEY=VALUE");
       }
-      if (!named.add(pair[0])) {
+      if (named.put(pair[0], pair[1]) != null) {
         throw bad("--parameter names " + pair[0] + " twice");
       }
-      builder.parameter(pair[0], pair[1]);
     }
+    if (named.containsKey(GroupExtension.LEDGER)
+        && (crashOnly || options.durability() != Durability.DURABLE)) {
+      throw bad("a ledger needs a Byzantine group with durability 'durable': no other one signs");
+    }
+    Applications.extension(named); // refuses parameters with which no replica would start
+    named.forEach(builder::parameter);
   }
 
   private Limits limits() {

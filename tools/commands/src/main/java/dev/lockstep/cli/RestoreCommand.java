@@ -104,6 +104,9 @@ final class RestoreCommand implements Callable<Integer> {
               + " belong to the group, the file 'views' here is out of date.%n",
           plan.unknownReplicas());
     }
+    Applications.extension(target.cluster())
+        .restoreWarnings()
+        .forEach(each -> out.println("WARNING: " + each));
     if (!confirmed) {
       out.printf(
           "Would give replicas %s the state in %s, in a group of %s%s. Everything"
@@ -173,6 +176,11 @@ final class RestoreCommand implements Callable<Integer> {
                 replica.cluster().storageDigest(),
                 LogCommand.views(replica))
             .to(data, id);
+    Backup.withSnapshot(
+        backup,
+        replica.cluster(),
+        (extension, in) ->
+            extension.copyFiles(in, backup.resolve(Backup.SERVICE), data.resolve(Backup.SERVICE)));
     BackupCommand.print(out, false, made, "Restored replica " + id);
   }
 

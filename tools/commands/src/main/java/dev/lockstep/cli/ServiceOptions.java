@@ -45,6 +45,13 @@ final class ServiceOptions {
    * @throws IOException with one sentence if the options name another one, or none is known
    */
   ChosenService choose(LocalReplica replica) throws IOException {
+    Optional<String> fixed = Applications.extension(replica.directory().cluster()).service();
+    if (fixed.isPresent()) {
+      if (service != null && !service.equals(fixed.get())) {
+        throw new IOException("this group runs " + fixed.get() + "; leave --service out");
+      }
+      return chosen(fixed.get(), "");
+    }
     Optional<ServiceRecord> own = replica.service();
     if (own.isPresent()) {
       return choose(List.of(own.get()), "the data of replica " + replica.id() + " belongs to");

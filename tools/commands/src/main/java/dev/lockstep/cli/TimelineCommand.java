@@ -74,7 +74,7 @@ final class TimelineCommand implements Callable<Integer> {
                   folder.resolve("cluster"),
                   speed,
                   BackgroundProcesses.printingTo(told),
-                  GroupSessions.listener(told))
+                  GroupSessions.listener(told, GroupExtension.NONE))
               .run();
     } catch (IOException | ScenarioException | GroupException e) {
       throw new CommandFailure(e.getMessage() + " (the cluster's files are in " + folder + ")");

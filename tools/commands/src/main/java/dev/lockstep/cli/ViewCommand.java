@@ -1,21 +1,14 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Units;
-import dev.lockstep.crypto.ClusterTrust;
-import dev.lockstep.crypto.Pem;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.Joiner;
-import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +31,7 @@ import picocli.CommandLine.Spec;
           + " need it, and then exits. An interrupted command is finished by running"
           + " it again."
     },
-    subcommands = {ViewApproveCommand.class, ViewSubmitCommand.class},
+    subcommands = {ViewRevokeCommand.class, ViewApproveCommand.class, ViewSubmitCommand.class},
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
@@ -62,6 +55,12 @@ final class ViewCommand implements Runnable {
       description = "Only write the change to this file, for 'approve' and 'submit'.")
   private Path proposal;
 
+  @Option(
+      names = "--force",
+      scope = ScopeType.INHERIT,
+      description = "Remove members even if too few of the others have a ledger's whole archive.")
+  private boolean force;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -78,7 +77,8 @@ final class ViewCommand implements Runnable {
 
   void refuseProposal() {
     if (proposal != null) {
-      throw new ParameterException(spec.commandLine(), "--propose is for commands that make a change");
+      throw new ParameterException(
+          spec.commandLine(), "--propose is for commands that make a change");
     }
   }
 
@@ -87,7 +87,10 @@ final class ViewCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "--timeout is " + timeout + " but must be at least 1");
     }
-    GroupSession group = GroupSessions.open(folder.open(), out(), timeout);
+    GroupSession group =
+        force
+            ? GroupSessions.open(folder.open(), out(), timeout, GroupExtension.NONE)
+            : GroupSessions.open(folder.open(), out(), timeout);
     if (proposal != null) {
       group.proposeTo(proposal);
     }
@@ -157,7 +160,8 @@ final class ViewCommand implements Runnable {
       throws IOException, InterruptedException {
     int port = basePort == null ? 0 : checked(basePort);
     if (owner.isGiven() && (host != null || basePort != null)) {
-      throw new ParameterException(spec.commandLine(), "--public names the host and the ports itself");
+      throw new ParameterException(
+          spec.commandLine(), "--public names the host and the ports itself");
     }
     try (GroupSession group = open()) {
       if (owner.isGiven()) {
@@ -215,7 +219,9 @@ final class ViewCommand implements Runnable {
       name = "promote",
       description = "Make a learner a member, when it has the state.",
       mixinStandardHelpOptions = true)
-  int promote(@Parameters(paramLabel = "ID", description = "The number of the replica.") int id, @Mixin PublicFileOption owner)
+  int promote(
+      @Parameters(paramLabel = "ID", description = "The number of the replica.") int id,
+      @Mixin PublicFileOption owner)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
       owner.describe(group, id);
@@ -341,66 +347,6 @@ final class ViewCommand implements Runnable {
       requireThere(group, List.of(id));
       group.move(id, host, basePort);
       return 0;
-    }
-  }
-
-  @Command(
-      name = "revoke",
-      description = {
-        "Revoke clients at all replicas: from the next view on, they can neither"
-            + " connect nor have commands executed.",
-        "A new certificate with a new key is a different client. If an authority's"
-            + " key was stolen, revoke the authority; its clients can then no longer"
-            + " connect."
-      },
-      mixinStandardHelpOptions = true)
-  int revoke(
-      @Parameters(
-              paramLabel = "CLIENT",
-              arity = "0..*",
-              description =
-                  "Names, if DIR/client-NAME is here, or identities as logs show them, like"
-                      + " c12ab-34cd.")
-          List<String> clients,
-      @Option(
-              names = "--authority",
-              paramLabel = "FILE",
-              description = "The certificate of an authority, in PEM.")
-          Path authority)
-      throws IOException, InterruptedException {
-    List<Bytes> identities = new ArrayList<>();
-    for (String client : clients == null ? List.<String>of() : clients) {
-      identities.add(folder.open().clientId(client).bytes());
-    }
-    if (authority != null) {
-      identities.add(ClusterTrust.identity(certificate(authority)).bytes());
-      ClusterConfig cluster = folder.open().cluster();
-      if (cluster.view().requestsAreSigned()
-          && cluster.clientAuthorities().equals(List.of(certificate(authority)))) {
-        throw new CommandFailure(
-            "with signed requests the authority cannot be replaced, so nobody could connect again");
-      }
-    }
-    if (identities.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "name a client, or give --authority");
-    }
-    try (GroupSession group = open()) {
-      group.change(
-          now -> {
-            for (Bytes identity : identities) {
-              now = now.withRevoked(identity);
-            }
-            return now;
-          });
-      return 0;
-    }
-  }
-
-  private static X509Certificate certificate(Path file) throws IOException {
-    try {
-      return Pem.certificate(Files.readString(file));
-    } catch (IllegalArgumentException e) {
-      throw new IOException(file + ": " + e.getMessage(), e);
     }
   }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 public final class GroupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  GroupException(String message) {
+  public GroupException(String message) {
     super(message);
   }
 }

@@ -1,14 +1,5 @@
 package dev.lockstep.launch;
 
-import java.nio.file.Files;
-import java.util.function.Function;
-import java.util.HashMap;
-import java.util.Map;
-import dev.lockstep.config.Owner;
-import java.nio.file.Path;
-import dev.lockstep.protocol.view.Signed;
-import java.io.UncheckedIOException;
-import dev.lockstep.config.ViewProposal;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
@@ -18,17 +9,26 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.KnownViews;
+import dev.lockstep.config.Owner;
+import dev.lockstep.config.ViewProposal;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientConfig.Timing;
 import dev.lockstep.protocol.rules.ViewChangeRule;
+import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -45,6 +45,9 @@ public final class GroupSession implements AutoCloseable {
   public interface Listener {
     /** A line for the user about a step that was taken or is awaited. */
     void progress(String line);
+
+    /** Called before a change is submitted; throws {@link GroupException} to refuse it. */
+    default void check(GroupSession group, ViewChange change) throws InterruptedException {}
 
     /** The session is about to dial the replicas. */
     default void connecting() {}
@@ -123,7 +126,13 @@ public final class GroupSession implements AutoCloseable {
     directory = written;
   }
 
-  int timeoutSeconds() {
+  /** The session's connection, which it closes itself. */
+  public ServiceProxy proxy() {
+    return proxy;
+  }
+
+  /** How long each step may take. */
+  public int timeoutSeconds() {
     return timeoutSeconds;
   }
 
@@ -157,7 +166,9 @@ public final class GroupSession implements AutoCloseable {
         && keys.stream().map(ManagerKey::publicKey).filter(managers::contains).count() < needed) {
       throw new GroupException(
           needed > 1
-              ? "changing the group needs the approval of " + needed + " managers; add --propose FILE"
+              ? "changing the group needs the approval of "
+                  + needed
+                  + " managers; add --propose FILE"
               : "changing the group needs a manager's key in "
                   + directory.path().resolve("manager").resolve("key.pem"));
     }
@@ -188,6 +199,7 @@ public final class GroupSession implements AutoCloseable {
     if (!canLead.test(up)) {
       throw new GroupException("nothing was changed: replica " + leader + " does not answer");
     }
+    listener.check(this, wanted);
   }
 
   /** Has the group changed, and says what it is then; or proposes the change. */
@@ -208,7 +220,8 @@ public final class GroupSession implements AutoCloseable {
     carryOut(change, manager::approvals);
   }
 
-  private void carryOut(UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals)
+  private void carryOut(
+      UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals)
       throws InterruptedException {
     requireOperable(change);
     try {
@@ -219,7 +232,8 @@ public final class GroupSession implements AutoCloseable {
   }
 
   private void propose(ViewChange change, Path file) {
-    ViewProposal proposal = new ViewProposal(directory.cluster(), change, List.of(), manager.chain());
+    ViewProposal proposal =
+        new ViewProposal(directory.cluster(), change, List.of(), manager.chain());
     View base = baseOf(proposal);
     try {
       if (Files.exists(file)) {
@@ -282,7 +296,9 @@ public final class GroupSession implements AutoCloseable {
   }
 
   /** Throws {@link IllegalStateException} if it is certain that nothing has changed. */
-  private void submit(UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals) throws InterruptedException {
+  private void submit(
+      UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals)
+      throws InterruptedException {
     View now;
     try {
       now = manager.change(change, approvals, timeoutSeconds);

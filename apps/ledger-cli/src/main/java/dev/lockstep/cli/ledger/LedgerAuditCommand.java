@@ -1,0 +1,88 @@
+package dev.lockstep.cli.ledger;
+
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.ManagedService;
+import dev.lockstep.apps.ledger.Audit;
+import dev.lockstep.apps.ledger.TreeHead;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.ServiceObjects;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ManagerApprovals;
+import dev.lockstep.config.Trust;
+import dev.lockstep.crypto.NoteKey;
+import dev.lockstep.crypto.VerificationException;
+import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.testkit.TestHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep ledger audit} command. */
+@Command(
+    name = "audit",
+    description = {
+      "Execute all commands of a mirror again, and compare their results with the ledger.",
+      "It needs no connection. The exit code is 1 at the first result that differs."
+    },
+    mixinStandardHelpOptions = true)
+@NullMarked
+final class LedgerAuditCommand implements Callable<Integer> {
+  @Parameters(paramLabel = "OUT", description = "The folder that 'ledger mirror --commands' wrote.")
+  private Path folder;
+
+  @Mixin private TrustOptions trustOptions;
+
+  @Option(
+      names = "--service",
+      paramLabel = "NAME|CLASS",
+      description =
+          "The service that the group runs, as for 'lockstep up'. Not needed for a notary.")
+  private @Nullable String service;
+
+  @Option(names = "--classpath", paramLabel = "PATH", description = "The class path of that class.")
+  private String classpath = "";
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  LedgerAuditCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    Trust trust = trustOptions.read();
+    if (!Files.exists(folder.resolve("cluster.yaml"))) {
+      throw new IOException(
+          folder + " has no commands; 'lockstep ledger mirror --commands' copies them");
+    }
+    ClusterConfig cluster = ClusterDirectory.open(folder).cluster();
+    if (!NoteKey.prefix(cluster.domains().now()).equals(trust.prefix())) {
+      throw new VerificationException(
+          "the mirror and the trust file belong to different groups or generations");
+    }
+    String name =
+        Optional.ofNullable(service)
+            .or(Applications.extension(cluster)::service)
+            .orElseThrow(() -> new IOException("give --service: the one that the group runs"));
+    byte[] digest = new Encoder().digest(cluster.clusterDigest()).toByteArray();
+    try (TestHost host = new TestHost(digest, 0, cluster.parameters())) {
+      Executable fresh = ServiceObjects.create(name, classpath, host);
+      if (fresh instanceof ManagedService managed) {
+        managed.setApprovals(new ManagerApprovals(cluster)::isApproved);
+      }
+      TreeHead head = Audit.run(folder, trust, fresh, new Progress(spec.commandLine().getErr()));
+      spec.commandLine().getOut().printf("All %d entries are reproduced.%n", head.size()).flush();
+    }
+    return 0;
+  }
+}

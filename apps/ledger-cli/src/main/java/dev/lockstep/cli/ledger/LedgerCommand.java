@@ -1,0 +1,184 @@
+package dev.lockstep.cli.ledger;
+
+import dev.lockstep.apps.ledger.Entry;
+import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.Receipt;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.PendingFile;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.crypto.VerificationException;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.ClientId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep ledger} command. */
+@Command(
+    name = "ledger",
+    description = {
+      "Get and verify receipts of a group that 'init --ledger' made.",
+      "The formats are those of transparency logs: RFC 6962 and C2SP."
+    },
+    subcommands = {LedgerMirrorCommand.class, LedgerAuditCommand.class},
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+@NullMarked
+final class LedgerCommand implements Runnable {
+  private static final String SUFFIX = ".tlog-proof";
+  private static final String FORCE = "Replace an existing receipt file.";
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  LedgerCommand() {}
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "Missing subcommand");
+  }
+
+  private void say(String format, Object... values) {
+    spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
+    spec.commandLine().getOut().flush();
+  }
+
+  @Command(
+      name = "append",
+      description = "Record the SHA-256 of a file, and write its receipt to FILE.tlog-proof.",
+      mixinStandardHelpOptions = true)
+  int append(
+      @Mixin GroupArgument group,
+      @Parameters(
+              index = "1",
+              paramLabel = "FILE",
+              description = "Only its hash leaves this machine.")
+          Path file,
+      @Option(names = "--force", description = FORCE) boolean force)
+      throws IOException {
+    ClientDirectory client = group.openLedger();
+    byte[] hash = sha256(file);
+    Path target = Path.of(file + SUFFIX);
+    try (PendingFile out = new PendingFile(target, force);
+        ServiceProxy proxy = group.connect(client)) {
+      LedgerClient ledger = new LedgerClient(proxy);
+      long index = ledger.append(hash);
+      say("Entry %d records %s.", index, file);
+      return write(ledger.receipt(index), out, target);
+    }
+  }
+
+  @Command(
+      name = "receipt",
+      description = "Write a receipt for an entry, signed by the current members.",
+      mixinStandardHelpOptions = true)
+  int receipt(
+      @Mixin GroupArgument group,
+      @Parameters(
+              index = "1",
+              paramLabel = "INDEX",
+              description = "The number of the entry, from 0.")
+          long index,
+      @Option(
+              names = "--out",
+              paramLabel = "FILE",
+              description = "Where to write it (default: INDEX.tlog-proof).")
+          @Nullable Path file,
+      @Option(names = "--force", description = FORCE) boolean force)
+      throws IOException {
+    ClientDirectory client = group.openLedger();
+    Path target = file == null ? Path.of(index + SUFFIX) : file;
+    try (PendingFile out = new PendingFile(target, force);
+        ServiceProxy proxy = group.connect(client)) {
+      return write(new LedgerClient(proxy).receipt(index), out, target);
+    } catch (IndexOutOfBoundsException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private int write(Receipt receipt, PendingFile out, Path target) throws IOException {
+    out.writer().write(receipt.toString());
+    out.commit();
+    say("The receipt is in %s.", target);
+    return 0;
+  }
+
+  @Command(
+      name = "verify",
+      description = {
+        "Verify a receipt, without a connection.",
+        "The exit code is 0 if it is valid, 1 if it is not, and 2 if a file is malformed."
+      },
+      mixinStandardHelpOptions = true)
+  int verify(
+      @Mixin TrustOptions trust,
+      @Parameters(paramLabel = "RECEIPT", description = "A .tlog-proof file.") Path file,
+      @Option(
+              names = "--command",
+              paramLabel = "FILE",
+              description = "The appended file or the command that it must be for.")
+          @Nullable Path command,
+      @Option(
+              names = "--result",
+              paramLabel = "FILE",
+              description = "The result that the command must have had.")
+          @Nullable Path result)
+      throws IOException {
+    Receipt receipt = TrustOptions.receipt(file);
+    Entry entry = receipt.verify(trust.read());
+    boolean isCall = entry.kind() == Entry.Kind.CALL;
+    if (result != null && !isCall) {
+      throw new VerificationException("the receipt is for an appended file, which has no result");
+    }
+    String commandLine = compare(entry.commandHash(), command);
+    String resultLine = compare(entry.resultHash(), result);
+    UUID caller = entry.context().client();
+    say(
+        "Valid: entry %d, ordered at %s for client %s.",
+        receipt.index(),
+        entry.time(),
+        new ClientId(caller.getMostSignificantBits(), caller.getLeastSignificantBits()));
+    say("  %s %s", isCall ? "command" : "file", commandLine);
+    if (isCall) {
+      say("  result %s", resultLine);
+    }
+    return 0;
+  }
+
+  private static String compare(Bytes recorded, @Nullable Path file) throws IOException {
+    if (file != null && !Arrays.equals(recorded.array(), sha256(file))) {
+      throw new VerificationException("the receipt is not for " + file + ": its hash differs");
+    }
+    return "SHA-256 "
+        + HexFormat.of().formatHex(recorded.array())
+        + (file == null ? ", not compared with any file" : ", as " + file + " has");
+  }
+
+  private static byte[] sha256(Path file) throws IOException {
+    try (InputStream in = TrustOptions.open(file)) {
+      DigestInputStream hashing = new DigestInputStream(in, MessageDigest.getInstance("SHA-256"));
+      hashing.transferTo(OutputStream.nullOutputStream());
+      return hashing.getMessageDigest().digest();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.lockstep.cli.ledger;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.lockstep.apps.ledger.Receipt;
+import dev.lockstep.config.Trust;
+import dev.lockstep.crypto.VerificationException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options of commands that verify without a connection. */
+@NullMarked
+final class TrustOptions {
+  private static final int MAX_RECEIPT_BYTES = 64 << 10;
+
+  @Option(
+      names = "--trust",
+      required = true,
+      paramLabel = "FILE",
+      description = "The file that 'lockstep trust' wrote.")
+  private Path file;
+
+  @Option(
+      names = "--view",
+      paramLabel = "N",
+      description =
+          "Accept the members of this earlier view, whose keys may have been stolen since.")
+  private @Nullable Integer view;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  /** Made by picocli. */
+  TrustOptions() {}
+
+  Trust read() throws IOException {
+    Trust newest = Trust.read(file);
+    if (view == null || view == newest.view().id()) {
+      return newest;
+    }
+    Trust earlier = newest.atView(view);
+    PrintWriter err = spec.commandLine().getErr();
+    err.printf(
+        "WARNING: view %d is over, and stolen keys of its members could forge this proof.%n", view);
+    err.flush();
+    return earlier;
+  }
+
+  /** Reads a receipt, also one whose encoding or line ends an editor or a mail program changed. */
+  static Receipt receipt(Path file) throws IOException {
+    byte[] bytes;
+    try (InputStream in = open(file)) {
+      bytes = in.readNBytes(MAX_RECEIPT_BYTES + 1);
+    }
+    int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+    Charset charset = mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : UTF_8;
+    try {
+      if (bytes.length > MAX_RECEIPT_BYTES) {
+        throw new VerificationException("it has more than 64 KiB");
+      }
+      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      return Receipt.parse(
+          text.replace("\uFEFF", "")
+              .strip()
+              .lines()
+              .map(String::strip)
+              .collect(Collectors.joining("\n", "", "\n")));
+    } catch (CharacterCodingException e) {
+      throw new IOException(file + " is not a receipt: it is not valid UTF-8", e);
+    } catch (VerificationException e) {
+      throw new IOException(file + " is not a receipt: " + e.getMessage(), e);
+    }
+  }
+
+  static InputStream open(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a folder but must be a file");
+    }
+    return Files.newInputStream(file);
+  }
+}

@@ -1,0 +1,125 @@
+// Verifies Lockstep receipts and mirrors with golang.org/x/mod/sumdb alone.
+//
+//	go run verify.go TRUST PATH...
+//
+// Each PATH is a .tlog-proof file or the folder of a mirror.
+package main
+
+import (
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"golang.org/x/mod/sumdb/note"
+	"golang.org/x/mod/sumdb/tlog"
+)
+
+var (
+	origin    string
+	threshold int
+	members   []note.Verifier
+)
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func check(err error) {
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "refused:", err)
+		os.Exit(1)
+	}
+}
+
+func require(holds bool, otherwise string) {
+	if !holds {
+		check(errors.New(otherwise))
+	}
+}
+
+func readTrust(text string) {
+	for _, field := range regexp.MustCompile(`(\w+): "?([^"\s]+)`).FindAllStringSubmatch(text, -1) {
+		switch field[1] {
+		case "prefix":
+			origin = field[2] + "ledger"
+		case "threshold":
+			threshold = must(strconv.Atoi(field[2]))
+		case "key":
+			members = append(members, must(note.NewVerifier(field[2])))
+		}
+	}
+}
+
+// note.Open accepts one known signature, so the threshold is checked here.
+func openCheckpoint(text string) tlog.Tree {
+	opened := must(note.Open([]byte(text), note.VerifierList(members...)))
+	require(len(opened.Sigs) >= threshold, "too few signatures")
+	lines := strings.Split(opened.Text, "\n")
+	require(len(lines) == 4 && lines[0] == origin, "not a checkpoint of this ledger")
+	return tlog.Tree{N: must(strconv.ParseInt(lines[1], 10, 64)), Hash: must(tlog.ParseHash(lines[2]))}
+}
+
+func verifyReceipt(text string) {
+	head, checkpoint, _ := strings.Cut(text, "\n\n")
+	lines := strings.Split(head, "\n")
+	require(len(lines) >= 3 && lines[0] == "c2sp.org/tlog-proof@v1", "not a receipt")
+	entry := must(base64.StdEncoding.DecodeString(strings.TrimPrefix(lines[1], "extra ")))
+	index := must(strconv.ParseInt(strings.TrimPrefix(lines[2], "index "), 10, 64))
+	var proof tlog.RecordProof
+	for _, line := range lines[3:] {
+		proof = append(proof, must(tlog.ParseHash(line)))
+	}
+	tree := openCheckpoint(checkpoint)
+	check(tlog.CheckRecord(proof, tree.N, tree.Hash, index, tlog.RecordHash(entry)))
+	fmt.Printf("entry %d of %d\n", index, tree.N)
+}
+
+// Computes the root from the entries, and compares every tile of hashes on the way.
+func verifyMirror(folder string) {
+	read := func(name string) []byte { return must(os.ReadFile(filepath.Join(folder, name))) }
+	tree := openCheckpoint(string(read("checkpoint")))
+	var stored []tlog.Hash
+	hashes := tlog.HashReaderFunc(func(indexes []int64) (found []tlog.Hash, _ error) {
+		for _, index := range indexes {
+			found = append(found, stored[index])
+		}
+		return
+	})
+	var entries int64
+	for _, tile := range tlog.NewTiles(8, 0, tree.N) {
+		// The paths of tlog hold the height. Its list may also name earlier partial tiles.
+		name := strings.Replace(tile.Path(), "tile/8/", "tile/", 1)
+		if tile.W < 256 && tile.N<<8+int64(tile.W) != tree.N>>(8*tile.L) {
+			continue
+		}
+		if tile.L == 0 {
+			for bundle := read(strings.Replace(name, "tile/0/", "tile/entries/", 1)); len(bundle) > 0; entries++ {
+				end := 2 + int(binary.BigEndian.Uint16(bundle))
+				stored = append(stored, must(tlog.StoredHashes(entries, bundle[2:end], hashes))...)
+				bundle = bundle[end:]
+			}
+		}
+		require(string(must(tlog.ReadTileData(tile, hashes))) == string(read(name)), name+" differs")
+	}
+	require(entries == tree.N && must(tlog.TreeHash(tree.N, hashes)) == tree.Hash, "the root differs")
+	fmt.Printf("mirror of %d\n", tree.N)
+}
+
+func main() {
+	require(len(os.Args) > 2, "usage: verify TRUST PATH...")
+	readTrust(string(must(os.ReadFile(os.Args[1]))))
+	for _, path := range os.Args[2:] {
+		if must(os.Stat(path)).IsDir() {
+			verifyMirror(path)
+		} else {
+			verifyReceipt(string(must(os.ReadFile(path))))
+		}
+	}
+}

@@ -1,0 +1,108 @@
+package dev.lockstep.apps.ledger;
+
+import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Replier;
+import dev.lockstep.api.SingleExecutable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls the wrapped service and its replier, the same way on a replica and in an audit. */
+@NullMarked
+final class InnerService {
+  private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
+  private static final byte[] EMPTY = {};
+  private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(6);
+
+  private final Executable service;
+  private long loggedAt = System.nanoTime() - LOG_PAUSE_NANOS;
+
+  InnerService(Executable service) {
+    this.service = service;
+  }
+
+  /**
+   * Whether two commands go to the service together. The rule uses only what entries record, so an
+   * audit forms the same groups.
+   */
+  static boolean areAdjacent(MessageContext first, MessageContext second) {
+    return first.instance() == second.instance() && first.position() + 1 == second.position();
+  }
+
+  /** Executes adjacent commands, and returns what their callers are told. */
+  List<byte[]> execute(
+      List<byte[]> commands,
+      List<MessageContext> contexts,
+      Function<MessageContext, Replier.Outbox> outboxes) {
+    byte[][] together = new byte[commands.size()][];
+    if (service instanceof BatchExecutable batch && !commands.isEmpty()) {
+      byte[][] all = commands.toArray(byte[][]::new);
+      together =
+          guarded(
+              contexts.get(0),
+              () -> Arrays.copyOf(batch.executeOrdered(all, List.copyOf(contexts)), all.length),
+              together);
+    }
+    List<byte[]> replies = new ArrayList<>(commands.size());
+    for (int i = 0; i < commands.size(); i++) {
+      byte[] command = commands.get(i);
+      MessageContext context = contexts.get(i);
+      byte[] result =
+          service instanceof SingleExecutable single
+              ? guarded(context, () -> single.executeOrdered(command, context), EMPTY)
+              : orEmpty(together[i]);
+      byte[] reply = orEmpty(result);
+      if (service instanceof Replier replier) {
+        Replier.Outbox outbox = outboxes.apply(context);
+        reply =
+            guarded(context, () -> replier.reply(context, command, orEmpty(result), outbox), reply);
+      }
+      replies.add(orEmpty(reply));
+    }
+    return replies;
+  }
+
+  byte[] query(byte[] query, MessageContext context) {
+    return orEmpty(
+        service instanceof SingleExecutable single
+            ? single.executeUnordered(query, context)
+            : ((BatchExecutable) service).executeUnordered(query, context));
+  }
+
+  /** Answers a query that was ordered. The service sees it as unordered, and so changes nothing. */
+  byte[] orderedQuery(byte[] query, MessageContext at) {
+    MessageContext unordered =
+        new MessageContext(at.batch(), at.client(), at.session(), at.sequence(), -1);
+    return guarded(at, () -> query(query, unordered), EMPTY);
+  }
+
+  private static byte[] orEmpty(byte @Nullable [] bytes) {
+    return bytes == null ? EMPTY : bytes;
+  }
+
+  /** Treats failures as a replica does: only those that may be this machine's alone are fatal. */
+  private <T> T guarded(MessageContext context, Supplier<T> call, T otherwise) {
+    try {
+      return call.get();
+    } catch (Throwable e) {
+      if (e instanceof LinkageError
+          || (e instanceof VirtualMachineError && !(e instanceof StackOverflowError))) {
+        throw (Error) e;
+      }
+      if (System.nanoTime() - loggedAt >= LOG_PAUSE_NANOS) {
+        loggedAt = System.nanoTime();
+        LOG.warn("the service threw at {}", context, e);
+      }
+      return otherwise;
+    }
+  }
+}

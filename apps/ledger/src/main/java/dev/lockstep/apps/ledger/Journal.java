@@ -1,0 +1,217 @@
+package dev.lockstep.apps.ledger;
+
+import dev.lockstep.api.ServiceHost;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's copy of the ledger. The frontier is replicated state. The archive is not: a
+ * background task checks it against the frontier, and fetches what it lacks from the peers.
+ *
+ * <p>Nothing is archived while the state is unverified, because a forged one could overwrite good
+ * data. Methods belong to the executing thread, unless they say otherwise.
+ */
+@NullMarked
+final class Journal implements AutoCloseable {
+  private static final int VERSION = 1;
+  private static final long RETRY_MILLIS = 500;
+  private static final long RECHECK_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+  /** The replicated state, as it starts a snapshot. */
+  record State(long size, long commandBytes, byte[] frontier) {
+    void writeTo(OutputStream stream) throws IOException {
+      DataOutputStream out = new DataOutputStream(stream);
+      out.writeByte(VERSION);
+      out.writeLong(size);
+      out.writeLong(commandBytes);
+      out.write(frontier);
+    }
+
+    static State read(InputStream stream) throws IOException {
+      DataInputStream in = new DataInputStream(stream);
+      int version = in.readUnsignedByte();
+      long size = in.readLong();
+      long commandBytes = in.readLong();
+      if (version != VERSION || !Frontier.isSize(size) || commandBytes < 0) {
+        throw new IOException("this is not the snapshot of a ledger, or one of a newer release");
+      }
+      byte[] frontier = new byte[Frontier.encodedBytes(size)];
+      in.readFully(frontier);
+      return new State(size, commandBytes, frontier);
+    }
+  }
+
+  private final ServiceHost host;
+  private final Archive archive;
+  private final Sources local;
+
+  // Changed only under the lock.
+  private Frontier frontier = new Frontier();
+  private long commandBytes;
+  private boolean verified = true;
+  private boolean checkWanted = true;
+
+  private volatile boolean complete;
+  private volatile @Nullable Repair repair;
+
+  Journal(ServiceHost host) {
+    this.host = host;
+    archive = new Archive(() -> Archive.folderIn(host.directory()), true);
+    local = new Sources(archive);
+  }
+
+  long size() {
+    return frontier.size();
+  }
+
+  long commandBytes() {
+    return commandBytes;
+  }
+
+  /** Appends the entries of a batch, with their concatenated commands. */
+  synchronized void append(List<byte[]> entries, byte[] commands) {
+    List<Tile> filled = new ArrayList<>();
+    entries.forEach(entry -> frontier.append(entry, filled::add));
+    try {
+      if (verified) {
+        archive.writeCommands(commandBytes, commands);
+        for (Tile tile : filled) {
+          archive.write(tile);
+        }
+      }
+    } catch (IOException | UncheckedIOException e) {
+      // An exception would count as the command's result. This error stops the replica.
+      throw new InternalError("the ledger's archive cannot be written: " + e.getMessage(), e);
+    }
+    commandBytes += commands.length;
+  }
+
+  synchronized State state() {
+    return new State(frontier.size(), commandBytes, frontier.encode());
+  }
+
+  synchronized void restore(State state) {
+    frontier = new Frontier(state.size(), state.frontier());
+    commandBytes = state.commandBytes();
+    wantCheck();
+  }
+
+  synchronized void setVerified(boolean isVerified) {
+    verified = isVerified;
+    wantCheck();
+  }
+
+  private synchronized void wantCheck() {
+    complete = false;
+    checkWanted = true;
+    notifyAll();
+  }
+
+  /** Any thread. */
+  void sync() throws IOException {
+    archive.sync();
+  }
+
+  /** Reads from the tree; returns null if a tile is missing or damaged. */
+  byte @Nullable [] read(Function<Tree, byte[]> reading) {
+    try {
+      return reading.apply(new Tree(frontier, local));
+    } catch (UncheckedIOException gap) {
+      if (complete) {
+        wantCheck();
+      }
+      return null;
+    }
+  }
+
+  /** A range of the commands as the archive has it, or null. */
+  byte @Nullable [] commands(long offset, long length) {
+    if (offset < 0
+        || length < 0
+        || length > RemoteStore.MAX_PIECE_BYTES
+        || offset > commandBytes - length) {
+      return null;
+    }
+    try {
+      return archive.commands(offset, (int) length);
+    } catch (IOException gap) {
+      return null;
+    }
+  }
+
+  /** Any thread. */
+  boolean isComplete() {
+    return complete;
+  }
+
+  /** Any thread. */
+  List<String> warnings() {
+    Repair running = repair;
+    return running == null ? List.of() : running.warnings();
+  }
+
+  /** The background task. It ends when it is interrupted. */
+  void keepComplete() {
+    Sources peers =
+        new Sources(
+            () ->
+                host.peers().stream().<Store>map(id -> new RemoteStore(id, host::askPeer)).toList(),
+            Duration.ZERO);
+    try (archive) {
+      while (true) {
+        Repair next = new Repair(awaitCheck(), archive, peers);
+        repair = next;
+        while (!succeeds(next)) {
+          Thread.sleep(RETRY_MILLIS);
+        }
+        archive.sync();
+        onChecked();
+      }
+    } catch (InterruptedException | ClosedByInterruptException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      throw new Repair.WriteFailure(e);
+    }
+  }
+
+  private synchronized Frontier awaitCheck() throws InterruptedException {
+    while (!checkWanted || !verified) {
+      long since = System.nanoTime();
+      wait(RECHECK_MILLIS);
+      checkWanted |= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) > RECHECK_MILLIS / 2;
+    }
+    checkWanted = false;
+    return new Frontier(frontier.size(), frontier.encode());
+  }
+
+  private static boolean succeeds(Repair running) {
+    try {
+      running.run();
+      return true;
+    } catch (UncheckedIOException noPeerHasIt) {
+      return false;
+    }
+  }
+
+  private synchronized void onChecked() {
+    complete = !checkWanted;
+    repair = null;
+  }
+
+  @Override
+  public void close() throws IOException {
+    archive.close();
+  }
+}

@@ -1,0 +1,265 @@
+package dev.lockstep.apps.ledger;
+
+import dev.lockstep.api.Attesting;
+import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.ManagedService;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Recoverable;
+import dev.lockstep.api.Replier;
+import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.ServiceWarnings;
+import dev.lockstep.api.ServiceWrapper;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.protocol.replica.kernel.Outbox;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a service so that each ordered call becomes an entry of a Merkle tree, whose heads the
+ * group attests. Clients of the inner service work unchanged. All replicas of a group must have the
+ * wrapper from its first command on.
+ *
+ * <pre>{@code
+ * ServiceReplica.hosting(directory, host -> Ledger.around(host, new Counter())).start();
+ * }</pre>
+ */
+@NullMarked
+public sealed class Ledger
+    implements BatchExecutable,
+        Recoverable,
+        Replier,
+        DirectQueries,
+        Attesting,
+        ManagedService,
+        ServiceWrapper,
+        ServiceWarnings,
+        AutoCloseable {
+  /** The parameter that names the clients who may read commands, or says {@code all}. */
+  public static final String AUDITORS = "ledger.auditors";
+
+  private final Executable service;
+  private final Recoverable state;
+  private final InnerService inner;
+  private final Journal journal;
+  private final Predicate<UUID> auditors;
+
+  /** What the inner replier pushed in the current batch, by the position of the command. */
+  private final Map<Integer, List<Consumer<Outbox>>> pushes = new HashMap<>();
+
+  private Ledger(ServiceHost host, Executable service, Recoverable state) {
+    this.service = service;
+    this.state = state;
+    auditors = auditors(host.parameters());
+    inner = new InnerService(service);
+    journal = new Journal(host);
+    host.runInBackground(journal::keepComplete);
+  }
+
+  /**
+   * Wraps a service. The result is a {@link RequestVerifier} only if the service is one.
+   *
+   * @throws IllegalArgumentException if the parameter {@value #AUDITORS} is malformed
+   */
+  public static <S extends Executable & Recoverable> Ledger around(ServiceHost host, S service) {
+    return service instanceof RequestVerifier
+        ? new Verifying(host, service, service)
+        : new Ledger(host, service, service);
+  }
+
+  /**
+   * The clients that a group's parameters name as auditors.
+   *
+   * @throws IllegalArgumentException with one sentence
+   */
+  public static Predicate<UUID> auditors(Map<String, String> parameters) {
+    String named = parameters.get(AUDITORS);
+    if (named == null || named.equals("all")) {
+      return client -> named != null;
+    }
+    Set<UUID> clients =
+        Stream.of(named.split(",", -1))
+            .map(each -> ClientIds.parse(AUDITORS, each))
+            .collect(Collectors.toSet());
+    return clients::contains;
+  }
+
+  @Override
+  public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
+    pushes.clear();
+    LedgerBatch batch = new LedgerBatch(inner, journal, this::outbox);
+    for (int i = 0; i < commands.length; i++) {
+      batch.add(commands[i], contexts.get(i));
+    }
+    return batch.finish();
+  }
+
+  private Outbox outbox(MessageContext context) {
+    return (client, message) ->
+        pushes
+            .computeIfAbsent(context.position(), any -> new ArrayList<>())
+            .add(outbox -> outbox.push(client, message));
+  }
+
+  @Override
+  public byte[] reply(MessageContext context, byte[] command, byte[] result, Outbox outbox) {
+    if (!pushes.isEmpty()) {
+      pushes.getOrDefault(context.position(), List.of()).forEach(push -> push.accept(outbox));
+    }
+    return result;
+  }
+
+  @Override
+  public byte[] executeUnordered(byte[] command, MessageContext context) {
+    Operation operation = Operation.of(command);
+    if (operation == Operation.SIZE) {
+      return LedgerBatch.withNumber(journal.size(), new byte[0]);
+    }
+    return inner.query(
+        operation == Operation.QUERY ? Operation.argument(command) : command, context);
+  }
+
+  @Override
+  public byte @Nullable [] answer(byte[] query, MessageContext context) {
+    Operation operation = Operation.of(query);
+    if (operation == null) {
+      return service instanceof DirectQueries direct ? direct.answer(query, context) : null;
+    }
+    return switch (operation) {
+      case TILE -> tile(Operation.number(query, 0), Operation.number(query, 1));
+      case FRONTIER -> at(Operation.number(query, 0), Tree::frontierAt);
+      case COMMANDS ->
+          DirectQueries.isFromPeer(context) || auditors.test(context.client())
+              ? journal.commands(Operation.number(query, 0), Operation.number(query, 1))
+              : null;
+      case COMPLETE -> new byte[] {(byte) (journal.isComplete() ? 1 : 0)};
+      default -> null;
+    };
+  }
+
+  private byte @Nullable [] tile(long level, long index) {
+    boolean isFull =
+        level >= 0
+            && level < Frontier.LEVELS
+            && index >= 0
+            && index < Tile.lastIndex((int) level, journal.size());
+    return isFull ? journal.read(tree -> tree.tile((int) level, index).items(Tile.WIDTH)) : null;
+  }
+
+  private byte @Nullable [] at(long size, BiFunction<Tree, Long, byte[]> reading) {
+    return size < 0 || size > journal.size()
+        ? null
+        : journal.read(tree -> reading.apply(tree, size));
+  }
+
+  @Override
+  public @Nullable Statement attest(byte[] query, MessageContext context) {
+    if (Operation.of(query) == Operation.HEAD) {
+      long size = Operation.number(query, 0);
+      byte[] root = at(size, Tree::root);
+      return root == null ? null : TreeHead.statement(size, root);
+    }
+    Statement stated = service instanceof Attesting own ? own.attest(query, context) : null;
+    if (stated != null && stated.topic().equals(TreeHead.TOPIC)) {
+      throw new IllegalStateException("the topic '" + TreeHead.TOPIC + "' is the ledger's own");
+    }
+    return stated;
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    Journal.State own = journal.state();
+    Snapshot rest = state.snapshot();
+    return new Snapshot() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        journal.sync(); // the log is truncated behind this checkpoint, and cannot rewrite it then
+        own.writeTo(out);
+        rest.writeTo(out);
+      }
+
+      @Override
+      public void close() {
+        rest.close();
+      }
+    };
+  }
+
+  @Override
+  public void restore(InputStream in) throws IOException {
+    journal.restore(Journal.State.read(in));
+    state.restore(in);
+  }
+
+  @Override
+  public void onUnverified() {
+    journal.setVerified(false);
+    state.onUnverified();
+  }
+
+  @Override
+  public void onVerified() {
+    journal.setVerified(true);
+    state.onVerified();
+  }
+
+  @Override
+  public void setApprovals(Approvals approvals) {
+    if (service instanceof ManagedService managed) {
+      managed.setApprovals(approvals);
+    }
+  }
+
+  @Override
+  public Executable inner() {
+    return service;
+  }
+
+  @Override
+  public List<String> warnings() {
+    List<String> all = new ArrayList<>(journal.warnings());
+    if (service instanceof ServiceWarnings own) {
+      all.addAll(own.warnings());
+    }
+    return all;
+  }
+
+  /** Closes the archive of a ledger that a test calls directly. A replica does not need this. */
+  @Override
+  public void close() throws IOException {
+    journal.close();
+  }
+
+  private static final class Verifying extends Ledger implements RequestVerifier {
+    Verifying(ServiceHost host, Executable service, Recoverable state) {
+      super(host, service, state);
+    }
+
+    /** The service's verifier also decides who may append: it sees the operation as it is. */
+    @Override
+    public boolean isValid(UUID client, byte[] command) {
+      Operation operation = Operation.of(command);
+      boolean wrapped = operation == Operation.CALL || operation == Operation.QUERY;
+      return operation == Operation.SIZE
+          || ((RequestVerifier) inner())
+              .isValid(client, wrapped ? Operation.argument(command) : command);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package dev.lockstep.apps.ledger;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Replier;
+import dev.lockstep.protocol.bytes.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** One batch on its way through the inner service, and the entries that it makes. */
+@NullMarked
+final class LedgerBatch {
+  private static final byte[] EMPTY = {};
+
+  private final InnerService inner;
+  private final Journal journal;
+  private final Function<MessageContext, Replier.Outbox> outboxes;
+  private final List<byte[]> replies = new ArrayList<>();
+  private final List<byte[]> entries = new ArrayList<>();
+  private final ByteArrayOutputStream archived = new ByteArrayOutputStream();
+
+  /** Adjacent commands that the service has not seen yet. */
+  private final List<Call> group = new ArrayList<>();
+
+  /** The hash is taken first, because the service may change the command's array. */
+  private record Call(
+      byte[] command, MessageContext context, long offset, byte[] hash, boolean wantsIndex) {}
+
+  LedgerBatch(
+      InnerService inner, Journal journal, Function<MessageContext, Replier.Outbox> outboxes) {
+    this.inner = inner;
+    this.journal = journal;
+    this.outboxes = outboxes;
+  }
+
+  void add(byte[] bytes, MessageContext context) {
+    Operation operation = Operation.of(bytes);
+    if (!group.isEmpty()
+        && !InnerService.areAdjacent(group.get(group.size() - 1).context, context)) {
+      executeGroup();
+    }
+    long offset = journal.commandBytes() + archived.size();
+    if (operation == Operation.QUERY) {
+      executeGroup();
+      replies.add(inner.orderedQuery(Operation.argument(bytes), context));
+    } else if (operation == Operation.SIZE) {
+      executeGroup();
+      replies.add(withNumber(journal.size() + entries.size(), EMPTY));
+    } else if (operation == Operation.APPEND) {
+      executeGroup();
+      addEntry(
+          Entry.Kind.APPEND,
+          new Call(EMPTY, context, offset, Operation.argument(bytes), true),
+          EMPTY);
+    } else {
+      byte[] command = operation == Operation.CALL ? Operation.argument(bytes) : bytes;
+      archived.writeBytes(command);
+      group.add(
+          new Call(command, context, offset, Merkle.sha256(command), operation == Operation.CALL));
+    }
+  }
+
+  /** Appends the entries, and returns a reply for each command. */
+  byte[][] finish() {
+    executeGroup();
+    if (!entries.isEmpty()) {
+      journal.append(entries, archived.toByteArray());
+    }
+    return replies.toArray(byte[][]::new);
+  }
+
+  private void executeGroup() {
+    List<byte[]> results =
+        inner.execute(
+            group.stream().map(Call::command).toList(),
+            group.stream().map(Call::context).toList(),
+            outboxes);
+    for (int i = 0; i < group.size(); i++) {
+      addEntry(Entry.Kind.CALL, group.get(i), results.get(i));
+    }
+    group.clear();
+  }
+
+  private void addEntry(Entry.Kind kind, Call call, byte[] result) {
+    replies.add(call.wantsIndex ? withNumber(journal.size() + entries.size(), result) : result);
+    Bytes resultHash = new Bytes(Merkle.sha256(result));
+    entries.add(
+        new Entry(
+                kind,
+                call.context,
+                call.offset,
+                call.command.length,
+                new Bytes(call.hash),
+                resultHash)
+            .encode());
+  }
+
+  static byte[] withNumber(long number, byte[] rest) {
+    return ByteBuffer.allocate(Long.BYTES + rest.length).putLong(number).put(rest).array();
+  }
+}

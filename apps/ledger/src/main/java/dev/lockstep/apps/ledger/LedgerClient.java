@@ -1,0 +1,227 @@
+package dev.lockstep.apps.ledger;
+
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import java.nio.ByteBuffer;
+import dev.lockstep.protocol.bytes.Bytes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.api.Invoker;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.crypto.SignedNote;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.TreeMap;
+
+/**
+ * A client of a service with a {@link Ledger}. The clients of that service work on top of it. It
+ * remembers the last checkpoint, and demands that the next one extends it. Safe for any number of
+ * threads; the proxy stays the caller's to close.
+ */
+@NullMarked
+public final class LedgerClient implements Invoker {
+  private static final Duration FETCH_PATIENCE = Duration.ofSeconds(20);
+  private static final long NUDGE_AFTER_MILLIS = 250;
+  private static final long NUDGE_MILLIS = 20;
+
+  /** The result of a call, and the index of its entry. */
+  public record Recorded(long index, Bytes result) {}
+
+  /** An attested head with its tree, and the view in which it was signed. */
+  record Signed(TreeHead head, Tree tree, int view) {}
+
+  private final ServiceProxy proxy;
+  private final Sources replicas;
+
+  /** The ledger has at least so many entries. */
+  private final AtomicLong known = new AtomicLong();
+
+  /** Makes receipts one by one, so that all that wait share a checkpoint. Ends when idle. */
+  private final Executor worker =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> new Thread(task, "lockstep-receipts"));
+
+  // Guarded by this.
+  private @Nullable Signed last;
+  private @Nullable RuntimeException failure;
+  private long failedAt;
+
+  public LedgerClient(ServiceProxy proxy) {
+    this.proxy = proxy;
+    replicas = new Sources(this::stores, FETCH_PATIENCE);
+  }
+
+  List<Store> stores() {
+    return proxy.view().members().stream()
+        .<Store>map(member -> new RemoteStore(member.replica(), proxy::askOne))
+        .toList();
+  }
+
+  /** Has the service execute a command. Fails as {@link #invokeOrdered} does. */
+  public Recorded call(byte[] command) {
+    return recorded(proxy.invokeOrdered(Operation.CALL.with(command)));
+  }
+
+  /** The same without blocking. */
+  public CompletableFuture<Recorded> callAsync(byte[] command) {
+    return proxy.invokeOrderedAsync(Operation.CALL.with(command)).thenApply(this::recorded);
+  }
+
+  /** Records the SHA-256 of a document, without the service. Returns the index of the entry. */
+  public long append(byte[] sha256) {
+    if (sha256.length != Merkle.HASH_BYTES) {
+      throw new IllegalArgumentException("a SHA-256 hash has 32 bytes, not " + sha256.length);
+    }
+    return recorded(proxy.invokeOrdered(Operation.APPEND.with(sha256))).index();
+  }
+
+  private Recorded recorded(byte[] reply) {
+    long index = number(reply);
+    known.accumulateAndGet(index + 1, Math::max);
+    return new Recorded(index, new Bytes(Arrays.copyOfRange(reply, Long.BYTES, reply.length)));
+  }
+
+  private static long number(byte[] reply) {
+    long number = reply.length < Long.BYTES ? -1 : ByteBuffer.wrap(reply).getLong();
+    if (!Frontier.isSize(number)) {
+      throw new InvocationException(InvocationException.Outcome.EXECUTED, "the group has no ledger");
+    }
+    return number;
+  }
+
+  /** The number of entries, by a linearizable read. */
+  public long size() {
+    long size = number(proxy.invokeUnordered(Operation.SIZE.withNumbers()));
+    known.accumulateAndGet(size, Math::max);
+    return size;
+  }
+
+  /**
+   * A receipt for an entry, signed by members of the current view.
+   *
+   * @throws IndexOutOfBoundsException if there is no such entry
+   * @throws InvocationException if too few replicas sign in time
+   * @throws UncheckedIOException if no replica has the tiles
+   * @throws ForkException from then on, if the group contradicts its last checkpoint
+   */
+  public synchronized Receipt receipt(long index) {
+    if (index < 0 || (index >= known.get() && index >= size())) {
+      throw new IndexOutOfBoundsException(
+          "there is no entry " + index + "; the ledger has " + known.get() + " entries");
+    }
+    Signed signed = covering(index + 1);
+    return new Receipt(
+        index, signed.tree.entry(index), signed.tree.inclusionProof(index), signed.head.note());
+  }
+
+  /** The same without blocking. It completes on a thread that makes all receipts. */
+  public CompletableFuture<Receipt> receiptAsync(long index) {
+    long askedAt = System.nanoTime();
+    return CompletableFuture.supplyAsync(() -> queuedReceipt(index, askedAt), worker);
+  }
+
+  /** Requests that waited behind a failed attestation share its failure, and not its timeout. */
+  private synchronized Receipt queuedReceipt(long index, long askedAt) {
+    if (failure != null && failedAt - askedAt > 0) {
+      throw failure;
+    }
+    return receipt(index);
+  }
+
+  /** A head of at least this size, which the ledger is known to have reached. */
+  synchronized Signed covering(long size) {
+    if (failure instanceof ForkException) {
+      throw failure;
+    }
+    Signed before = last;
+    if (before != null && before.head.size() >= size && before.view == proxy.view().id()) {
+      return before;
+    }
+    try {
+      int view = proxy.view().id();
+      TreeHead head = TreeHead.of(attest(known.get()));
+      Signed next = new Signed(head, replicas.tree(head), view);
+      if (before != null && !before.head.isPrefixOf(next.tree)) {
+        throw new ForkException(before.head, head);
+      }
+      last = next;
+      return next;
+    } catch (RuntimeException e) {
+      failure = e;
+      failedAt = System.nanoTime();
+      throw e;
+    }
+  }
+
+  /**
+   * A replica that caught up across a view change signs only after a window of further instances.
+   * An idle group has none, so ordered queries provide them.
+   */
+  private SignedNote attest(long size) {
+    CompletableFuture<SignedNote> note = proxy.attest(Operation.HEAD.withNumbers(size));
+    CompletableFuture<byte[]> nudge = CompletableFuture.completedFuture(new byte[0]);
+    for (long wait = NUDGE_AFTER_MILLIS; ; wait = NUDGE_MILLIS) {
+      try {
+        return note.get(wait, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        nudge = nudge.isDone() ? proxy.invokeOrderedAsync(Operation.SIZE.withNumbers()) : nudge;
+      } catch (ExecutionException e) {
+        throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e);
+      } catch (InterruptedException e) {
+        note.cancel(false);
+        Thread.currentThread().interrupt();
+        throw new InvocationException(InvocationException.Outcome.NOT_EXECUTED, "interrupted");
+      }
+    }
+  }
+
+  /** Those of these replicas that say within a second that their archive has no gaps. */
+  public List<Integer> withCompleteArchive(List<Integer> ids) {
+    Map<Integer, CompletableFuture<Boolean>> answers = new TreeMap<>();
+    for (int id : ids) {
+      answers.put(
+          id,
+          proxy
+              .askOne(id, Operation.COMPLETE.withNumbers())
+              .orTimeout(1, TimeUnit.SECONDS)
+              .handle((answer, failed) -> Arrays.equals(answer, new byte[] {1})));
+    }
+    answers.values().removeIf(answer -> !answer.join());
+    return List.copyOf(answers.keySet());
+  }
+
+  @Override
+  public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
+    return callAsync(operation).thenApply(done -> done.result().array());
+  }
+
+  @Override
+  public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
+    return proxy.invokeUnorderedAsync(Operation.QUERY.with(operation));
+  }
+
+  @Override
+  public byte[] invokeOrdered(byte[] operation) {
+    return call(operation).result().array();
+  }
+
+  @Override
+  public byte[] invokeUnordered(byte[] operation) {
+    return proxy.invokeUnordered(Operation.QUERY.with(operation));
+  }
+}

@@ -1,0 +1,79 @@
+package dev.lockstep.apps.ledger;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the ledger itself understands: 7 fixed bytes, the ordinal, and an argument. Any other bytes
+ * belong to the inner service. New operations go at the end.
+ */
+@NullMarked
+enum Operation {
+  /** Ordered; a command. Replies with the i64 index of the entry, and the result. */
+  CALL(-1),
+  /** A query for the inner service. It makes no entry, even if it is ordered. */
+  QUERY(-1),
+  /** Ordered; a hash. Replies as CALL does. */
+  APPEND(Merkle.HASH_BYTES),
+  /** A query for the i64 number of entries. */
+  SIZE(0),
+  /** To be attested: the tree head at an i64 size. */
+  HEAD(Long.BYTES),
+  /** Direct: i64 level, i64 index. Like the next two, it answers nothing if it cannot. */
+  TILE(2 * Long.BYTES),
+  /** Direct: i64 size. */
+  FRONTIER(Long.BYTES),
+  /** Direct: i64 offset, i64 length. Only for replicas and auditors. */
+  COMMANDS(2 * Long.BYTES),
+  /** Direct: answers the byte 1 if the replica's archive is checked and has no gaps. */
+  COMPLETE(0);
+
+  private static final byte[] MAGIC = {(byte) 0xff, 'L', 'E', 'D', 'G', 'E', 'R'};
+  private static final int HEAD_BYTES = MAGIC.length + 1;
+  private static final List<Operation> ALL = List.of(values());
+
+  /** -1 for any length. */
+  private final int argumentBytes;
+
+  Operation(int argumentBytes) {
+    this.argumentBytes = argumentBytes;
+  }
+
+  /** Returns null unless the bytes are a well-formed operation. */
+  static @Nullable Operation of(byte[] bytes) {
+    if (bytes.length < HEAD_BYTES
+        || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
+        || (bytes[MAGIC.length] & 0xff) >= ALL.size()) {
+      return null;
+    }
+    Operation found = ALL.get(bytes[MAGIC.length]);
+    return found.argumentBytes < 0 || found.argumentBytes == bytes.length - HEAD_BYTES
+        ? found
+        : null;
+  }
+
+  static byte[] argument(byte[] bytes) {
+    return Arrays.copyOfRange(bytes, HEAD_BYTES, bytes.length);
+  }
+
+  static long number(byte[] bytes, int position) {
+    return ByteBuffer.wrap(bytes).getLong(HEAD_BYTES + position * Long.BYTES);
+  }
+
+  byte[] with(byte[] argument) {
+    return start(argument.length).put(argument).array();
+  }
+
+  byte[] withNumbers(long... numbers) {
+    ByteBuffer out = start(numbers.length * Long.BYTES);
+    Arrays.stream(numbers).forEach(out::putLong);
+    return out.array();
+  }
+
+  private ByteBuffer start(int bytes) {
+    return ByteBuffer.allocate(HEAD_BYTES + bytes).put(MAGIC).put((byte) ordinal());
+  }
+}

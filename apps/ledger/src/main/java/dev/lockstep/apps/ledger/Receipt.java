@@ -1,0 +1,88 @@
+package dev.lockstep.apps.ledger;
+
+import dev.lockstep.config.Trust;
+import dev.lockstep.crypto.SignedNote;
+import dev.lockstep.crypto.VerificationException;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Proves offline that an entry is in a group's ledger. Its text is a c2sp.org/tlog-proof with the
+ * entry as its extra data.
+ */
+@NullMarked
+public final class Receipt {
+  private static final String FIRST_LINE = "c2sp.org/tlog-proof@v1";
+  private static final int MAX_PATH = 63;
+
+  private final long index;
+  private final byte[] entry;
+  private final List<byte[]> path;
+  private final SignedNote checkpoint;
+
+  Receipt(long index, byte[] entry, List<byte[]> path, SignedNote checkpoint) {
+    this.index = index;
+    this.entry = entry;
+    this.path = path;
+    this.checkpoint = checkpoint;
+  }
+
+  /**
+   * Reads what {@link #toString} writes. The result proves nothing until it is verified.
+   *
+   * @throws VerificationException if it is malformed
+   */
+  public static Receipt parse(String text) {
+    if (!text.startsWith(FIRST_LINE + "\n")) {
+      throw new VerificationException("it does not start with the line " + FIRST_LINE);
+    }
+    int split = text.indexOf("\n\n");
+    List<String> lines = List.of(text.substring(0, Math.max(0, split)).split("\n", -1));
+    if (lines.size() < 3
+        || lines.size() > 3 + MAX_PATH
+        || !lines.get(1).startsWith("extra ")
+        || !lines.get(2).matches("index (?:" + TreeHead.NUMBER + ")")) {
+      throw new VerificationException("it is not an entry, an index, a path and a checkpoint");
+    }
+    List<byte[]> path = lines.stream().skip(3).map(SignedNote::base64).toList();
+    if (path.stream().anyMatch(hash -> hash.length != Merkle.HASH_BYTES)) {
+      throw new VerificationException("a line of its path is not a SHA-256 hash");
+    }
+    return new Receipt(
+        Long.parseLong(lines.get(2).substring("index ".length())),
+        SignedNote.base64(lines.get(1).substring("extra ".length())),
+        path,
+        SignedNote.parse(text.substring(split + 2)));
+  }
+
+  /** The position of the entry in the ledger, from 0. */
+  public long index() {
+    return index;
+  }
+
+  /**
+   * Checks the group's signatures and the path. Compare the entry with your command and result.
+   *
+   * @throws VerificationException with the reason if the receipt is not valid
+   */
+  public Entry verify(Trust trust) {
+    TreeHead head = TreeHead.verify(checkpoint, trust);
+    byte[] leaf = Merkle.leaf(entry, 0, entry.length);
+    if (!Merkle.isIncluded(index, head.size(), leaf, path, head.root().array())) {
+      throw new VerificationException("its entry is not at that index of the signed tree");
+    }
+    return Entry.decode(entry);
+  }
+
+  /** The text for a {@code .tlog-proof} file, to be stored in UTF-8. */
+  @Override
+  public String toString() {
+    Base64.Encoder base64 = Base64.getEncoder();
+    StringBuilder out = new StringBuilder(FIRST_LINE);
+    out.append("\nextra ").append(base64.encodeToString(entry));
+    out.append("\nindex ").append(index).append('\n');
+    path.forEach(hash -> out.append(base64.encodeToString(hash)).append('\n'));
+    return out.append('\n').append(checkpoint).toString();
+  }
+}

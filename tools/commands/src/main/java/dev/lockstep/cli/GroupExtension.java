@@ -1,0 +1,55 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.ServiceHost;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.ViewChange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What an {@link Application} adds to the core commands, for a group whose parameters ask for it.
+ */
+@NullMarked
+public interface GroupExtension {
+  /** The parameter that {@code init --ledger} sets to 1. */
+  String LEDGER = "lockstep.ledger";
+
+  /** Adds nothing. */
+  GroupExtension NONE = new GroupExtension() {};
+
+  /** The class of the one service that the group may run, if there is no choice. */
+  default Optional<String> service() {
+    return Optional.empty();
+  }
+
+  /** What a replica runs in place of the chosen service. Both are {@link Recoverable} too. */
+  default Executable wrap(ServiceHost host, Executable service) {
+    return service;
+  }
+
+  /**
+   * Called before a view change is submitted. It may wait for a while.
+   *
+   * @throws GroupException to refuse the change
+   */
+  default void checkChange(GroupSession group, ViewChange change) throws InterruptedException {}
+
+  /**
+   * Copies what belongs to a checkpoint from one {@linkplain ServiceHost#directory service folder}
+   * to another, for a backup or a restore.
+   */
+  default void copyFiles(InputStream snapshot, Path from, Path to) throws IOException {}
+
+  /** Checks a backup's service folder before a restore changes anything. */
+  default void checkFiles(InputStream snapshot, Path folder) throws IOException {}
+
+  /** What an operator must know before a restore, one sentence each. */
+  default List<String> restoreWarnings() {
+    return List.of();
+  }
+}
