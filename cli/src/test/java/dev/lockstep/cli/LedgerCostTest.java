@@ -1,37 +1,44 @@
 package dev.lockstep.cli;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicReference;
-import java.nio.ByteBuffer;
-import dev.lockstep.config.ClusterDirectory;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import dev.lockstep.apps.ledger.Entry;
-import java.util.HexFormat;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import dev.lockstep.api.Invoker;
-import dev.lockstep.services.kv.KeyValueStore;
-import dev.lockstep.apps.ledger.LedgerClient;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import java.util.concurrent.Semaphore;
-import dev.lockstep.client.ServiceProxy;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.ThreadLocalRandom;
-import dev.lockstep.network.Trust;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.api.Invoker;
+import dev.lockstep.apps.ledger.Entry;
+import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.notary.StateRef;
+import dev.lockstep.apps.ledger.notary.TimeWindow;
+import dev.lockstep.apps.ledger.notary.Transaction;
+import dev.lockstep.apps.ledger.notary.TxId;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Trust;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.services.kv.KeyValueStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
 /**
- * Compares two durable groups of 4 replica processes with {@code kv}, with and without a ledger.
- * The loads take turns. It prints figures and asserts only that the receipts are valid.
+ * Compares two durable groups of 4 replica processes with {@code kv}, with and without a ledger,
+ * and a notary. The loads take turns. It prints figures and asserts only that the receipts are
+ * valid.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(named = "ledger.cost.rounds", matches = "\\d+")
@@ -76,7 +83,14 @@ class LedgerCostTest {
     return sent[0];
   }
 
-  private void throughput(String name, Supplier<CompletableFuture<?>> call) throws InterruptedException {
+  private static byte[] freshCommit() {
+    TxId id = new TxId(new Digest(ThreadLocalRandom.current().nextLong(), 0, 0, 0));
+    List<StateRef> inputs = List.of(new StateRef(id, 0), new StateRef(id, 1));
+    return new Transaction(id, inputs, List.of(), TimeWindow.ALWAYS).command();
+  }
+
+  private void throughput(String name, Supplier<CompletableFuture<?>> call)
+      throws InterruptedException {
     Semaphore room = new Semaphore(IN_FLIGHT);
     AtomicReference<Throwable> failure = new AtomicReference<>();
     long start = System.nanoTime();
@@ -116,7 +130,9 @@ class LedgerCostTest {
     LedgerClient ledger = new LedgerClient(proxy);
     List<byte[]> puts = IntStream.range(0, 1000).mapToObj(LedgerCostTest::put).toList();
     Supplier<byte[]> put = () -> puts.get(ThreadLocalRandom.current().nextInt(puts.size()));
-    //NOTARY-SETUP
+    LedgerClient notary =
+        new LedgerClient(
+            start(folder.resolve("notary"), "notary init --parameter notary.states=50000000"));
     for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
       if (round == 0) {
         figures.clear();
@@ -124,8 +140,9 @@ class LedgerCostTest {
       throughput("without a ledger", () -> plain.invokeOrderedAsync(put.get()));
       throughput("with a ledger", () -> ledger.callAsync(put.get()));
       throughput(
-          "with receipts", () -> ledger.callAsync(put.get()).thenCompose(done -> ledger.receiptAsync(done.index())));
-      //NOTARY-LOAD
+          "with receipts",
+          () -> ledger.callAsync(put.get()).thenCompose(done -> ledger.receiptAsync(done.index())));
+      throughput("notary commits of 2 inputs", () -> notary.callAsync(freshCommit()));
       latency("without a ledger", () -> plain.invokeOrdered(put.get()));
       latency("with a ledger", () -> ledger.call(put.get()));
       latency("with its receipt", () -> ledger.receipt(ledger.call(put.get()).index()));

@@ -1,23 +1,21 @@
 package dev.lockstep.cli;
 
-import dev.lockstep.config.Durability;
-import java.util.HashMap;
-import dev.lockstep.config.Owner;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.Durability;
 import dev.lockstep.config.LimitsBuilder;
+import dev.lockstep.config.Owner;
 import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +39,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
-final class InitCommand implements Callable<Integer> {
+public class InitCommand implements Callable<Integer> {
   private static final int DEFAULT_FAULTS = 1;
   private static final int MAX_REPLICAS = 64;
 
@@ -130,9 +128,23 @@ final class InitCommand implements Callable<Integer> {
   private boolean json;
 
   @Spec private CommandSpec spec;
+  private final Map<String, String> fixed;
 
   /** Made by picocli. */
-  InitCommand() {}
+  InitCommand() {
+    this(Map.of(), null);
+  }
+
+  /**
+   * For the {@code init} of an application whose groups the core commands run.
+   *
+   * @param fixed parameters that its groups always have
+   * @param requestBytes the default of that option, or null
+   */
+  protected InitCommand(Map<String, String> fixed, String requestBytes) {
+    this.fixed = fixed;
+    this.requestBytes = requestBytes;
+  }
 
   @Override
   public Integer call() throws IOException {
@@ -211,7 +223,7 @@ final class InitCommand implements Callable<Integer> {
     if (open) {
       builder.open();
     }
-    Map<String, String> named = new HashMap<>();
+    Map<String, String> named = new HashMap<>(fixed);
     if (ledger) {
       named.put(GroupExtension.LEDGER, "1");
     }

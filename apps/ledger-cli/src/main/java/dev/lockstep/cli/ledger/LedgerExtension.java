@@ -1,34 +1,46 @@
 package dev.lockstep.cli.ledger;
 
-import dev.lockstep.apps.ledger.Archives;
-import java.util.ArrayList;
 import dev.lockstep.api.Executable;
-import dev.lockstep.launch.GroupException;
-import dev.lockstep.cli.GroupExtension;
-import dev.lockstep.launch.GroupSession;
-import java.io.IOException;
-import java.io.InputStream;
-import dev.lockstep.apps.ledger.Ledger;
-import dev.lockstep.apps.ledger.LedgerClient;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import java.nio.file.Path;
-import java.util.function.Predicate;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.ServiceHost;
-import java.util.concurrent.TimeUnit;
-import java.util.UUID;
+import dev.lockstep.apps.ledger.Archives;
+import dev.lockstep.apps.ledger.Ledger;
+import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.notary.NotaryParameters;
+import dev.lockstep.apps.ledger.notary.NotaryService;
+import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.launch.GroupException;
+import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /** Makes the core commands run, guard, back up and restore a ledger. */
 @NullMarked
 final class LedgerExtension implements GroupExtension {
   private static final long POLL_MILLIS = 200;
 
+  private final boolean isNotary;
+
   /** Throws {@link IllegalArgumentException} for parameters with which no replica could start. */
   LedgerExtension(Map<String, String> parameters) {
-    Predicate<UUID> unused = Ledger.auditors(parameters);
+    Ledger.auditors(parameters);
+    isNotary = parameters.containsKey(NotaryApplication.PARAMETER);
+    if (isNotary) {
+      NotaryParameters.of(parameters);
+    }
+  }
+
+  @Override
+  public Optional<String> service() {
+    return isNotary ? Optional.of(NotaryService.class.getName()) : Optional.empty();
   }
 
   @Override
@@ -47,7 +59,9 @@ final class LedgerExtension implements GroupExtension {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(group.timeoutSeconds());
     List<Integer> complete = client.withCompleteArchive(staying);
     if (complete.size() <= change.faults()) {
-      group.say("Waiting until %d of the replicas %s have the whole ledger.", change.faults() + 1, staying);
+      group.say(
+          "Waiting until %d of the replicas %s have the whole ledger.",
+          change.faults() + 1, staying);
     }
     while (complete.size() <= change.faults()) {
       if (System.nanoTime() - deadline > 0) {
@@ -76,6 +90,10 @@ final class LedgerExtension implements GroupExtension {
     List<String> warnings = new ArrayList<>();
     warnings.add(
         "The ledger gets a new origin. Verifiers need a new trust file, and the old one for earlier receipts.");
+    if (isNotary) {
+      warnings.add(
+          "The notary forgets all commits since the backup, so their states can be SPENT TWICE.");
+    }
     return warnings;
   }
 }

@@ -1,27 +1,27 @@
 package dev.lockstep.apps.ledger;
 
-import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
-import java.nio.ByteBuffer;
-import dev.lockstep.protocol.bytes.Bytes;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.crypto.SignedNote;
+import dev.lockstep.protocol.bytes.Bytes;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a service with a {@link Ledger}. The clients of that service work on top of it. It
@@ -99,7 +99,8 @@ public final class LedgerClient implements Invoker {
   private static long number(byte[] reply) {
     long number = reply.length < Long.BYTES ? -1 : ByteBuffer.wrap(reply).getLong();
     if (!Frontier.isSize(number)) {
-      throw new InvocationException(InvocationException.Outcome.EXECUTED, "the group has no ledger");
+      throw new InvocationException(
+          InvocationException.Outcome.EXECUTED, "the group has no ledger");
     }
     return number;
   }
@@ -120,16 +121,25 @@ public final class LedgerClient implements Invoker {
    * @throws ForkException from then on, if the group contradicts its last checkpoint
    */
   public synchronized Receipt receipt(long index) {
-    if (index < 0 || (index >= known.get() && index >= size())) {
-      throw new IndexOutOfBoundsException(
-          "there is no entry " + index + "; the ledger has " + known.get() + " entries");
-    }
-    Signed signed = covering(index + 1);
+    Signed signed = including(index);
     return new Receipt(
         index, signed.tree.entry(index), signed.tree.inclusionProof(index), signed.head.note());
   }
 
-  /** The same without blocking. It completes on a thread that makes all receipts. */
+  /** The entry that a {@link #receipt} proves; it fails in the same ways. */
+  public synchronized Entry entry(long index) {
+    return Entry.decode(including(index).tree.entry(index));
+  }
+
+  private Signed including(long index) {
+    if (index < 0 || (index >= known.get() && index >= size())) {
+      throw new IndexOutOfBoundsException(
+          "there is no entry " + index + "; the ledger has " + known.get() + " entries");
+    }
+    return covering(index + 1);
+  }
+
+  /** A {@link #receipt} without blocking. It completes on a thread that makes all receipts. */
   public CompletableFuture<Receipt> receiptAsync(long index) {
     long askedAt = System.nanoTime();
     return CompletableFuture.supplyAsync(() -> queuedReceipt(index, askedAt), worker);

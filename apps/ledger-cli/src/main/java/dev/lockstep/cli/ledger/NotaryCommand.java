@@ -1,0 +1,159 @@
+package dev.lockstep.cli.ledger;
+
+import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.notary.NotaryClient;
+import dev.lockstep.apps.ledger.notary.NotaryParameters;
+import dev.lockstep.apps.ledger.notary.Outcome;
+import dev.lockstep.apps.ledger.notary.StateRef;
+import dev.lockstep.apps.ledger.notary.Transaction;
+import dev.lockstep.apps.ledger.notary.TxId;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.PendingFile;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.protocol.bytes.Digest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep notary} command. */
+@Command(
+    name = "notary",
+    description = {
+      "Rule out double spending, with receipts that anybody can verify.",
+      "The notary follows Corda's uniqueness rules, but is not a Corda plug-in."
+    },
+    subcommands = NotaryInitCommand.class,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+@NullMarked
+final class NotaryCommand implements Runnable {
+  private static final int MAX_SHOWN_CONFLICTS = 10;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  NotaryCommand() {}
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "Missing subcommand");
+  }
+
+  private int say(String line) {
+    spec.commandLine().getOut().println(line);
+    spec.commandLine().getOut().flush();
+    return 0;
+  }
+
+  @Command(
+      name = "commit",
+      description = {
+        "Consume a transaction's inputs, unless another one has.",
+        "The exit code is 0 if it is committed, now or before. After a timeout, run it again."
+      },
+      mixinStandardHelpOptions = true)
+  int commit(
+      @Mixin GroupArgument group,
+      @Mixin TransactionOptions options,
+      @Option(names = "--receipt", paramLabel = "FILE", description = "Where to write the receipt.")
+          @Nullable Path file,
+      @Option(names = "--force", description = "Replace an existing receipt file.") boolean force)
+      throws IOException {
+    Transaction transaction = options.transaction();
+    ClientDirectory client = group.open(NotaryApplication.PARAMETER, "lockstep notary init");
+    try (PendingFile out = file == null ? null : new PendingFile(file, force);
+        ServiceProxy proxy = group.connect(client)) {
+      Outcome outcome = new NotaryClient(new LedgerClient(proxy)).commit(transaction);
+      if (!(outcome instanceof Outcome.Committed committed)) {
+        throw new CommandFailure("not committed: " + reason(outcome));
+      }
+      if (out != null) {
+        out.writer().write(committed.receipt().toString());
+        out.commit();
+      }
+      return say("Committed at " + committed.time() + ".");
+    }
+  }
+
+  private static String reason(Outcome outcome) {
+    if (outcome instanceof Outcome.Conflict conflict) {
+      int more = conflict.states().size() - MAX_SHOWN_CONFLICTS;
+      return conflict.states().stream()
+              .limit(MAX_SHOWN_CONFLICTS)
+              .map(
+                  each ->
+                      (each.isReference() ? "reference " : "input ")
+                          + consumed(each.state(), each.consumer()))
+              .collect(Collectors.joining("; "))
+          + (more > 0 ? "; and " + more + " more states are consumed" : "");
+    } else if (outcome instanceof Outcome.OutsideWindow outside) {
+      return "the group's time, " + outside.time() + ", is outside the window";
+    } else if (outcome instanceof Outcome.IdReused) {
+      return "this id is committed with other inputs, references or window";
+    }
+    return outcome instanceof Outcome.Full
+        ? "the quota of the notary or of this client is used up"
+        : "the parameter " + NotaryParameters.CLIENTS + " does not name this client";
+  }
+
+  private static String consumed(StateRef state, Digest consumer) {
+    return state + " is consumed by the id with the SHA-256 " + TxId.hex(consumer);
+  }
+
+  @Command(
+      name = "consumed",
+      description = "Show whether a state is consumed.",
+      mixinStandardHelpOptions = true)
+  int show(
+      @Mixin GroupArgument group,
+      @Parameters(index = "1", paramLabel = "HEX:INDEX", description = "The state.") String text)
+      throws IOException {
+    StateRef state;
+    try {
+      state = StateRef.parse(text.strip());
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    try (ServiceProxy proxy =
+        group.connect(group.open(NotaryApplication.PARAMETER, "lockstep notary init"))) {
+      Optional<Digest> consumer = new NotaryClient(new LedgerClient(proxy)).consumed(state);
+      return say(
+          consumer.map(hash -> consumed(state, hash)).orElse(state + " is not consumed") + ".");
+    }
+  }
+
+  @Command(
+      name = "verify",
+      description = {
+        "Verify that a transaction is committed, without a connection.",
+        "Give all of its inputs and references and its window, from the transaction that you hold:"
+            + " the id alone proves nothing about them."
+      },
+      mixinStandardHelpOptions = true)
+  int verify(
+      @Mixin TrustOptions trust,
+      @Mixin TransactionOptions options,
+      @Parameters(paramLabel = "RECEIPT", description = "The file that 'commit' wrote.") Path file)
+      throws IOException {
+    Transaction transaction = options.transaction();
+    Instant time = transaction.verify(TrustOptions.receipt(file), trust.read());
+    int inputs = transaction.inputs().size();
+    return say(
+        "Valid: committed by "
+            + time
+            + (inputs == 0 ? ", but it consumed NO state." : "; states consumed: " + inputs + "."));
+  }
+}

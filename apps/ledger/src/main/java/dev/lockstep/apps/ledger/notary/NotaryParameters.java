@@ -1,0 +1,61 @@
+package dev.lockstep.apps.ledger.notary;
+
+import dev.lockstep.apps.ledger.ClientIds;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The notary's parameters. A commit counts its inputs against the quotas, and at least 1.
+ *
+ * @param clients who may commit, each with a quota; empty if everybody may
+ */
+@NullMarked
+public record NotaryParameters(long states, SortedMap<UUID, Long> clients) {
+  /** The quota of the whole notary. */
+  public static final String STATES = "notary.states";
+
+  /** A list like {@code ID,ID:QUOTA}. */
+  public static final String CLIENTS = "notary.clients";
+
+  private static final long DEFAULT_STATES = 5_000_000;
+  private static final long MAX_STATES = 500_000_000;
+
+  /**
+   * Reads them from a group's parameters.
+   *
+   * @throws IllegalArgumentException with one sentence
+   */
+  public static NotaryParameters of(Map<String, String> parameters) {
+    for (String name : parameters.keySet()) {
+      if (name.startsWith("notary.") && !name.equals(STATES) && !name.equals(CLIENTS)) {
+        throw new IllegalArgumentException(
+            "there is no parameter " + name + "; a notary has " + STATES + " and " + CLIENTS);
+      }
+    }
+    String total = parameters.get(STATES);
+    long states = total == null ? DEFAULT_STATES : quota(STATES, total);
+    SortedMap<UUID, Long> clients = new TreeMap<>();
+    String named = parameters.get(CLIENTS);
+    for (String each : named == null ? new String[0] : named.split(",", -1)) {
+      String[] parts = each.split(":", 2);
+      long quota = parts.length == 1 ? states : quota(CLIENTS, parts[1]);
+      if (clients.put(ClientIds.parse(CLIENTS, parts[0]), quota) != null) {
+        throw new IllegalArgumentException(CLIENTS + " names " + parts[0] + " twice");
+      }
+    }
+    return new NotaryParameters(states, Collections.unmodifiableSortedMap(clients));
+  }
+
+  private static long quota(String name, String text) {
+    long quota = text.strip().matches("[0-9]{1,10}") ? Long.parseLong(text.strip()) : 0;
+    if (quota < 1 || quota > MAX_STATES) {
+      throw new IllegalArgumentException(
+          name + " has the quota '" + text + "', but a quota is 1 to " + MAX_STATES);
+    }
+    return quota;
+  }
+}
