@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -46,7 +47,7 @@ class OperatingGuideTest {
         #!/bin/sh
         case "$1 $*" in
           *--join*|*--base-port*) ;;
-          init*) set -- "$@" --base-port %d ;;
+          init*|"notary notary init"*) set -- "$@" --base-port %d ;;
         esac
         exec "%s" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m -cp "%s" %s "$@"
         """
@@ -60,7 +61,12 @@ class OperatingGuideTest {
     List<String> walkThrough =
         split(README).filter(text -> text.contains("./lockstep init ")).toList();
     assertThat(walkThrough).isNotEmpty().allMatch(text -> BLOCK.matcher(text).find());
-    return Stream.of(walkThrough.stream(), split(GUIDE), split(BACKUP), split(SECURITY))
+    List<String> consortium = new ArrayList<>();
+    for (String page : List.of("attestations.md", "membership.md", "ledger.md", "notary.md")) {
+      split(GUIDE.resolveSibling(page)).map(text -> page + ": " + text).forEach(consortium::add);
+    }
+    return Stream.of(
+            walkThrough.stream(), split(GUIDE), split(BACKUP), split(SECURITY), consortium.stream())
         .flatMap(page -> page)
         .filter(text -> BLOCK.matcher(text).find())
         .map(text -> Named.of(text.lines().findFirst().orElseThrow(), text));
