@@ -68,6 +68,16 @@
                     <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>
+                <!-- Files of JMH that this jar carries by mistake, such as the text of the GPL. -->
+                <filter>
+                  <artifact>com.github.jsqlparser:jsqlparser</artifact>
+                  <excludes>
+                    <exclude>jmh*</exclude>
+                    <exclude>LICENSE</exclude>
+                    <exclude>THIRD-PARTY</exclude>
+                    <exclude>*.xml</exclude>
+                  </excludes>
+                </filter>
                 <!-- Each module has this one. It is added once, below. -->
                 <filter>
                   <artifact>dev.lockstep:*</artifact>
@@ -142,6 +152,29 @@
                     <argument>completion</argument>
                   </arguments>
                   <outputFile>${project.build.directory}/lockstep.bash</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Files of the same name overwrite each other in lockstep.jar, so the archive has them by library. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.9.0</version>
+            <executions>
+              <execution>
+                <id>licenses</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>unpack-dependencies</goal>
+                </goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <excludeGroupIds>${project.groupId}</excludeGroupIds>
+                  <includes>META-INF/**/*LICENSE*,META-INF/**/*NOTICE*</includes>
+                  <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                  <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                  <silent>true</silent>
                 </configuration>
               </execution>
             </executions>

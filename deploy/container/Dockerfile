@@ -5,6 +5,7 @@ RUN useradd --uid 10001 --user-group --no-create-home --home-dir /var/lib/lockst
     && install -d -o lockstep -g lockstep -m 0700 /var/lib/lockstep
 
 COPY LICENSE NOTICE /opt/lockstep/
+COPY licenses /opt/lockstep/licenses
 COPY lib /opt/lockstep/lib
 COPY bin deploy/container/prepare-replica /opt/lockstep/bin/
 

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 /** Checkpoints: own ones, and those of others that are being received. */
 public interface CheckpointStorage {
   /**
-   * Complete the checkpoint for which {@link #snapshot} was called: this head belongs to the
-   * content. When all of it is on the disk itself, call {@link Replica#onCheckpointed}.
+   * Complete the checkpoint for which {@link Execution#snapshot} was called: this head belongs to
+   * the content. When all of it is on the disk itself, call {@link Replica#onCheckpointed}.
    *
    * @param head to be asked once, and not on the thread of the core: it copies all held results
    * @param provisional the state is not known to be right yet. It must not be found by a start

@@ -55,7 +55,7 @@ final class AgreedRows {
         .anyMatch(each -> !database.sequences().isStill(each.getKey(), each.getValue()));
   }
 
-  /** See {@link TransactionControl#conflicts}. */
+  /** See {@link dev.lockstep.sql.server.engine.TransactionControl#conflicts}. */
   boolean conflict(EngineTransaction unchanged) throws SQLException {
     if (isEmpty()) {
       return false;

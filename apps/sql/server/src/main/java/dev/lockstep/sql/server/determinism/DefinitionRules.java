@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which schema changes version 2 of the SQL rules accepts, as far as their text tells. The engine
- * checks the resulting schema; see {@link EngineControl#define}.
+ * checks the resulting schema; see {@link dev.lockstep.sql.server.engine.EngineControl#define}.
  */
 @NullMarked
 public final class DefinitionRules {
@@ -45,7 +45,7 @@ public final class DefinitionRules {
   /**
    * A schema change for the engine.
    *
-   * @param probe see {@link EngineControl.Change}
+   * @param probe see {@link dev.lockstep.sql.server.engine.EngineControl.Change}
    */
   public record Definition(String sql, @Nullable String probe, List<Obstacle> obstacles) {}
 
