@@ -58,7 +58,7 @@ class NewCommandTest {
           ServiceProxy.builder(ClientDirectory.open(group.path("g/client"))).build()) {
         assertThat(proxy.invokeOrdered("add a 1".getBytes(StandardCharsets.UTF_8)))
             .asString()
-            .isEqualTo("error: there are 0 names already");
+            .isEqualTo("error: max-names is 0");
       }
     }
   }

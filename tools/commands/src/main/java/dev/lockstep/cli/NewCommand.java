@@ -61,6 +61,8 @@ final class NewCommand implements Callable<Integer> {
           lockstep up cluster --service %2$s --classpath target/%3$s.jar
           java -jar target/%3$s.jar cluster/client add apples 3
           lockstep down cluster
+
+        Maven needs Lockstep in its local repository. README.md says how, and how to do without Maven.
         """,
         directory, project.serviceClass(), name);
     out.flush();
