@@ -126,7 +126,7 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
       range("--reads", readPercent, 0, 100);
       require(
           rate == 0 || inFlight == 1,
-          "--in-flight does not go with --rate, which starts calls by the clock");
+          "--in-flight cannot be combined with --rate, which is an open-loop load");
       require(
           (long) clients * inFlight <= MOST_CALLS,
           "--clients times --in-flight is "

@@ -52,7 +52,8 @@ public final class HistoryChecker {
           checker.add(json.readTree(line));
         } catch (JsonProcessingException | IllegalArgumentException e) {
           throw new IOException(
-              "line " + number + " of " + file + " is not one of a history: " + e.getMessage(), e);
+              "line " + number + " of " + file + " is not a valid history entry: " + e.getMessage(),
+              e);
         }
       }
     }
@@ -79,7 +80,7 @@ public final class HistoryChecker {
     String key = line.path("key").asText();
     JsonNode value = line.path("value");
     if (type.equals("invoke")) {
-      require(!open.containsKey(process), "its process has another call under way");
+      require(!open.containsKey(process), "its process has another call in flight");
       History.Call call =
           keys.computeIfAbsent(key, any -> new History()).invoked(operation(operation, value));
       open.put(process, new Open(call, operation, key));
@@ -88,7 +89,7 @@ public final class HistoryChecker {
     Open ended = open.remove(process);
     require(
         ended != null && ended.operation.equals(operation) && ended.key.equals(key),
-        "its process has no such call under way");
+        "its process has no such call in flight");
     History history = keys.get(key);
     switch (type) {
       case "ok" -> {
@@ -128,7 +129,7 @@ public final class HistoryChecker {
   }
 
   private static long number(JsonNode node, String name) {
-    require(node.isIntegralNumber(), "its " + name + " is no whole number");
+    require(node.isIntegralNumber(), "its " + name + " is not a whole number");
     return node.asLong();
   }
 

@@ -59,7 +59,7 @@ class BenchOptionsTest {
         "--clients is 3000 but must be 1 to 2000");
     refused(
         () -> new BenchOptions.Load(0, 0, 1, Connections.OWN, 2, 1000, false),
-        "--in-flight does not go with --rate, which starts calls by the clock");
+        "--in-flight cannot be combined with --rate, which is an open-loop load");
   }
 
   @Test

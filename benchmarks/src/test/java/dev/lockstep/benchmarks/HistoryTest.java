@@ -114,7 +114,7 @@ class HistoryTest {
     assertThatThrownBy(() -> check(line(0, "ok", "read", "1", 0)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("line 1 of")
-        .hasMessageContaining("no such call under way");
+        .hasMessageContaining("no such call in flight");
     assertThatThrownBy(
             () -> check(line(0, "invoke", "read", "null", 5), line(1, "invoke", "read", "null", 4)))
         .hasMessageContaining("line 2 of")

@@ -53,7 +53,7 @@ final class StatusReport {
       return protocol.loop().submit(this::now).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return stopped("nobody waited for its answer");
+      return stopped("the status request was interrupted");
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       LOG.warn("replica {}: no status: {}", self, e.toString());
       return stopped("its protocol thread does not answer");

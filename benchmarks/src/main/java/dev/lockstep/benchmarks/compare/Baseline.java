@@ -41,7 +41,7 @@ public final class Baseline {
     try {
       root = new ObjectMapper().readTree(file.toFile());
     } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
-      throw new IOException(file + " is no JSON: " + e.getOriginalMessage(), e);
+      throw new IOException(file + " is not valid JSON: " + e.getOriginalMessage(), e);
     }
     if (!root.path("figures").isArray() || !root.path("warmup_seconds").isInt()) {
       throw new IOException(file + " has no figures of 'lockstep compare --json'");

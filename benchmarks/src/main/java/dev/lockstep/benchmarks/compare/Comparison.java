@@ -84,7 +84,7 @@ public final class Comparison {
             figures.stream().mapToDouble(Figure::throughput).max().orElse(0));
     double stolen = HostShare.now().since(before);
     if (stolen >= NOTABLY_STOLEN) {
-      outcome += ", while the host took " + Math.round(100 * stolen) + " % of the processors";
+      outcome += ", with " + Math.round(100 * stolen) + "% CPU steal";
     }
     if (figures.size() < stage.loads().size() || reported.get() != null) {
       String why = reported.get() == null ? lastWords : reported.get();

@@ -62,7 +62,7 @@ final class JavaProcess {
   /** The last thing that a log says of a failure. */
   static String lastLine(Path log) throws IOException {
     List<String> lines = Files.readAllLines(log);
-    String last = "it said nothing";
+    String last = "it printed nothing";
     for (String line : lines) {
       if (!line.isBlank() && !line.startsWith("\tat ") && !line.startsWith("\t...")) {
         last = line.strip();

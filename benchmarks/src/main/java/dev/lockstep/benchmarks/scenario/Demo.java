@@ -75,8 +75,8 @@ public final class Demo {
   /** Plays it, and stops all processes afterwards. */
   public Result run() throws IOException, InterruptedException {
     narrator.say(
-        "Starting four replicas as processes of their own, linked by TLS. Together they are one map"
-            + " of lists, and stay correct while any one of them fails in any way.");
+        "Starting four replicas as separate processes, connected by TLS. They replicate a map of"
+            + " lists, and tolerate one Byzantine fault.");
     try (ProcessCluster cluster =
         ProcessCluster.builder(folder, MapListService.class)
             .durability(Durability.DURABLE)
@@ -103,8 +103,7 @@ public final class Demo {
       throws IOException, InterruptedException {
     began = System.nanoTime();
     load.start();
-    narrator.say(
-        "Thirty clients write, read and append, each as fast as it is answered. All is well.");
+    narrator.say("Thirty clients write, read and append, each with one call in flight.");
     watch(6);
     figures.put("ops_per_second_before", Math.round(rate(3)));
 
@@ -115,8 +114,8 @@ public final class Demo {
     narrator.say(
         "Replica "
             + leader
-            + " led the others and was killed with SIGKILL. They wait for 0.4 s, pass on what it did"
-            + " not propose, wait as long again, and elect the next leader.");
+            + ", the leader, was killed with SIGKILL. After 0.4 s the others forward their pending"
+            + " requests, and after another 0.4 s they change the leader.");
     watch(6);
     gap = completions.longestGapMillis(killed, System.nanoTime());
     figures.put("killed_leader", leader);
@@ -124,7 +123,7 @@ public final class Demo {
     narrator.say(
         String.format(
             Locale.ROOT,
-            "The gap: for %d ms nobody was answered. Replica %d leads now.",
+            "Clients got no replies for %d ms. Replica %d is the new leader.",
             gap,
             cluster.leader()));
 
@@ -134,8 +133,8 @@ public final class Demo {
     narrator.say(
         "Replica "
             + leader
-            + " is started again. It reads its log, fetches what it missed, and proves every"
-            + " decision by the signatures of the others.");
+            + " restarts. It replays its log, fetches the decisions that it missed, and verifies"
+            + " their signatures.");
     takenBack(cluster, leader);
     figures.put("restart_ms", millisSince(restarted));
     mark("replica " + leader + " votes again");
@@ -153,8 +152,8 @@ public final class Demo {
     narrator.say(
         "Now replica "
             + liar
-            + " is taken over: it tells clients wrong results, and votes for one thing here and for"
-            + " another there. Clients believe only what enough replicas say alike.");
+            + " turns Byzantine: it sends wrong replies and conflicting votes. Clients accept a"
+            + " result only from a quorum of matching replies.");
     cluster.awaitHealthy(liar, PATIENCE);
     long lying = System.nanoTime();
     watch(6);
@@ -169,8 +168,8 @@ public final class Demo {
     narrator.say(
         "Replica "
             + liar
-            + " is honest again, but its disk was wiped: it has forgotten its votes. It learns"
-            + " everything from the others before it may vote, so that it cannot contradict itself.");
+            + " is correct again, but its disk was wiped. It recovers from the others before it"
+            + " votes, so that it cannot contradict a vote that it has lost.");
     takenBack(cluster, liar);
     figures.put("wiped_restart_ms", millisSince(wiped));
     mark("replica " + liar + " votes again");
@@ -183,24 +182,24 @@ public final class Demo {
 
   private Optional<String> judge(ProcessCluster cluster, MapWorkload load) {
     narrator.say(
-        "The load ends. Checking what every client saw, and that nothing acknowledged is lost.");
+        "The load has stopped. Checking the clients' history and all acknowledged writes.");
     Optional<String> problem = load.verdict(cluster.newClient());
     figures.put("operations", completions.count());
     figures.put("operations_without_result", load.withoutResult());
     figures.put("acknowledged_appends", load.acknowledged());
     figures.put("linearizable_and_nothing_lost", problem.isEmpty());
     if (problem.isEmpty() && gap > GAP_MILLIS_MAX) {
-      problem = Optional.of("after the leader was killed, nobody was answered for " + gap + " ms");
+      problem =
+          Optional.of("after the leader was killed, clients got no replies for " + gap + " ms");
     }
     narrator.say(
         problem
-            .map(found -> "NOT as it must be: " + found)
+            .map(found -> "FAILED: " + found)
             .orElse(
                 String.format(
                     Locale.ROOT,
-                    "%,d operations: what the clients saw is linearizable, as if there were one"
-                        + " machine that never fails; all %,d acknowledged appends are where they"
-                        + " were acknowledged, none twice.",
+                    "The history of %,d operations is linearizable. Each of the %,d acknowledged"
+                        + " appends is present once, at the position that its reply named.",
                     completions.count(),
                     load.acknowledged())));
     return problem;

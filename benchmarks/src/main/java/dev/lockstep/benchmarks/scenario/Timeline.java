@@ -153,7 +153,7 @@ public final class Timeline {
   private void startAll() throws IOException, InterruptedException {
     if (!processes.up(
         ReplicaProcesses.of(ClusterDirectory.open(folder), Timeline::command), PATIENCE)) {
-      throw new ScenarioException("not all replicas take part");
+      throw new ScenarioException("not all replicas became ready");
     }
   }
 
@@ -164,7 +164,7 @@ public final class Timeline {
     return replicas.stream()
         .filter(replica -> replica.settings().id() == leader)
         .findFirst()
-        .orElseThrow(() -> new ScenarioException("nobody leads"));
+        .orElseThrow(() -> new ScenarioException("no replica reports a leader"));
   }
 
   /** Returns when its ports are free again. */

@@ -62,7 +62,7 @@ class BaselineTest {
     Path file = Files.writeString(folder.resolve("other.json"), "{}");
     assertThatThrownBy(() -> Baseline.read(file)).hasMessageContaining("has no figures");
     Files.writeString(file, "no");
-    assertThatThrownBy(() -> Baseline.read(file)).hasMessageContaining("is no JSON");
+    assertThatThrownBy(() -> Baseline.read(file)).hasMessageContaining("is not valid JSON");
   }
 
   @Test

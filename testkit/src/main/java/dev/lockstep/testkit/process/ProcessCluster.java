@@ -359,7 +359,7 @@ public final class ProcessCluster implements AutoCloseable {
             .flatMap(other -> other.status().stream())
             .mapToLong(ReplicaHandle.Status::lastDelivered)
             .max()
-            .orElseThrow(() -> new IOException("no replica says how far it is"));
+            .orElseThrow(() -> new IOException("no replica reports its last instance"));
     long deadline = System.nanoTime() + within.toNanos();
     while (replicas.get(id).status().map(ReplicaHandle.Status::lastDelivered).orElse(-1L)
         < target) {
@@ -394,7 +394,7 @@ public final class ProcessCluster implements AutoCloseable {
     return replicas.stream()
         .flatMap(replica -> replica.status().stream())
         .max(Comparator.comparingLong(ReplicaHandle.Status::regency))
-        .orElseThrow(() -> new IOException("no replica says who leads"))
+        .orElseThrow(() -> new IOException("no replica reports a leader"))
         .leader();
   }
 

@@ -154,7 +154,7 @@ public final class ReplicaHandle {
           node.path("lastDelivered").asLong(),
           json.strip());
     } catch (IOException e) {
-      throw new IllegalStateException("a replica's status is no JSON: " + json, e);
+      throw new IllegalStateException("a replica's status is not valid JSON: " + json, e);
     }
   }
 

@@ -81,7 +81,7 @@ final class DemoCommand implements Callable<Integer> {
       out.println();
       out.print(result.chart().text(columns(), unicode()));
       out.println();
-      out.printf(Locale.ROOT, "The chart as a picture: %s%n", svg.toAbsolutePath());
+      out.printf(Locale.ROOT, "Chart: %s%n", svg.toAbsolutePath());
       if (!well) {
         out.println("The cluster's files and logs: " + folder);
       }

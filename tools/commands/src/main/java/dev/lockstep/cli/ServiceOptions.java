@@ -104,7 +104,7 @@ final class ServiceOptions {
     List<String> names = known.stream().map(each -> shortName(each.service())).distinct().toList();
     String all = Text.printable(String.join(" and ", names));
     if (service == null && names.size() > 1) {
-      throw new IOException(subject + " " + all + ": say --service");
+      throw new IOException(subject + " " + all + "; choose one with --service");
     }
     String name = service == null ? names.get(0) : shortName(service);
     if (!names.contains(name) && !change) {

@@ -98,7 +98,7 @@ final class TimelineCommand implements Callable<Integer> {
       out.print(result.chart().text(COLUMNS, false));
       out.printf(
           Locale.ROOT,
-          "%n%,d operations; %s. The picture: %s%n",
+          "%n%,d operations; %s. Chart: %s%n",
           result.operations(),
           result.problem().orElse("linearizable, nothing lost"),
           svg.toAbsolutePath());

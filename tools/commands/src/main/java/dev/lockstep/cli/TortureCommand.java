@@ -140,7 +140,7 @@ final class TortureCommand implements Callable<Integer> {
         round.operations(),
         round.backMillis() / 1000.0,
         round.damage(),
-        round.problem().map(problem -> "\n  NOT as it must be: " + problem).orElse(""));
+        round.problem().map(problem -> "\n  FAILED: " + problem).orElse(""));
     out.flush();
   }
 
