@@ -665,7 +665,7 @@
         <module>system-tests/spring-boot-4</module>
       </modules>
     </profile>
-    <!-- A build with -DskipTests is one for installing, so it attaches the sources. -->
+    <!-- A build with -DskipTests is one for installing, so it attaches the sources and checks no format. -->
     <profile>
       <id>sources</id>
       <activation>
@@ -673,6 +673,9 @@
           <name>skipTests</name>
         </property>
       </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -88,6 +88,18 @@
   </build>
 
   <profiles>
+    <!-- The tools use the compiler's internals, so a newer JDK may break them. That must not stop an installation. -->
+    <profile>
+      <id>installing</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <checks.phase>none</checks.phase>
+      </properties>
+    </profile>
     <!-- "mvn compile -Dchecks" runs the checks without tests or packaging. -->
     <profile>
       <id>checks</id>
