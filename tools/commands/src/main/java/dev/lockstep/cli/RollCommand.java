@@ -101,10 +101,15 @@ final class RollCommand implements Callable<Integer> {
       if (!processes.stop(process, Duration.ofSeconds(timeout))) {
         throw new CommandFailure("replica " + replica.id() + " does not stop");
       }
-      if (!processes.up(List.of(process), Duration.ofSeconds(timeout))
-          || !hasCaughtUp(replica, before)) {
+      if (!processes.up(List.of(process), Duration.ofSeconds(timeout))) {
         throw new CommandFailure(
             "replica " + replica.id() + " did not become ready again; the others were left alone");
+      }
+      if (!hasCaughtUp(replica, before)) {
+        throw new CommandFailure(
+            ("replica %d restarted, but after %d s it still lags or is not connected to all of"
+                    + " replicas %s; see its replica.log. The others were left alone")
+                .formatted(replica.id(), timeout, before.available()));
       }
     }
     return 0;

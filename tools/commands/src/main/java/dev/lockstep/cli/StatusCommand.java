@@ -155,9 +155,15 @@ public final class StatusCommand implements Callable<Integer> {
           Arrays.stream(COLUMNS).map(column -> text(row.path(column[1]))).toArray(String[]::new));
     }
     PrintWriter out = spec.commandLine().getOut();
+    long elsewhere =
+        rows.stream().filter(row -> row.path("state").asText().equals("elsewhere")).count();
     out.printf(
-        "Cluster %s: %d of %d replicas healthy, %d may be faulty.%n",
-        directory.cluster().name(), healthy, rows.size(), faults);
+        "Cluster %s: %d of %d replicas %s, %d may be faulty.%n",
+        directory.cluster().name(),
+        healthy,
+        rows.size() - elsewhere,
+        elsewhere == 0 ? "healthy" : "in this folder healthy, " + elsewhere + " elsewhere",
+        faults);
     for (String[] line : lines) {
       StringBuilder text = new StringBuilder();
       for (int column = 0; column < line.length; column++) {
