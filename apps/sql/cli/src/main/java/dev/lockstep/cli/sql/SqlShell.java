@@ -66,7 +66,8 @@ final class SqlShell {
   /** Executes what somebody types, until he ends it; errors are shown and forgotten. */
   void interact(Path history) throws IOException, SQLException {
     ScriptRunner runner = new ScriptRunner(connection, null, ScriptSurvey.none(), printer, report);
-    try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
+    try (Terminal terminal =
+        TerminalBuilder.builder().system(true).graphemeCluster(false).build()) {
       LineReader reader =
           LineReaderBuilder.builder()
               .terminal(terminal)

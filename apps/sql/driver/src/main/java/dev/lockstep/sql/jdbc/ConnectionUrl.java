@@ -78,7 +78,12 @@ record ConnectionUrl(
                   + String.join(", ", NAMES)
                   + ".");
         }
-        properties.put(name, URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+        try {
+          properties.put(
+              name, URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+          throw bad("'" + pair + "' in the URL is not URL-encoded; write % as %25.");
+        }
       }
     }
     more.stringPropertyNames().forEach(name -> properties.put(name, more.getProperty(name)));
@@ -101,7 +106,7 @@ record ConnectionUrl(
     }
     Path folder;
     try {
-      folder = Path.of(URLDecoder.decode(text, StandardCharsets.UTF_8)).toAbsolutePath();
+      folder = decodedOrLiteral(text).toAbsolutePath();
     } catch (InvalidPathException e) {
       throw bad("'" + text + "' in the URL is no path of a folder.");
     }
@@ -115,6 +120,18 @@ record ConnectionUrl(
               + " folder in it.");
     }
     return found;
+  }
+
+  /** Commands and people also write folders such as {@code c++} without encoding them. */
+  private static Path decodedOrLiteral(String text) {
+    try {
+      Path decoded = Path.of(URLDecoder.decode(text, StandardCharsets.UTF_8));
+      return Files.isDirectory(decoded) || !Files.isDirectory(Path.of(text))
+          ? decoded
+          : Path.of(text);
+    } catch (IllegalArgumentException e) {
+      return Path.of(text);
+    }
   }
 
   private static SqlVariant variant(String textOrNull) throws SQLException {

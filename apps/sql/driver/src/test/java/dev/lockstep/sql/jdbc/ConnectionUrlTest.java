@@ -51,6 +51,17 @@ class ConnectionUrlTest {
   }
 
   @Test
+  void aFolderMayHaveCharactersThatUrlsEncode() throws Exception {
+    for (String name : new String[] {"c++", "100%", "a b"}) {
+      Path odd = Files.createDirectory(folder.resolve(name));
+      assertThat(parse("/" + name).clientFolderOrNull()).isEqualTo(odd);
+    }
+    assertThat(parse("/a%20b").clientFolderOrNull()).isEqualTo(folder.resolve("a b"));
+    refused("jdbc:lockstep:" + folder + "/5%", "There is no folder");
+    refused("jdbc:lockstep:" + folder + "?schema=5%", "write % as %25");
+  }
+
+  @Test
   void mistakesAreToldInSentences() {
     refused("jdbc:lockstep:", "The URL names no folder");
     refused("jdbc:lockstep:/does/not/exist", "There is no folder /does/not/exist");

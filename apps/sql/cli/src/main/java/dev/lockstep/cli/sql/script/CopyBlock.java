@@ -31,14 +31,13 @@ final class CopyBlock {
   private final String columns;
   private final String options;
   private final long line;
-  private final int columnCount;
+  private int columnCount;
 
   private CopyBlock(Matcher header, long line) {
     table = header.group(1);
     columns = header.group(2) == null ? "" : header.group(2);
     options = header.group(3);
     this.line = line;
-    columnCount = columns.replaceAll("\"[^\"]*\"", "x").split(",", -1).length;
   }
 
   /** Null if the statement is something else. */
@@ -59,7 +58,7 @@ final class CopyBlock {
     return line;
   }
 
-  /** Finds what would fail for every row. */
+  /** Finds what would fail for every row, and counts the columns. Comes before {@link #row}. */
   void check(Connection connection) throws SQLException {
     if (!TEXT_FORMAT.matcher(options).matches()) {
       throw new SQLException(
@@ -67,7 +66,8 @@ final class CopyBlock {
     }
     String names = columns.isEmpty() ? "*" : columns.substring(1, columns.length() - 1);
     try (Statement statement = connection.createStatement()) {
-      statement.execute("SELECT " + names + " FROM " + table + " WHERE 1 = 0");
+      String query = "SELECT " + names + " FROM " + table + " WHERE 1 = 0";
+      columnCount = statement.executeQuery(query).getMetaData().getColumnCount();
     }
   }
 
@@ -83,9 +83,9 @@ final class CopyBlock {
         at++;
       }
     }
-    if (!columns.isEmpty() && values.size() != columnCount) {
+    if (values.size() != columnCount) {
       throw new SQLException(
-          "COPY names "
+          "COPY takes "
               + columnCount
               + " columns, but the row has "
               + values.size()

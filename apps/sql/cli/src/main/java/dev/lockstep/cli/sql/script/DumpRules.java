@@ -9,10 +9,18 @@ import org.jspecify.annotations.Nullable;
 /** The statements of dumps that have no meaning in a replicated database, or need another form. */
 @NullMarked
 final class DumpRules {
-  private static final String WORD = "(?:\"[^\"]*+\")++|[\\p{L}\\p{N}_$]++";
+  static final String WORD = "(?:\"[^\"]*+\")++|[\\p{L}\\p{N}_$]++";
 
   /** A name, which may be quoted and qualified. */
   static final String NAME = "(?:" + WORD + ")(?:\\.(?:" + WORD + ")){0,2}";
+
+  /** The start of an INSERT. Group 1 is the table, and group 2 the list of columns, if any. */
+  static final String INSERT_INTO =
+      "INSERT INTO\\s*("
+          + NAME
+          + ")(?: AS "
+          + NAME
+          + ")?(?:\\s*\\(((?:\"[^\"]*+\"|[^\"()]++)*+)\\))?";
 
   static final Pattern ENCODING = statement("SET client_encoding(?: TO |\\s*=\\s*)'?([\\w-]+)'?");
 
@@ -43,7 +51,9 @@ final class DumpRules {
       List.of(
           new Skip(
               statement(
-                  "ALTER [^',]*(?:\\(.*\\))?\\sOWNER TO "
+                  "ALTER (?:(?!RENAME\\s|OWNER TO\\s)(?:"
+                      + WORD
+                      + "|[^'\",(]))*+(?:\\(.*\\)\\s*)?OWNER TO "
                       + NAME
                       + "|(?:RE)?SET SESSION AUTHORIZATION\\b.*|(?:CREATE|ALTER) (?:USER|ROLE) .*"),
               "a replicated database has no users or owners"),

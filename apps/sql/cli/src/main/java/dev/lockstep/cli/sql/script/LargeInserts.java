@@ -36,21 +36,39 @@ final class LargeInserts {
           "INSERT INTO SYSTEM_LOB_STREAM VALUES\\((\\d+), \\d+, (?:NULL, (.*)|(.*), NULL)\\)");
 
   private static final Pattern LOB = Pattern.compile("SYSTEM_COMBINE_([BC])LOB\\((\\d+)\\)");
-  private static final Pattern VALUES = Pattern.compile("(?i)\\bVALUES\\s*(?=\\()");
+  private static final Pattern HEAD =
+      DumpRules.statement(
+          DumpRules.INSERT_INTO + "\\s*(?:OVERRIDING \\w+ VALUE )?VALUES\\s*(?=\\()");
   private static final Pattern NEXT_ROW = Pattern.compile("\\s*,\\s*(?=\\()");
   private static final Pattern LITERAL = Pattern.compile("(?i)(|X|U&)'((?:[^']++|'')*+)'");
 
   private static final Pattern UNICODE_ESCAPE =
       Pattern.compile("\\\\(?:\\\\|(\\p{XDigit}{4})|\\+(0\\p{XDigit}{5}|10\\p{XDigit}{4}))");
 
-  private final Map<String, List<Object>> lobParts = new HashMap<>();
+  /** The longest value that replicas on H2 store. */
+  private static final int LOB_LENGTH_MAX = 4 << 20;
+
+  /** A large object. Parts beyond the limit are only counted. */
+  private static final class Lob {
+    private final List<Object> parts = new ArrayList<>();
+    private long length;
+
+    void add(Object part) {
+      length += part instanceof byte[] bytes ? bytes.length : part.toString().length();
+      if (length <= LOB_LENGTH_MAX) {
+        parts.add(part);
+      }
+    }
+  }
+
+  private final Map<String, Lob> lobs = new HashMap<>();
 
   /** Takes a statement that only serves H2's large objects; returns false for any other. */
   boolean takeLobStatement(String sql) {
     Matcher part = LOB_PART.matcher(sql);
     Object value = part.matches() ? literal(part.group(part.group(2) == null ? 3 : 2)) : null;
     if (value != null) {
-      lobParts.computeIfAbsent(part.group(1), id -> new ArrayList<>()).add(value);
+      lobs.computeIfAbsent(part.group(1), id -> new Lob()).add(value);
     }
     return value != null || LOB_SETUP.matcher(sql).matches();
   }
@@ -61,10 +79,11 @@ final class LargeInserts {
     boolean large =
         sql.length() > STATEMENT_BYTES_MAX / 3
             && sql.getBytes(StandardCharsets.UTF_8).length > STATEMENT_BYTES_MAX;
-    int begin = large || !lobParts.isEmpty() ? firstRow(sql) : -1;
-    if (begin < 0) {
+    Matcher head = HEAD.matcher(sql);
+    if ((!large && lobs.isEmpty()) || !head.lookingAt()) {
       return null;
     }
+    int begin = head.end();
     List<Insert> rows = new ArrayList<>();
     Matcher next = NEXT_ROW.matcher(sql);
     long line = statement.line();
@@ -86,17 +105,6 @@ final class LargeInserts {
             .map(r -> new Insert(prefix + r.sql() + suffix, r.values(), r.line()))
             .toList()
         : null;
-  }
-
-  /** Where the parenthesis after the statement's own VALUES is, or -1. */
-  private static int firstRow(String sql) {
-    Matcher values = VALUES.matcher(sql).useTransparentBounds(true);
-    for (int at = 0; at < sql.length(); at = after(sql, at)) {
-      if (values.region(at, sql.length()).lookingAt()) {
-        return values.end();
-      }
-    }
-    return -1;
   }
 
   /** Adds the row that opens at a position, and returns the position after it. */
@@ -185,15 +193,19 @@ final class LargeInserts {
             });
   }
 
-  private @Nullable Object lob(String text) {
+  private @Nullable Object lob(String text) throws SQLException {
     Matcher call = LOB.matcher(text);
-    List<Object> parts = call.matches() ? lobParts.remove(call.group(2)) : null;
-    if (parts == null) {
+    Lob lob = call.matches() ? lobs.remove(call.group(2)) : null;
+    if (lob == null) {
       return null;
+    } else if (lob.length > LOB_LENGTH_MAX) {
+      throw new SQLException(
+          "a large object has the length " + lob.length + ", but the limit is " + LOB_LENGTH_MAX,
+          "22001");
     }
     StringBuilder characters = new StringBuilder();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    for (Object part : parts) {
+    for (Object part : lob.parts) {
       if (part instanceof byte[] some) {
         bytes.writeBytes(some);
       } else {

@@ -23,8 +23,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lines of a script, which may be compressed with gzip. The first line decides what ends a
- * line. After a plain line feed there, carriage returns are data, as in the strings of a dump.
+ * The lines of a script, which may be compressed with gzip. The first line feed decides what ends a
+ * line: LF or CR LF. Other carriage returns are data, as in the strings of a dump, unless the
+ * script begins without any line feed.
  */
 @NullMarked
 public final class ScriptInput {
@@ -40,7 +41,8 @@ public final class ScriptInput {
   private int position;
   private int limit;
   private Charset charset;
-  private boolean returnEndsLine = true;
+  private boolean returnEndsLine;
+  private boolean returnPrecedesFeed;
   private boolean afterReturn;
   private long line;
 
@@ -125,7 +127,9 @@ public final class ScriptInput {
         if (secondHalf) {
           continue;
         } else if (c == '\n' || afterReturn) {
-          returnEndsLine &= line > 0 || afterReturn;
+          boolean hasReturn = !text.isEmpty() && text.charAt(text.length() - 1) == '\r';
+          returnPrecedesFeed |= line == 0 && hasReturn;
+          text.setLength(text.length() - (returnPrecedesFeed && hasReturn ? 1 : 0));
           return finished(text);
         } else if (text.append(c).length() > StatementSplitter.CHARACTERS_MAX) {
           throw new ScriptException(line + 1, "the line is longer than 64 MiB");
@@ -144,8 +148,14 @@ public final class ScriptInput {
   }
 
   private boolean fill() throws IOException {
+    boolean first = line == 0 && limit == 0;
     position = 0;
     limit = Math.max(0, reader.read(buffer));
+    if (first) {
+      String start = new String(buffer, 0, limit);
+      int end = start.indexOf('\r');
+      returnEndsLine = end >= 0 && end < limit - 1 && start.indexOf('\n') < 0;
+    }
     return limit > 0;
   }
 

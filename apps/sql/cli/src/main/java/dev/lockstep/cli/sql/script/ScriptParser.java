@@ -1,6 +1,8 @@
 package dev.lockstep.cli.sql.script;
 
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,24 @@ final class ScriptParser {
     default void onCopyEnd() throws SQLException {}
   }
 
+  static final String PG_DUMP = "-- PostgreSQL database dump";
+
+  /** The comments with which dumps begin, and those with which they end. */
+  private static final Map<String, String> FRAMES =
+      Map.of(
+          PG_DUMP,
+          PG_DUMP + " complete",
+          ScriptWriter.BEGINNING + "H2",
+          ScriptWriter.END,
+          ScriptWriter.BEGINNING + "PostgreSQL",
+          ScriptWriter.END);
+
   private final StatementSplitter splitter;
   private final @Nullable ScriptInput input;
   private final Handler handler;
   private @Nullable CopyBlock copy;
+  private @Nullable String awaitedEnd;
+  private long dumpLine;
 
   /**
    * Creates a parser.
@@ -46,13 +62,25 @@ final class ScriptParser {
     } else if (!splitter.isWithinStatement() && stripped(text).startsWith("\\")) {
       handler.onPsqlCommand(stripped(text), line);
     } else {
+      if (!splitter.isWithinStatement()) {
+        noteFrame(stripped(text), line);
+      }
       for (StatementSplitter.Statement statement : splitter.add(text, line)) {
         dispatch(statement);
       }
     }
   }
 
-  private static String stripped(String text) {
+  private void noteFrame(String text, long line) {
+    if (text.equals(awaitedEnd)) {
+      awaitedEnd = null;
+    } else if (awaitedEnd == null) {
+      awaitedEnd = FRAMES.get(text);
+      dumpLine = line;
+    }
+  }
+
+  static String stripped(String text) {
     int from = 0;
     while (from < text.length() && StatementSplitter.isBlank(text.charAt(from))) {
       from++;
@@ -81,7 +109,16 @@ final class ScriptParser {
 
   /** Ends the script. */
   void end() throws ScriptException, SQLException {
-    for (StatementSplitter.Statement statement : splitter.end()) {
+    List<StatementSplitter.Statement> last = splitter.end();
+    if (awaitedEnd != null && copy == null) {
+      throw new ScriptException(
+          dumpLine,
+          "the dump that begins here is incomplete; if you shortened it on purpose, end it with"
+              + " the line '"
+              + awaitedEnd
+              + "'");
+    }
+    for (StatementSplitter.Statement statement : last) {
       dispatch(statement);
     }
     if (copy != null) {
@@ -89,6 +126,11 @@ final class ScriptParser {
           copy.line(),
           "the rows of this COPY have no closing line \\. (the file may be incomplete)");
     }
+  }
+
+  /** Whether the lines come from pg_dump or from an export. */
+  boolean isWithinDump() {
+    return awaitedEnd != null;
   }
 
   boolean isWithinStatement() {

@@ -85,7 +85,7 @@ public final class ScriptReport {
     rows.addAndGet(count);
   }
 
-  /** Rows inserted in batches so far. Any thread. */
+  /** Rows inserted so far. Any thread. */
   public long rows() {
     return rows.get();
   }

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ScriptRunner {
-  private static final Pattern INSERT =
-      DumpRules.statement("INSERT INTO\\s*(" + DumpRules.NAME + ").*");
+  private static final Pattern INSERT = DumpRules.statement(DumpRules.INSERT_INTO);
 
   private static final Pattern RETURNING = Pattern.compile("(?i)\\bRETURNING\\b");
 
@@ -36,6 +35,8 @@ public final class ScriptRunner {
   private final ScriptSurvey survey;
   private final ScriptParser parser;
   private final InsertBatch batch;
+  private final NumberedColumns numbered;
+  private final boolean typed;
   private final LargeInserts largeInserts = new LargeInserts();
   private final Set<Statement> doneEarly = new HashSet<>();
 
@@ -44,6 +45,7 @@ public final class ScriptRunner {
 
   private String database = "";
   private long transactionLine;
+  private long errorsBeforeTransaction;
   private boolean copyFailed;
   private long rowsBefore;
   private long beginNanos;
@@ -67,6 +69,8 @@ public final class ScriptRunner {
     this.report = report;
     target = ScriptTarget.of(connection);
     batch = new InsertBatch(connection, target, report);
+    numbered = new NumberedColumns(connection, target);
+    typed = input == null;
     StatementSplitter splitter =
         new StatementSplitter(
             target.replicated() && target.postgres()
@@ -121,12 +125,13 @@ public final class ScriptRunner {
           || doneEarly.remove(statement)
           || (target.replicated() && largeInserts.takeLobStatement(statement.sql()))) {
         return;
-      } else if (insert.matches()) {
+      } else if (insert.lookingAt()) {
         addPrimaryKey(insert.group(1), statement.line());
-        insert(statement);
+        insert(statement, insert);
         return;
       }
       batch.flush();
+      numbered.forget();
       String reason = target.replicated() ? DumpRules.reasonToSkip(statement.sql()) : null;
       if (reason != null && !report.isStopped()) {
         report.skip(statement.line(), reason);
@@ -213,15 +218,22 @@ public final class ScriptRunner {
     }
   }
 
-  private void insert(Statement statement) throws SQLException {
+  private void insert(Statement statement, Matcher head) throws SQLException {
     List<Insert> rows;
+    boolean alone;
     try {
       rows = target.replicated() ? largeInserts.split(statement) : null;
+      alone =
+          rows == null
+              && (output != null
+                  || RETURNING.matcher(statement.sql()).find()
+                  || (!parser.isWithinDump()
+                      && numbered.mayDraw(statement.sql(), head.group(1), head.group(2))));
     } catch (SQLException e) {
       fail(statement.line(), e);
       return;
     }
-    if (rows == null && (output != null || RETURNING.matcher(statement.sql()).find())) {
+    if (alone) {
       batch.flush();
       execute(statement, false);
       return;
@@ -306,6 +318,8 @@ public final class ScriptRunner {
         output.done(done);
       }
       return;
+    } else if (isTransactionFailed()) {
+      throw new SQLException("not executed, because the transaction has failed", "25P02");
     }
     begin();
     try (java.sql.Statement jdbc = connection.createStatement()) {
@@ -316,16 +330,31 @@ public final class ScriptRunner {
         output.rows(jdbc.getResultSet());
       } else if (output != null) {
         output.count(jdbc.getLargeUpdateCount(), seconds());
+      } else if (!isQuery && INSERT.matcher(statement.sql()).lookingAt()) {
+        report.addRows(jdbc.getLargeUpdateCount());
       }
     }
   }
 
+  /**
+   * The driver lets a transaction go on if its first statement failed, and does not see errors in
+   * the rows of a COPY. A script must not commit the rest.
+   */
+  private boolean isTransactionFailed() throws SQLException {
+    return !typed && !connection.getAutoCommit() && report.errors() > errorsBeforeTransaction;
+  }
+
   private String control(String word, long line) throws SQLException {
     if (word.equals("BEGIN") || word.equals("START")) {
+      if (connection.getAutoCommit()) {
+        errorsBeforeTransaction = report.errors();
+        transactionLine = line;
+      }
       connection.setAutoCommit(false);
       report.setInTransaction(true);
-      transactionLine = line;
       return "A transaction has begun.";
+    } else if (connection.getAutoCommit() && output == null && word.equals("COMMIT")) {
+      return "Committed."; // both engines take this, and many scripts end with it
     } else if (connection.getAutoCommit()) {
       throw new SQLException("No transaction has begun.", "25000");
     }
@@ -333,6 +362,9 @@ public final class ScriptRunner {
       if (word.equals("ROLLBACK")) {
         connection.rollback();
         return "Rolled back.";
+      } else if (isTransactionFailed()) {
+        connection.rollback();
+        throw new SQLException("the transaction was rolled back, because it had failed", "25P02");
       }
       connection.commit();
       return "Committed.";

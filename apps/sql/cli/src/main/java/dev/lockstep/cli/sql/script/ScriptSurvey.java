@@ -42,7 +42,7 @@ public final class ScriptSurvey {
             new StatementSplitter(StatementSplitter.QuestionMarks.KEEP), input, survey::note);
     boolean isDump = false;
     for (String text = input.next(); text != null; text = input.next()) {
-      isDump |= input.line() <= 3 && text.strip().equals("-- PostgreSQL database dump");
+      isDump |= input.line() <= 3 && ScriptParser.stripped(text).equals(ScriptParser.PG_DUMP);
       parser.add(text, input.line());
     }
     parser.end();

@@ -16,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
 /** Writes a replicated database as a script for psql or for H2's RUNSCRIPT. */
 @NullMarked
 public final class ScriptWriter {
+  static final String BEGINNING = "-- A Lockstep database on ";
+  static final String END = "-- End of the database";
+
   private static final int INSERT_CHARACTERS = 16 << 10;
 
   private final Writer out;
@@ -45,7 +48,7 @@ public final class ScriptWriter {
     postgres = target.postgres();
     connection.setReadOnly(true);
     connection.setAutoCommit(false);
-    out.write("-- A Lockstep database on " + (postgres ? "PostgreSQL" : "H2") + "\n");
+    out.write(BEGINNING + (postgres ? "PostgreSQL" : "H2") + "\n");
     if (postgres) {
       out.write(
           """
@@ -63,7 +66,7 @@ public final class ScriptWriter {
     // Read after the snapshot, so no position is behind a value in the rows.
     copy(connection, ExportRequest.SEQUENCES);
     endRows();
-    out.write("-- End of the database\n");
+    out.write(END + "\n");
   }
 
   /** Returns whether the answer had any part. */

@@ -60,7 +60,8 @@ final class StatementSplitter {
       } else if (!closing.isEmpty()) {
         at = inQuote(text, at);
       } else if (text.startsWith("--", at)) {
-        break;
+        int end = text.indexOf('\r', at); // ends a comment in both engines
+        at = end < 0 ? text.length() : end;
       } else if (text.charAt(at) == ';' && blockDepth == 0) {
         take(ended);
         at++;

@@ -55,6 +55,28 @@ class ScriptInputTest {
   }
 
   @Test
+  void aLoneCarriageReturnIsDataInAFileWithLineFeeds() throws Exception {
+    assertThat(read("select 'a\rb';\n".getBytes(UTF_8), null)).containsExactly("1 select 'a\rb'");
+    // The value has CR LF, and Windows has put a CR before each LF of the file.
+    assertThat(read("--\r\nselect 'a\r\r\nb';\r\n".getBytes(UTF_8), null))
+        .containsExactly("2 select 'a\r\nb'");
+    assertThat(read("\n-- note\rselect 1;\n".getBytes(UTF_8), null)).containsExactly("2 select 1");
+  }
+
+  @Test
+  void aDumpMustHaveItsLastLine() throws Exception {
+    String dump = "--\n-- PostgreSQL database dump\n--\ndelete from t";
+    assertThatThrownBy(() -> read(dump.getBytes(UTF_8), null))
+        .hasMessageStartingWith("line 2: the dump that begins here is incomplete");
+    assertThat(read((dump + ";\n-- PostgreSQL database dump complete\n").getBytes(UTF_8), null))
+        .containsExactly("4 delete from t");
+    String export =
+        Character.toString(0xfeff) + "-- A Lockstep database on H2\ninsert into t values\n(1)";
+    assertThatThrownBy(() -> read(export.getBytes(UTF_8), null))
+        .hasMessageContaining("-- End of the database");
+  }
+
+  @Test
   void otherEncodingsMustBeNamed() throws Exception {
     assertThatThrownBy(() -> read(("\n" + SCRIPT).getBytes(ISO_8859_1), null))
         .hasMessageStartingWith("line 2: the text is not UTF-8");
