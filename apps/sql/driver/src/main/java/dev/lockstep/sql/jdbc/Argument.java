@@ -58,9 +58,11 @@ record Argument(SqlParameter parameter, @Nullable Object converted, @Nullable St
     OffsetDateTime zoned;
     if (value instanceof LocalDateTime local) {
       // A Timestamp tells the two occurrences of the hour apart in which clocks are turned back.
-      ZoneOffset offset =
-          given instanceof Timestamp point ? zone.getRules().getOffset(point.toInstant()) : null;
-      zoned = offset == null ? local.atZone(zone).toOffsetDateTime() : local.atOffset(offset);
+      // It also has other offsets than java.time before 1900, and another calendar before 1583.
+      zoned =
+          given instanceof Timestamp point && local.getYear() > 1582
+              ? OffsetDateTime.ofInstant(point.toInstant(), zone)
+              : local.atZone(zone).toOffsetDateTime();
     } else if (value instanceof LocalDate date) {
       zoned = date.atStartOfDay(zone).toOffsetDateTime();
     } else if (value instanceof LocalTime time) {

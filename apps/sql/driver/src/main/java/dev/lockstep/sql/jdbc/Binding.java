@@ -4,6 +4,7 @@ import dev.lockstep.sql.message.SqlParameter;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,13 @@ record Binding(String sql, List<SqlParameter> parameters) {
         } else if (!PostgresArrays.isInferred(type, elements)
             && !(type.equals("text") && types.typeName(markers, i).equals("_varchar"))) {
           casts.put(i, PostgresArrays.checked(type) + "[]");
-          parameters.set(i, new SqlParameter(PostgresArrays.literal(type, elements), Types.OTHER));
+          String literal = PostgresText.of(PostgresArrays.zoned(type, elements));
+          parameters.set(i, new SqlParameter(literal, Types.OTHER));
         }
+      } else if ("timestamptz".equals(type)
+          && argument.parameter().valueOrNull() instanceof Object[] elements) {
+        Object[] zoned = PostgresArrays.zoned(type, elements);
+        parameters.set(i, SqlParameter.of(Arrays.copyOf(zoned, zoned.length, Object[].class)));
       }
     }
     return new Binding(

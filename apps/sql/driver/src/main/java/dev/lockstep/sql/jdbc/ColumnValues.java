@@ -1,6 +1,7 @@
 package dev.lockstep.sql.jdbc;
 
 import dev.lockstep.sql.message.SqlColumn;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.JDBCType;
@@ -8,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +37,8 @@ final class ColumnValues {
       throws SQLException {
     if (value == null) {
       return null;
-    } else if (type == String.class) {
-      return type.cast(text(value, column));
+    } else if (type == String.class || type == Reader.class) {
+      return Conversions.to(type, text(value, column));
     } else if (type == Array.class && value instanceof Object[] elements) {
       return type.cast(array(elements, column));
     } else if (type.isArray() && type != byte[].class && value instanceof Object[] elements) {
@@ -54,7 +56,24 @@ final class ColumnValues {
   }
 
   private static String text(Object value, SqlColumn column) throws SQLException {
-    return isPostgres(column) ? PostgresText.of(value) : h2Text(value);
+    return isPostgres(column) ? PostgresText.of(value) : h2Text(withUuids(value, column));
+  }
+
+  /** H2's UUIDs arrive as bytes. */
+  private static Object withUuids(Object value, SqlColumn column) throws SQLException {
+    if (!column.typeName().startsWith("UUID")) {
+      return value;
+    }
+    if (!(value instanceof Object[] elements)) {
+      return Conversions.to(UUID.class, value);
+    }
+    Object[] converted = new Object[elements.length];
+    for (int i = 0; i < elements.length; i++) {
+      if (elements[i] != null) {
+        converted[i] = withUuids(elements[i], column);
+      }
+    }
+    return converted;
   }
 
   private static String h2Text(Object value) throws SQLException {
@@ -72,13 +91,13 @@ final class ColumnValues {
     return Conversions.text(value);
   }
 
-  private static Array array(@Nullable Object[] elements, SqlColumn column) {
+  private static Array array(@Nullable Object[] elements, SqlColumn column) throws SQLException {
     if (isPostgres(column)) {
       return LockstepArray.ofPostgres(
           elements, column.typeName().replaceFirst("^_|(?<=\"\\.\")_", ""));
     }
     String name = column.typeName().replaceAll("\\(.*?\\)| ARRAY(\\[\\d+])?$", "");
-    return new LockstepArray(elements, name, h2Type(name));
+    return new LockstepArray((Object[]) withUuids(elements, column), name, h2Type(name));
   }
 
   private static int h2Type(String name) {

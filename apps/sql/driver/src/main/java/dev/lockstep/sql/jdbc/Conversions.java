@@ -26,6 +26,7 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 import java.time.ZonedDateTime;
+import java.util.Calendar;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -67,6 +68,7 @@ final class Conversions {
     TO.put(Time.class, value -> Temporals.sqlTime(value, null));
     TO.put(Timestamp.class, Temporals::timestamp);
     TO.put(java.util.Date.class, Temporals::timestamp);
+    TO.put(Calendar.class, Temporals::calendar);
     TO.put(Blob.class, value -> new MemoryBlob(bytes(value)));
     TO.put(Clob.class, value -> new MemoryClob(text(value)));
     TO.put(NClob.class, value -> new MemoryClob(text(value)));

@@ -130,8 +130,7 @@ final class Parameters {
             || Temporals.infinity(timestampOrNull) != 0
         ? of(timestampOrNull, Types.TIMESTAMP)
         : of(
-            OffsetDateTime.ofInstant(
-                    timestampOrNull.toInstant(), calendarOrNull.getTimeZone().toZoneId())
+            OffsetDateTime.ofInstant(timestampOrNull.toInstant(), Temporals.zone(calendarOrNull))
                 .toLocalDateTime());
   }
 

@@ -121,12 +121,11 @@ final class PostgresArrays {
         && Arrays.stream(elements).noneMatch(element -> element instanceof Object[]);
   }
 
-  /** The array as text. Local times get the program's zone if the type needs one. */
-  static String literal(String type, @Nullable Object[] elements) throws SQLException {
-    return PostgresText.of(
-        type.equals("timestamptz") && ofElements(elements).sent == LocalDateTime.class
-            ? LockstepArray.typed(elements, OffsetDateTime.class)
-            : elements);
+  /** Gives local times the program's zone if the type needs one. */
+  static @Nullable Object[] zoned(String type, @Nullable Object[] elements) throws SQLException {
+    return type.equals("timestamptz") && ofElements(elements).sent == LocalDateTime.class
+        ? (Object[]) LockstepArray.typed(elements, OffsetDateTime.class)
+        : elements;
   }
 
   /** Returns a type name that is safe to put into a statement. */

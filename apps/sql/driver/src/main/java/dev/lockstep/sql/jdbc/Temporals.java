@@ -17,6 +17,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.util.Calendar;
+import java.util.GregorianCalendar;
+import java.util.TimeZone;
 
 /**
  * Dates and times. Those without a zone are of the zone of this program where JDBC has a point in
@@ -181,14 +183,29 @@ final class Temporals {
   }
 
   /** What clocks of a calendar's zone show at a point in time. */
-  static LocalDateTime zoned(long millis, Calendar calendarOrNull) {
+  static LocalDateTime zoned(long millis, Calendar calendarOrNull) throws SQLException {
     return LocalDateTime.ofInstant(Instant.ofEpochMilli(millis), zone(calendarOrNull));
   }
 
-  static ZoneId zone(Calendar calendarOrNull) {
-    return calendarOrNull == null
-        ? ZoneId.systemDefault()
-        : calendarOrNull.getTimeZone().toZoneId();
+  static ZoneId zone(Calendar calendarOrNull) throws SQLException {
+    if (calendarOrNull == null) {
+      return ZoneId.systemDefault();
+    }
+    TimeZone zone = calendarOrNull.getTimeZone();
+    try {
+      return zone.toZoneId();
+    } catch (DateTimeException e) {
+      if (zone.useDaylightTime()) {
+        throw Conversions.unfit(zone.getID(), "a known time zone");
+      }
+      return ZoneOffset.ofTotalSeconds(zone.getRawOffset() / 1000);
+    }
+  }
+
+  static Calendar calendar(Object value) throws SQLException {
+    Calendar calendar = new GregorianCalendar();
+    calendar.setTime(timestamp(value));
+    return calendar;
   }
 
   private interface Parser<T> {

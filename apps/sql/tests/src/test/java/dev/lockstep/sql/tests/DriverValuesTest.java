@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.List;
+import java.util.SimpleTimeZone;
 import java.util.TimeZone;
 import java.util.UUID;
 import org.assertj.core.api.SoftAssertions;
@@ -44,6 +45,8 @@ class DriverValuesTest {
   private static final TimeZone ORIGINAL = TimeZone.getDefault();
   private static final Timestamp NOON = Timestamp.from(Instant.parse("2024-06-01T12:00:00.123Z"));
   private static final Calendar TOKYO = Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo"));
+
+  private static final String AN_ID = "cast('01234567-89ab-cdef-0123-456789abcdef' as uuid)";
 
   private static Connection plain;
   private static Connection lockstep;
@@ -165,6 +168,31 @@ class DriverValuesTest {
   }
 
   @Test
+  void aTimestampBeforeStandardTimeKeepsItsInstant() throws Exception {
+    Timestamp old = Timestamp.valueOf("1850-01-01 12:00:00");
+    stored("zoned", statement -> statement.setTimestamp(1, old), row -> row.getTimestamp(1));
+  }
+
+  @Test
+  void calendarsCanBeReadAndMayHaveTheirOwnZone() throws Exception {
+    Calendar custom = Calendar.getInstance(new SimpleTimeZone(3_600_000, "custom"));
+    stored(
+        "unzoned",
+        statement -> statement.setTimestamp(1, NOON, custom),
+        row -> row.getString(1),
+        row -> row.getObject(1, Calendar.class).getTimeInMillis());
+    assertThat(run(lockstep, "select unzoned from times", s -> {}, r -> r.getTimestamp(1, custom)))
+        .containsExactly(shown(NOON));
+  }
+
+  @Test
+  void timestampsInAnArrayKeepTheirInstant() throws Exception {
+    stored("zoned", statement -> statement.setTimestamp(1, NOON));
+    String type = Clusters.isOnPostgres() ? "timestamptz" : "TIMESTAMP WITH TIME ZONE";
+    sameWithArray("count(*) from times where zoned = any(?)", type, NOON);
+  }
+
+  @Test
   void timestampsAreComparedInTheProgramsZone() throws Exception {
     stored("zoned", statement -> statement.setTimestamp(1, NOON));
     Setter twice =
@@ -238,6 +266,8 @@ class DriverValuesTest {
         List.of(
             "true",
             "cast('abc' as bytea)",
+            AN_ID,
+            "array[" + AN_ID + "]",
             "array['a b', 'c', null, '', 'x\"y\\', 'NULL']",
             "array[true, false]",
             "cast(1 as double precision)",
@@ -257,6 +287,7 @@ class DriverValuesTest {
         List.of(
             "array[1, null, 3]",
             "array[cast(1 as bigint)]",
+            "array[" + AN_ID + ", null]",
             "array[cast('a' as varchar(5))]",
             "array[cast(1.5 as double precision)]",
             "array[date '2024-06-01']",
