@@ -110,6 +110,13 @@ class SqlImportTest {
   }
 
   @Test
+  void anEmptyFileIsNotADump() throws IOException {
+    Commands.Output output = load("");
+    assertThat(output.code()).isEqualTo(2);
+    assertThat(output.err()).contains("The script is empty");
+  }
+
+  @Test
   void aTransactionWithoutCommitIsAnError() throws IOException {
     Commands.Output output =
         load("create table open_ (a int);\nbegin;\ninsert into open_ values 1;");

@@ -73,7 +73,9 @@ public final class SqlImportCommand implements Callable<Integer> {
     } finally {
       progress.stop();
     }
-    if (report.isStopped()) {
+    if (lines == 0) {
+      throw new IOException("The script is empty; the program that wrote it may have failed");
+    } else if (report.isStopped()) {
       err.println("The import stopped there. What was committed before stays in the database.");
     } else {
       spec.commandLine()
