@@ -42,7 +42,8 @@ record Binding(String sql, List<SqlParameter> parameters) {
           String literal = PostgresText.of(PostgresArrays.zoned(type, elements));
           parameters.set(i, new SqlParameter(literal, Types.OTHER));
         }
-      } else if ("timestamptz".equals(type)
+      } else if (type != null
+          && type.equals("timestamptz")
           && argument.parameter().valueOrNull() instanceof Object[] elements) {
         Object[] zoned = PostgresArrays.zoned(type, elements);
         parameters.set(i, SqlParameter.of(Arrays.copyOf(zoned, zoned.length, Object[].class)));
