@@ -74,4 +74,14 @@ class H2RulesTest extends RulesContract {
     refused("select @n := 1", "pass the value as a parameter");
     refused("create trigger t before insert on x call 'X'", "application's transactions");
   }
+
+  @Test
+  void aCompletedOrderDoesNotShowInALabel() throws SQLException {
+    run("create table labelled (id int primary key, due date)");
+    String query = "select (select id from labelled order by due desc limit 1)";
+
+    String label = session.execute(SqlStatement.of(query)).rowsOrNull().columns().get(0).label();
+
+    assertThat(label).containsPattern("DUE DESC\\s+FETCH");
+  }
 }

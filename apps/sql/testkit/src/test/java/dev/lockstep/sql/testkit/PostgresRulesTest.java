@@ -259,4 +259,9 @@ class PostgresRulesTest extends RulesContract {
     run("insert into forced (a) overriding system value values (77)");
     assertThat(rows("select * from forced")).isEqualTo("77 1");
   }
+
+  @Test
+  void aStandardFunctionBodyIsRefusedWithAdvice() {
+    refused("create function one() returns int language sql begin atomic select 1; end", "AS $$");
+  }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasTimes whether a text among its values can become a time
  * @param checksumSql {@code numbered} changed to return a hash of each written row if it is {@code
  *     listed}, else their count and the sum of the hashes; null if the engine needs or allows none
- * @param labels of the result, where parameters have changed them
+ * @param labels of the result, where a rewrite has changed them
  */
 @NullMarked
 public record Analysis(

@@ -137,7 +137,12 @@ public final class Analyzer {
     if (given.length() > Planner.SQL_CHARACTERS_MAX) {
       throw new RefusedSql("54000", "the statement is longer than a million characters");
     }
-    List<Token> list = Planner.withoutEnd(Lexer.lenient(given));
+    List<Token> all = Lexer.lenient(given);
+    if (Planner.says(all, "BEGIN", "ATOMIC") && all.get(0).is("CREATE")) {
+      throw new RefusedSql(
+          "0A000", "BEGIN ATOMIC is not supported; write the function's body as AS $$ ... $$");
+    }
+    List<Token> list = Planner.withoutEnd(all);
     if (list.isEmpty()) {
       throw new RefusedSql("42601", "the statement is empty");
     }
@@ -193,7 +198,7 @@ public final class Analyzer {
     boolean query = tokens.is(0, "SELECT", "WITH") && !traits.contains(Trait.WRITES);
     Plan.Order order =
         query ? new Plan.Order(limits.total(), Orders.keys(tokens.list())) : Plan.Order.NONE;
-    return decide(inSchema, Tokens.of(limits.sql()), kind, order, traits);
+    return decide(inSchema, Tokens.of(limits.sql()), kind, order, traits, tokens.sql());
   }
 
   private Set<Trait> traits(Tokens tokens, Scan scan, @Nullable SingleWrite write, String inSchema)
@@ -256,7 +261,8 @@ public final class Analyzer {
       Tokens tokens,
       StatementPolicy.Kind given,
       Plan.Order order,
-      Set<Trait> traits)
+      Set<Trait> traits,
+      String beforeOrdering)
       throws RefusedSql {
     boolean moves =
         traits.contains(Trait.WRITES)
@@ -303,9 +309,14 @@ public final class Analyzer {
                 && !write.hasQuery()
             ? withChecksum(numbered.sql(), write.table, listed)
             : null;
+    // H2 labels a subquery with its text.
+    boolean relabelled =
+        dialect == Dialect.H2
+            && !beforeOrdering.equals(tokens.sql())
+            && tokens.list().stream().anyMatch(token -> token.depth() > 0 && token.is("SELECT"));
     List<SqlColumn> columns =
-        draws && write == null && numbered != null
-            ? source.columnsOrNull(inSchema, plain.sql())
+        write == null && (relabelled || (draws && numbered != null))
+            ? source.columnsOrNull(inSchema, beforeOrdering)
             : null;
     return new Analysis(
         plain,
