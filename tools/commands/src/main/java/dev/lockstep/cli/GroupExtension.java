@@ -27,7 +27,10 @@ public interface GroupExtension {
     return Optional.empty();
   }
 
-  /** What a replica runs in place of the chosen service. Both are {@link Recoverable} too. */
+  /**
+   * What a replica runs in place of the chosen service. Both are {@link
+   * dev.lockstep.api.Recoverable} too.
+   */
   default Executable wrap(ServiceHost host, Executable service) {
     return service;
   }
@@ -35,7 +38,7 @@ public interface GroupExtension {
   /**
    * Called before a view change is submitted. It may wait for a while.
    *
-   * @throws GroupException to refuse the change
+   * @throws dev.lockstep.launch.GroupException to refuse the change
    */
   default void checkChange(GroupSession group, ViewChange change) throws InterruptedException {}
 

@@ -35,7 +35,7 @@ public final class Audit {
    * @param progress is told how many entries are checked
    * @return the head up to which every result was reproduced
    * @throws VerificationException for a wrong checkpoint, and at the first result that differs
-   * @throws UncheckedIOException for a missing or damaged file
+   * @throws java.io.UncheckedIOException for a missing or damaged file
    */
   public static TreeHead run(Path mirror, Trust trust, Executable service, LongConsumer progress)
       throws IOException {

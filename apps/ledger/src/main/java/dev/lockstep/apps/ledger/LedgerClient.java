@@ -117,7 +117,7 @@ public final class LedgerClient implements Invoker {
    *
    * @throws IndexOutOfBoundsException if there is no such entry
    * @throws InvocationException if too few replicas sign in time
-   * @throws UncheckedIOException if no replica has the tiles
+   * @throws java.io.UncheckedIOException if no replica has the tiles
    * @throws ForkException from then on, if the group contradicts its last checkpoint
    */
   public synchronized Receipt receipt(long index) {

@@ -22,7 +22,7 @@ record Tree(Frontier frontier, Loader loader) {
     /**
      * Returns the tile with this root.
      *
-     * @throws UncheckedIOException if it is not available
+     * @throws java.io.UncheckedIOException if it is not available
      */
     Tile load(int level, long index, byte[] root);
   }
