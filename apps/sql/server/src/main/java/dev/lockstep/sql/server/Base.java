@@ -69,7 +69,8 @@ final class Base {
   // Guarded by this.
   private int readers;
   private boolean retired;
-  private boolean closed;
+
+  private volatile boolean closed;
 
   /**
    * @param head with the encoded state
@@ -168,15 +169,18 @@ final class Base {
     end();
   }
 
+  /** Whether its transaction has ended. */
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Returns when the transaction has ended, even if another thread is ending it. */
   private void end() {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-      closed = true;
-    }
     synchronized (transaction) {
-      transaction.rollback();
+      if (!closed) {
+        transaction.rollback();
+        closed = true;
+      }
     }
   }
 

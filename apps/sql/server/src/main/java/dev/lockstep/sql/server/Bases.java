@@ -1,6 +1,8 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.server.engine.Engine;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Holds the current {@link Base}, and decides when to begin the next. Service thread only. */
@@ -9,6 +11,10 @@ final class Bases {
   private final Database database;
   private final OpenTransactions open;
   private final SqlSettings settings;
+
+  /** Retired bases from which a checkpoint may still be written. */
+  private final List<Base> earlier = new ArrayList<>();
+
   private Base current;
   private boolean draining;
   private long drainUntilMicros;
@@ -36,6 +42,13 @@ final class Bases {
     return draining;
   }
 
+  /** Ends all bases, and waits until no checkpoint reads their tables any more. */
+  void retireAndAwait() {
+    earlier.forEach(Base::retireAndAwait);
+    earlier.clear();
+    current.retireAndAwait();
+  }
+
   /** Begins the next one. No transaction is open, and the current one is retired. */
   void begin(ReplicatedState state) {
     current = of(database, state);
@@ -51,6 +64,8 @@ final class Bases {
     if (draining && (open.isEmpty() || nowMicros >= drainUntilMicros)) {
       open.abandonAll();
       current.retire();
+      earlier.add(current);
+      earlier.removeIf(Base::isClosed);
       begin(state);
     }
   }

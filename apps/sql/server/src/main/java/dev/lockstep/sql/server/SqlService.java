@@ -409,7 +409,7 @@ public final class SqlService implements Service, AutoCloseable {
   private void endAllTransactions() {
     open.abandonAll();
     speculation.abandonAll();
-    bases.current().retireAndAwait();
+    bases.retireAndAwait();
     verification.awaitReaders();
   }
 
