@@ -84,4 +84,18 @@ class H2RulesTest extends RulesContract {
 
     assertThat(label).containsPattern("DUE DESC\\s+FETCH");
   }
+
+  @Test
+  void aChangeOfTypeThatFailsKeepsTheDefault() throws SQLException {
+    run(
+        "create table typed (id int primary key, word varchar(9) default '7' not null)",
+        "insert into typed values (1, 'one')");
+
+    fails(
+        "22",
+        () -> run("alter table typed alter column word set data type int using cast(word as int)"));
+    run("insert into typed (id) values (2)");
+
+    assertThat(rows("select word from typed order by id")).isEqualTo("one; 7");
+  }
 }

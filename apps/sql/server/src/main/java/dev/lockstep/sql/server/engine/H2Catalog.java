@@ -3,6 +3,7 @@ package dev.lockstep.sql.server.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -120,6 +121,19 @@ final class H2Catalog {
     relations(session.getDatabase()).forEach(table -> outline.add(name(table)));
     outline.addAll(sequences(session.getDatabase()).keySet());
     return outline;
+  }
+
+  /** Returns what gives all columns their present properties again. */
+  static Runnable saveColumns(Database database) {
+    Map<Column, Column> saved = new IdentityHashMap<>();
+    for (Table table : relations(database)) {
+      if (table instanceof MVTable) {
+        for (Column column : table.getColumns()) {
+          saved.put(column, column.getClone());
+        }
+      }
+    }
+    return () -> saved.forEach(Column::copy);
   }
 
   static SequenceState state(Sequence sequence) {

@@ -183,14 +183,19 @@ final class H2Control implements EngineControl {
     }
   }
 
-  /** When rows violate a constraint, H2 keeps an added column or its copy of the table. */
+  /**
+   * When rows violate a constraint, H2 keeps an added column or its copy of the table. When they do
+   * not fit a new type, the column has lost its default and its identity.
+   */
   private void executeWhole(Change change) throws SQLException {
     try (Connection connection = engine.connect();
         Statement statement = connection.createStatement()) {
       Set<String> before = new HashSet<>(H2Catalog.drops(sessionOf(connection)));
+      Runnable restoreColumns = H2Catalog.saveColumns(sessionOf(connection).getDatabase());
       try {
         execute(engine, change);
       } catch (SQLException e) {
+        restoreColumns.run();
         for (String drop : H2Catalog.drops(sessionOf(connection))) {
           if (!before.contains(drop)) {
             statement.execute(drop);

@@ -102,10 +102,8 @@ final class Comparison {
       }
       return false;
     }
-    Answer expected = Answer.of(plain, sql);
-    if (!postgres && sql.kind == Sql.Kind.DDL && !expected.succeeded()) {
-      dropCopies();
-    }
+    Answer expected =
+        !postgres && sql.kind == Sql.Kind.DDL ? PlainH2.define(plain, sql) : Answer.of(plain, sql);
     boolean succeeded = last.succeeded() && expected.succeeded();
     aborted = inTransaction && !succeeded;
     Optional<String> difference = Oracle.difference(sql, expected, last);
@@ -120,15 +118,6 @@ final class Comparison {
       report.error(sql, expected.succeeded() ? last.state() : expected.state());
     }
     return succeeded;
-  }
-
-  /** A failed ALTER TABLE can leave its working copy in plain H2, with foreign keys to it. */
-  private void dropCopies() {
-    String copies =
-        "select quote_ident(table_schema) || '.' || quote_ident(table_name) as \"copy\" from information_schema.tables where regexp_like(table_name, '_COPY_[0-9]+_[0-9]+$')";
-    for (Object copy : Answer.of(plain, Sql.query(copies)).column("copy")) {
-      Answer.of(plain, Sql.ddl("drop table " + copy + " cascade"));
-    }
   }
 
   /** PostgreSQL has refusals of its own, which should not count as those of the group. */
