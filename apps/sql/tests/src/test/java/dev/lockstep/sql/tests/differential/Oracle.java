@@ -48,10 +48,17 @@ final class Oracle {
     } else {
       difference = rowDifference(sql, plain, tested);
     }
-    if (difference == null && !plain.labels().equals(tested.labels())) {
+    if (difference == null && !labels(plain).equals(labels(tested))) {
       difference = "wrong labels";
     }
     return Optional.ofNullable(difference);
+  }
+
+  /** H2 labels a subquery with its plan, in which the order of a join follows the statistics. */
+  private static List<String> labels(Answer answer) {
+    return answer.labels().stream()
+        .map(label -> label.contains("(SELECT\n") && label.contains(" JOIN ") ? "<plan>" : label)
+        .toList();
   }
 
   private static String outcome(Answer answer) {
@@ -61,7 +68,9 @@ final class Oracle {
   }
 
   private static boolean sameOutcome(Sql sql, Answer plain, Answer tested) {
+    // The driver documents 23000 for any deferred constraint.
     if (plain.state().equals(tested.state())
+        || plain.state().startsWith("23") && tested.message().contains("deferred constraint")
         || sql.scans && isAboutData(plain) && isAboutData(tested)) {
       return true;
     }
