@@ -101,7 +101,7 @@ class ApprovalsTest {
     signAsRemovedOwner(group.path("third"));
     assertThat(group.refused("view @g submit @third")).contains("has 2");
     approveAndSubmit("@third", 4);
-    assertThat(group.ok("view @g show")).contains("batch-bytes 2MiB");
+    assertThat(group.ok("view @g show")).contains("batch-bytes 2 MiB");
     assertThat(group.ok("kv @g get a")).isEqualTo("1\n");
     assertNoPrivateKeyWasCopied();
   }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LedgerCostTest {
   private static final int ROUNDS = Integer.getInteger("ledger.cost.rounds", 0);
   private static final int SECONDS = Integer.getInteger("ledger.cost.seconds", 4);
-  private static final int WARM_UP_ROUNDS = Integer.getInteger("ledger.cost.warm-up", 3);
+  private static final int WARM_UP_ROUNDS = Integer.getInteger("ledger.cost.warm-up", 5);
   private static final int IN_FLIGHT = 200;
   private static final byte[] VALUE = new byte[256];
 
@@ -136,6 +136,8 @@ class LedgerCostTest {
     for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
       if (round == 0) {
         figures.clear();
+      } else if (round < 0) { // the ledger's group has two loads, and must not end up warmer
+        throughput("warm-up", () -> plain.invokeOrderedAsync(put.get()));
       }
       throughput("without a ledger", () -> plain.invokeOrderedAsync(put.get()));
       throughput("with a ledger", () -> ledger.callAsync(put.get()));

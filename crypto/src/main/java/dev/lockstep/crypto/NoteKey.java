@@ -19,6 +19,9 @@ public final class NoteKey {
 
   private static final int ED25519 = 1;
 
+  /** Choosing a provider tests it, which takes far longer than making a key. */
+  private static final SignatureProvider PROVIDER = SignatureProvider.best();
+
   private final String name;
   private final byte[] typedKey;
   private final int id;
@@ -29,7 +32,7 @@ public final class NoteKey {
     typedKey = new Encoder().u8(ED25519).raw(key.raw().array()).toByteArray();
     Digest hash = new Encoder().raw((name + "\n").getBytes(UTF_8)).raw(typedKey).hash();
     id = (int) (hash.a() >>> Integer.SIZE);
-    check = SignatureProvider.best().ed25519Check(key.toPublicKey());
+    check = PROVIDER.ed25519Check(key.toPublicKey());
   }
 
   /** The key under the name that a replica has in one generation of its group. */

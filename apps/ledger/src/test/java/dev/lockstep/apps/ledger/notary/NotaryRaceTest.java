@@ -122,13 +122,14 @@ class NotaryRaceTest {
       }
 
       Trust newest = Trust.of(cluster.config(), cluster.manager().chain());
+      Trust first = newest.atView(0);
       Map<StateRef, TxId> consumers = new HashMap<>();
       List<Receipt> current = new ArrayList<>();
       List<Receipt> earlier = new ArrayList<>();
       receipts.forEach(
           (transaction, receipt) -> {
             boolean isEarlier = receipt.toString().contains("replica-2 ");
-            transaction.verify(receipt, isEarlier ? newest.atView(0) : newest);
+            transaction.verify(receipt, isEarlier ? first : newest);
             (isEarlier ? earlier : current).add(receipt);
             transaction
                 .inputs()
@@ -156,7 +157,7 @@ class NotaryRaceTest {
       assertThat(go.verify(newest, current))
           .hasSameSizeAs(current)
           .allMatch(line -> line.startsWith("entry"));
-      assertThat(go.verify(newest.atView(0), earlier))
+      assertThat(go.verify(first, earlier))
           .hasSizeGreaterThan(0)
           .allMatch(line -> line.startsWith("entry"));
     } finally {
