@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.config.Trust;
+import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.testkit.LocalCluster;
 import dev.lockstep.testkit.byzantine.Misbehaviour;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.search.Search;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -32,7 +36,7 @@ class ArchiveRepairTest {
         .start();
   }
 
-  /** With enough instances that the logs are truncated, and a newcomer needs a checkpoint. */
+  /** With enough instances for several checkpoints. */
   private static void grow(LedgerClient client) {
     Ledgers.growTo(client, client.size() + 700);
     IntStream.range(0, 130).forEach(i -> client.call(Tally.bytes("context")));
@@ -55,15 +59,6 @@ class ArchiveRepairTest {
         int joined = Ledgers.replace(cluster, old);
         client.call(Tally.bytes("in the new view"));
         awaitComplete(client, joined);
-        assertThat(
-                cluster
-                    .replica(joined)
-                    .metrics()
-                    .find("lockstep.protocol.events")
-                    .tag("event", "transfer_done")
-                    .functionCounters())
-            .as("it took a checkpoint, so it had to fetch the archive")
-            .anyMatch(counter -> counter.count() > 0);
         cluster.kill(old);
         grow(client);
       }
@@ -81,6 +76,38 @@ class ArchiveRepairTest {
         assertThat(Audit.run(mirror, trust, new Tally(), done -> {}).size()).isEqualTo(5 * 830 + 4);
       }
     }
+  }
+
+  /** Without disks the group forgets old decisions soon, so the replica needs a checkpoint. */
+  @Test
+  void aReplicaThatTookAStateFetchesItsArchive() throws Exception {
+    try (LocalCluster<Ledger> cluster =
+        LocalCluster.<Ledger>hosting(4, 1, host -> Ledger.around(host, new Tally()))
+            .parameter(Ledger.AUDITORS, "all")
+            .checkpointPeriod(40)
+            .budgets(new ReplicaConfig.Budgets(4096, 8 << 20, 16 << 10, 64 << 20))
+            .start()) {
+      LedgerClient client = new LedgerClient(cluster.client());
+      cluster.kill(1);
+      grow(client);
+      cluster.restart(1);
+      while (transfers(cluster.replica(1)) == 0) {
+        client.call(Tally.bytes("until the state is verified"));
+      }
+      byte[] tile = Operation.TILE.withNumbers(0, 0);
+      Ledgers.await(() -> cluster.client().askOne(1, tile).join().length > 0);
+      awaitComplete(client, 1);
+      for (byte[] query : List.of(tile, Operation.COMMANDS.withNumbers(0, 5000))) {
+        assertThat(cluster.client().askOne(1, query).join())
+            .isNotEmpty()
+            .isEqualTo(cluster.client().askOne(0, query).join());
+      }
+    }
+  }
+
+  private static double transfers(ServiceReplica replica) {
+    Search done = replica.metrics().find("lockstep.protocol.events").tag("event", "transfer_done");
+    return done.functionCounters().stream().mapToDouble(FunctionCounter::count).sum();
   }
 
   @Test
