@@ -5,6 +5,7 @@ import dev.lockstep.network.ClientListener;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.replica.RequestIntake.Asking;
 import dev.lockstep.replica.RequestIntake.Incoming;
 import dev.lockstep.replica.RequestIntake.Judged;
@@ -13,7 +14,7 @@ import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +28,7 @@ final class ClientGate implements ClientListener.Handler {
   private final Executor protocol;
   private final RequestHandover handover;
   private final Consumer<Asking> questions;
-  private final BiConsumer<ClientId, DirectQuery> queries;
+  private final BiFunction<ClientId, DirectQuery, Message.Reply> queries;
   private final RequestIntake intake;
   private final ClientRoutes routes;
   private final ReplicaCounters counters;
@@ -36,13 +37,13 @@ final class ClientGate implements ClientListener.Handler {
   /**
    * @param protocol the protocol loop, to which the routes belong
    * @param questions called there
-   * @param queries called there
+   * @param queries called on the client loop; returns null, or the reply that turns a query away
    */
   ClientGate(
       Executor protocol,
       RequestHandover handover,
       Consumer<Asking> questions,
-      BiConsumer<ClientId, DirectQuery> queries,
+      BiFunction<ClientId, DirectQuery, Message.Reply> queries,
       RequestIntake intake,
       ClientRoutes routes,
       ReplicaCounters counters) {
@@ -92,7 +93,12 @@ final class ClientGate implements ClientListener.Handler {
       connection.send(Codec.encode(unwanted.refusal()));
       connection.flush();
     } else if (judged instanceof RequestIntake.Direct direct) {
-      protocol.execute(() -> queries.accept(direct.client(), direct.query()));
+      Message.Reply refusal = queries.apply(direct.client(), direct.query());
+      if (refusal != null) {
+        connection.send(Codec.encode(refusal));
+        connection.flush();
+        lane.penalize(connection);
+      }
     } else if (judged instanceof Asking asking) {
       protocol.execute(() -> questions.accept(asking));
       lane.penalize(connection); // an answer is long, and nobody needs many

@@ -4,48 +4,41 @@ import dev.lockstep.api.Attesting;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Units;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the direct queries of clients and peers. A query is admitted on the protocol loop, waits
- * with the reads for the service, and is answered from the loop again. Signatures are made on a
- * worker thread.
+ * Answers the direct queries of clients and peers. A query is admitted on the thread that read it,
+ * passes the protocol loop, waits with the reads for the service, and is answered from the loop.
+ * Signatures are made on a worker thread.
  */
 @NullMarked
 final class DirectQueryServer {
-  /** Queries of one identity that may wait; they bound the answers that it has in memory too. */
-  static final int MAX_PER_CLIENT = 16;
-
-  static final int MAX_TOTAL = 512;
   private static final int MAX_QUERY_BYTES = 64 << 10;
 
   private final Object service;
   private final boolean signs;
-  private final int maxAnswerBytes;
   private final ProtocolLoop protocol;
   private final ServiceExecutor executor;
   private final Transport out;
   private final NoteSigner notes;
   private final Executor worker;
   private final ServiceFailures failures;
-
-  // On the loop.
-  private final Map<ClientId, Integer> waiting = new HashMap<>();
-  private int total;
+  private final DirectQuerySlots slots = new DirectQuerySlots();
 
   /** Answers leave through {@code out}, where a test's interceptor sees them like any reply. */
   DirectQueryServer(
@@ -60,14 +53,22 @@ final class DirectQueryServer {
         given.cluster.mode() == View.Mode.BYZANTINE
             && given.settings.durability() == Durability.DURABLE
             && given.settings.data().isPresent();
-    maxAnswerBytes =
-        Math.min(DirectQueries.MAX_ANSWER_BYTES, given.cluster.limits().replyCacheBytes() - 1);
     this.protocol = protocol;
     this.executor = executor;
     this.out = out;
     this.worker = worker;
     notes = new NoteSigner(given.cluster.domains().now(), new ReplicaSigner(given.credentials));
     failures = new ServiceFailures(given.settings.id(), counters, System::nanoTime);
+  }
+
+  /** Throws {@link IllegalArgumentException} if a reply could not hold the service's answers. */
+  static void requireRoom(Object service, Limits limits) {
+    if ((service instanceof DirectQueries || service instanceof Attesting)
+        && limits.replyCacheBytes() <= DirectQueries.MAX_ANSWER_BYTES) {
+      throw new IllegalArgumentException(
+          "limits.reply-cache-bytes is %s, but a service with direct queries needs more than 1 MiB"
+              .formatted(Units.SIZE.format(limits.replyCacheBytes())));
+    }
   }
 
   /** Returns null unless the frame is a direct query within the limit. */
@@ -80,22 +81,21 @@ final class DirectQueryServer {
     return client.high() == 0;
   }
 
-  /** On the loop, within a turn. */
-  void onQuery(Replica core, ClientId client, DirectQuery query) {
+  /**
+   * Takes a query. Any thread.
+   *
+   * @return null, or the reply that turns the query away. The caller sends that reply, and slows
+   *     the sender down
+   */
+  Message.@Nullable Reply offer(ClientId client, DirectQuery query) {
     String refusal = refusal(query);
     if (refusal != null) {
-      reply(client, query, DirectQuery.Answer.refused(refusal));
-    } else if (core.status().isTentative()) {
-      reply(client, query, DirectQuery.Answer.later());
-    } else if (total >= MAX_TOTAL || waiting.getOrDefault(client, 0) >= MAX_PER_CLIENT) {
-      out.reply(client, query.busy(protocol.view().id()));
-    } else {
-      waiting.merge(client, 1, Integer::sum);
-      total++;
-      Request read =
-          new Request(Request.Kind.UNORDERED, client, 0, query.id(), query.query(), Bytes.EMPTY);
-      executor.submit(List.of(new ServiceExecutor.Query(client, read, 0, new Call(client, query))));
+      return query.reply(protocol.view().id(), DirectQuery.Answer.refused(refusal));
+    } else if (!slots.take(client, query.query().length())) {
+      return query.busy(protocol.view().id());
     }
+    protocol.post(new Call(client, query)::begin);
+    return null;
   }
 
   private @Nullable String refusal(DirectQuery query) {
@@ -108,10 +108,6 @@ final class DirectQueryServer {
     return signs ? null : "only durable replicas of a Byzantine group sign";
   }
 
-  private void reply(ClientId client, DirectQuery query, DirectQuery.Answer answer) {
-    out.reply(client, query.reply(protocol.view().id(), answer));
-  }
-
   /** An admitted query, from the read queue to its reply. */
   final class Call {
     private final ClientId client;
@@ -122,9 +118,23 @@ final class DirectQueryServer {
       this.query = query;
     }
 
-    /** Asks the service, on its thread. Returns the length of the answer. */
-    int execute(MessageContext context) {
-      DirectQuery.Answer answer = ask(context);
+    private void begin(Replica core) {
+      if (core.status().isTentative()) {
+        finish(DirectQuery.Answer.later());
+        return;
+      }
+      Request read =
+          new Request(Request.Kind.UNORDERED, client, 0, query.id(), query.query(), Bytes.EMPTY);
+      executor.submit(List.of(new ServiceExecutor.Query(client, read, 0, this)));
+    }
+
+    /**
+     * Asks the service, on its thread. Returns the length of the answer.
+     *
+     * @param verified false from the start of an install, which the core learns of only at its end
+     */
+    int execute(MessageContext context, boolean verified) {
+      DirectQuery.Answer answer = verified ? ask(context) : DirectQuery.Answer.later();
       protocol.post(core -> onExecuted(core, context.instance(), answer));
       return answer.payload().length;
     }
@@ -146,8 +156,9 @@ final class DirectQueryServer {
         failures.onException(context, e);
         return DirectQuery.Answer.refused("its service threw " + e.getClass().getName());
       }
-      return payload.length + (query.attest() ? NoteKey.SIGNATURE_BYTES : 0) > maxAnswerBytes
-          ? DirectQuery.Answer.refused("the answer has more than " + maxAnswerBytes + " bytes")
+      int limit = DirectQueries.MAX_ANSWER_BYTES;
+      return payload.length + (query.attest() ? NoteKey.SIGNATURE_BYTES : 0) > limit
+          ? DirectQuery.Answer.refused("the answer has more than " + limit + " bytes")
           : new DirectQuery.Answer(DirectQuery.Status.ANSWERED, payload);
     }
 
@@ -171,9 +182,8 @@ final class DirectQueryServer {
     }
 
     private void finish(DirectQuery.Answer answer) {
-      waiting.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
-      total--;
-      reply(client, query, answer);
+      slots.release(client);
+      out.reply(client, query.reply(protocol.view().id(), answer));
     }
   }
 }

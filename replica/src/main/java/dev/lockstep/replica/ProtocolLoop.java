@@ -143,9 +143,9 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     loop.execute(() -> feed(event));
   }
 
-  /** A client asks this replica alone. */
-  void onDirect(ClientId client, DirectQuery query) {
-    feed(core -> direct.onQuery(core, client, query));
+  /** A client asks this replica alone; see {@link DirectQueryServer#offer}. Any thread. */
+  Message.Reply onDirect(ClientId client, DirectQuery query) {
+    return direct.offer(client, query);
   }
 
   EventLoop loop() {
@@ -288,7 +288,12 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     DirectQuery query = DirectQueryServer.decode(bytes);
     if (query != null && view().anyOrNull(peer) != null) {
       flooding.onMessage(peer);
-      onDirect(new ClientId(0, peer), query);
+      ClientId asker = new ClientId(0, peer);
+      Message.Reply refusal = direct.offer(asker, query);
+      if (refusal != null) {
+        ports.reply(asker, refusal);
+        flooding.onRefused(peer);
+      }
       return;
     }
     Message message;

@@ -426,7 +426,7 @@ final class ServiceExecutor {
         new MessageContext(
             last, uuid(query.client()), query.request().session(), query.request().sequence(), -1);
     if (query.directOrNull() != null) {
-      return query.directOrNull().execute(context);
+      return query.directOrNull().execute(context, thrown.isVerified());
     }
     Map<Integer, String> threw = new HashMap<>();
     int[] next = {0};

@@ -258,6 +258,7 @@ public final class ServiceReplica implements AutoCloseable {
       try {
         settings.checkAgainst(cluster);
         requireOwnKeys();
+        DirectQueryServer.requireRoom(service, cluster.limits());
         parts = new ReplicaAssembly(this);
       } catch (Throwable e) {
         hosts.forEach(ReplicaHost::release);

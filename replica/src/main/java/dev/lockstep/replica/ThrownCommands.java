@@ -90,4 +90,9 @@ final class ThrownCommands {
   synchronized void setVerified(boolean isVerified) {
     verified = isVerified;
   }
+
+  /** Whether the service's state is verified, as the service's thread sees it. */
+  synchronized boolean isVerified() {
+    return verified;
+  }
 }

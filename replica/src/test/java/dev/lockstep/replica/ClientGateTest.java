@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
@@ -64,7 +65,7 @@ class ClientGateTest {
           protocol.loop(),
           new RequestHandover(protocol.loop(), arrived::addAll),
           questions::add,
-          (client, query) -> {},
+          (client, query) -> query.id() == 0 ? null : query.busy(0),
           new RequestIntake(
               () -> view,
               Digest.ZERO,
@@ -187,6 +188,17 @@ class ClientGateTest {
     gate.onDisconnected(guest);
     protocol.run();
     assertThat(routes.clients()).isZero();
+  }
+
+  @Test
+  void aDirectQueryThatIsTurnedAwayIsAnsweredWithoutTheProtocolLoop() {
+    FakeConnection carol = connect(new ClientId(1, 1), one);
+    gate.onMessage(carol, new DirectQuery(false, 0, Bytes.EMPTY).encode());
+    assertThat(carol.isRead).isTrue();
+    DirectQuery tooMany = new DirectQuery(false, 1, Bytes.EMPTY);
+    gate.onMessage(carol, tooMany.encode());
+    assertThat(carol.sent).containsExactly(Codec.encode(tooMany.busy(0)));
+    assertThat(carol.isRead).isFalse();
   }
 
   @Test
