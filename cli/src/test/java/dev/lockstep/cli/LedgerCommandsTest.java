@@ -31,7 +31,12 @@ class LedgerCommandsTest {
   @Test
   void aStrangerVerifiesAFileAndBadInputChangesNothing() throws IOException {
     for (String bad :
-        List.of("--crash-only", "--durability memory", "--parameter ledger.auditors=bob")) {
+        List.of(
+            "--crash-only",
+            "--durability memory",
+            "--parameter ledger.auditors=bob",
+            "--parameter ledger.bytes=5",
+            "--parameter ledger.byte=5GiB")) {
       group.refused("init @g --ledger " + bad);
       assertThat(group.path("g")).doesNotExist();
     }
@@ -44,6 +49,7 @@ class LedgerCommandsTest {
     assertThat(group.refused("ledger append @g @deed")).contains("exists already");
     assertThat(group.refused("ledger append @g @missing")).contains("No such file");
     assertThat(group.refused("ledger receipt @g 99 --out @none")).contains(entries);
+    group.ok("ledger receipt @g 0 --out @call");
     group.ok("trust @g @trust");
     assertThat(group.refused("ledger mirror @g @g")).contains("neither empty nor a mirror");
     assertThat(group.refused("ledger mirror @g/client @m --commands")).contains("ledger.auditors");
@@ -54,7 +60,11 @@ class LedgerCommandsTest {
 
     assertThat(group.ok("ledger audit @m --trust @trust --service kv")).contains("All " + entries);
     assertThat(group.refused("ledger audit @m --trust @trust --service map")).contains("entry 0 ");
-    String verify = "ledger verify --trust @trust @deed.tlog-proof --command ";
+    assertThat(group.refused("ledger verify --trust @trust @deed.tlog-proof --command @deed"))
+        .contains("no command was executed");
+    assertThat(group.refused("ledger verify --trust @trust @call --file @deed"))
+        .contains("not for an appended file");
+    String verify = "ledger verify --trust @trust @deed.tlog-proof --file ";
     assertThat(group.ok(verify + "@deed")).startsWith("Valid: entry " + index);
     assertThat(group.refused(verify + "@trust")).contains("hash differs");
     assertThat(group.refused("ledger verify --trust @trust @deed")).contains("is not a receipt");
@@ -66,6 +76,34 @@ class LedgerCommandsTest {
         receipt.replace("\n", " \r\n") + "\r\n",
         StandardCharsets.UTF_16);
     group.ok(verify + "@deed");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFullLedgerRefusesCallsAndCanStillBeManaged() throws IOException {
+    group.init("--replicas 1 --ledger --parameter ledger.bytes=1KiB");
+    group.ok("up @g --service kv");
+    String put = "kv @g put a " + "x".repeat(500);
+    group.ok(put);
+    assertThat(group.refused(put)).contains("ledger is full", "lockstep ledger quota");
+    Files.writeString(group.path("deed"), "a deed");
+    assertThat(group.refused("ledger append @g @deed")).contains("ledger is full");
+    assertThat(group.path("deed.tlog-proof")).doesNotExist();
+    assertThat(group.ok("status @g")).contains("of its 1024 bytes");
+
+    assertThat(group.ok("kv @g get a")).startsWith("xxx");
+    group.ok("ledger receipt @g 1 --out @receipt");
+    group.ok("ledger mirror @g @m --commands");
+    group.ok("view @g revoke c12ab-34cd");
+    assertThat(group.refused("ledger quota @g 2")).contains("SIZE", "GiB");
+    assertThat(group.ok("ledger quota @g 1MiB")).contains("quota of 1 MiB");
+    group.ok(put);
+    group.ok("down @g");
+    group.ok("up @g");
+    assertThat(group.ok("ledger quota @g/client")).contains("quota of 1 MiB");
+    group.ok("trust @g @trust");
+    group.ok("ledger mirror @g @m --commands");
+    assertThat(group.ok("ledger audit @m --trust @trust --service kv")).contains("All 3 entries");
   }
 
   @Test

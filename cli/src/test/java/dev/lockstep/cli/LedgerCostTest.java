@@ -149,7 +149,7 @@ class LedgerCostTest {
       latency("with a ledger", () -> ledger.call(put.get()));
       latency("with its receipt", () -> ledger.receipt(ledger.call(put.get()).index()));
       // The query for the ledger's tree head at a size.
-      ByteBuffer head = ByteBuffer.allocate(16).put(HexFormat.of().parseHex("ff4c454447455204"));
+      ByteBuffer head = ByteBuffer.allocate(16).put(HexFormat.of().parseHex("ff4c454447455203"));
       long[] size = {ledger.size()};
       latency("an attestation", () -> proxy.attest(head.putLong(8, size[0]--).array()).join());
     }

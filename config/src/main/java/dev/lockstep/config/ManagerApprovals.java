@@ -9,7 +9,10 @@ import dev.lockstep.protocol.view.View;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes and checks the approval of a service's statement by the managers in {@code cluster.yaml}.
@@ -49,23 +52,51 @@ public final class ManagerApprovals {
     if (!areEnough(keys)) {
       throw new IllegalArgumentException("These are not enough keys of the group's managers.");
     }
+    return extend(statement, new byte[0], keys);
+  }
+
+  /**
+   * Adds the signatures of these keys to an approval that may have too few. That lets managers sign
+   * one after another, each on its own machine.
+   *
+   * @throws IllegalArgumentException if the approval is not empty or valid for this statement
+   */
+  public byte[] extend(byte[] statement, byte[] approval, List<ManagerKey> keys) {
     byte[] signed = signed(statement);
-    ByteBuffer approval = ByteBuffer.allocate(approvalBytes());
-    for (int position = 0; approval.hasRemaining(); position++) {
-      Optional<ManagerKey> key = find(managers.keys().get(position), keys);
+    SortedMap<Integer, Bytes> signatures = validOrNull(signed, approval);
+    if (signatures == null) {
+      throw new IllegalArgumentException(
+          "These are not the managers' signatures of the statement.");
+    }
+    for (int i = 0; i < managers.keys().size() && signatures.size() < managers.needed(); i++) {
+      Optional<ManagerKey> key = find(managers.keys().get(i), keys);
       if (key.isPresent()) {
-        approval.put((byte) position).put(key.get().signer().sign(signed).array());
+        signatures.put(i, key.get().signer().sign(signed));
       }
     }
-    return approval.array();
+    ByteBuffer all = ByteBuffer.allocate(signatures.size() * (1 + SIGNATURE_BYTES));
+    signatures.forEach((position, each) -> all.put(position.byteValue()).put(each.array()));
+    return all.array();
+  }
+
+  /** How many signatures a result of {@link #extend} still lacks. */
+  public int missing(byte[] approval) {
+    return managers.needed() - approval.length / (1 + SIGNATURE_BYTES);
   }
 
   /** Whether enough managers signed the statement. Does not throw, whatever the bytes are. */
   public boolean isApproved(byte[] statement, byte[] approval) {
-    if (managers.needed() == 0 || approval.length != approvalBytes()) {
-      return false;
+    return managers.needed() > 0
+        && approval.length == approvalBytes()
+        && validOrNull(signed(statement), approval) != null;
+  }
+
+  /** The signatures by the managers' positions, or null if one of them is wrong. */
+  private @Nullable SortedMap<Integer, Bytes> validOrNull(byte[] signed, byte[] approval) {
+    if (approval.length > approvalBytes() || approval.length % (1 + SIGNATURE_BYTES) != 0) {
+      return null;
     }
-    byte[] signed = signed(statement);
+    SortedMap<Integer, Bytes> signatures = new TreeMap<>();
     ByteBuffer in = ByteBuffer.wrap(approval);
     int previous = -1;
     while (in.hasRemaining()) {
@@ -75,11 +106,12 @@ public final class ManagerApprovals {
       if (position <= previous
           || position >= managers.keys().size()
           || !verifier.key(managers.keys().get(position), signed, new Bytes(signature))) {
-        return false;
+        return null;
       }
+      signatures.put(position, new Bytes(signature));
       previous = position;
     }
-    return true;
+    return signatures;
   }
 
   private int approvalBytes() {

@@ -1,6 +1,7 @@
 package dev.lockstep.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.crypto.ManagerKey;
 import java.util.Arrays;
@@ -30,6 +31,16 @@ class ManagerApprovalsTest {
         .isTrue();
     assertThat(approvals.isApproved(new byte[] {1, 2}, approval)).isFalse();
     assertThat(new ManagerApprovals(cluster(keys, 2)).isApproved(STATEMENT, approval)).isFalse();
+  }
+
+  @Test
+  void managersSignOneAfterAnother() {
+    byte[] first = approvals.extend(STATEMENT, new byte[0], List.of(keys.get(2)));
+    assertThat(approvals.missing(first)).isOne();
+    assertThat(approvals.extend(STATEMENT, first, List.of(keys.get(2)))).isEqualTo(first);
+    assertThat(approvals.extend(STATEMENT, first, keys)).isEqualTo(approval);
+    assertThatThrownBy(() -> approvals.extend(new byte[0], first, keys))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test

@@ -63,7 +63,7 @@ final class StateWatch {
               + (heapBytes >> 20)
               + " MiB safely holds only "
               + (heapBytes / HEAP_PER_STATE >> 20)
-              + " MiB: raise -Xmx, or limit the state (lockstep kv DIR quota --help)");
+              + " MiB: raise -Xmx, or limit the state (for kv: lockstep kv DIR quota --help)");
     }
     warned = tooLarge;
   }

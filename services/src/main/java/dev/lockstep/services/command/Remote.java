@@ -1,6 +1,7 @@
 package dev.lockstep.services.command;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.services.ServiceException;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,6 +62,7 @@ public final class Remote {
   }
 
   private <T> T read(byte[] bytes, Results<T> results) {
+    ServiceWrapper.throwIfRefusal(bytes);
     try {
       ByteReader reply = new ByteReader(bytes);
       int found = reply.u8();

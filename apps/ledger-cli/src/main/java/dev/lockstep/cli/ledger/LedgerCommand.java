@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
       "Get and verify receipts of a group that 'init --ledger' made.",
       "The formats are those of transparency logs: RFC 6962 and C2SP."
     },
-    subcommands = {LedgerMirrorCommand.class, LedgerAuditCommand.class},
+    subcommands = {LedgerMirrorCommand.class, LedgerAuditCommand.class, LedgerQuotaCommand.class},
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 @NullMarked
@@ -132,9 +132,14 @@ final class LedgerCommand implements Runnable {
       @Mixin TrustOptions trust,
       @Parameters(paramLabel = "RECEIPT", description = "A .tlog-proof file.") Path file,
       @Option(
+              names = "--file",
+              paramLabel = "FILE",
+              description = "The appended file that it must be for.")
+          @Nullable Path appended,
+      @Option(
               names = "--command",
               paramLabel = "FILE",
-              description = "The appended file or the command that it must be for.")
+              description = "The command that the service must have executed.")
           @Nullable Path command,
       @Option(
               names = "--result",
@@ -145,10 +150,13 @@ final class LedgerCommand implements Runnable {
     Receipt receipt = TrustOptions.receipt(file);
     Entry entry = receipt.verify(trust.read());
     boolean isCall = entry.kind() == Entry.Kind.CALL;
-    if (result != null && !isCall) {
-      throw new VerificationException("the receipt is for an appended file, which has no result");
+    if (isCall && appended != null) {
+      throw new VerificationException("the receipt is for a command, not for an appended file");
+    } else if (!isCall && (command != null || result != null)) {
+      throw new VerificationException(
+          "the receipt is for an appended file, so no command was executed; compare it with --file");
     }
-    String commandLine = compare(entry.commandHash(), command);
+    String commandLine = compare(entry.commandHash(), isCall ? command : appended);
     String resultLine = compare(entry.resultHash(), result);
     UUID caller = entry.context().client();
     say(

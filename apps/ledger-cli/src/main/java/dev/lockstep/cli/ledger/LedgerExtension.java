@@ -31,7 +31,7 @@ final class LedgerExtension implements GroupExtension {
 
   /** Throws {@link IllegalArgumentException} for parameters with which no replica could start. */
   LedgerExtension(Map<String, String> parameters) {
-    Ledger.auditors(parameters);
+    Ledger.checkParameters(parameters);
     isNotary = parameters.containsKey(NotaryApplication.PARAMETER);
     if (isNotary) {
       NotaryParameters.of(parameters);
@@ -57,7 +57,8 @@ final class LedgerExtension implements GroupExtension {
     }
     LedgerClient client = new LedgerClient(group.proxy());
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(group.timeoutSeconds());
-    List<Integer> complete = client.withCompleteArchive(staying);
+    long size = client.size();
+    List<Integer> complete = client.withCompleteArchive(staying, size);
     if (complete.size() <= change.faults()) {
       group.say(
           "Waiting until %d of the replicas %s have the whole ledger.",
@@ -71,7 +72,7 @@ final class LedgerExtension implements GroupExtension {
                 .formatted(change.faults() + 1, complete));
       }
       Thread.sleep(POLL_MILLIS);
-      complete = client.withCompleteArchive(staying);
+      complete = client.withCompleteArchive(staying, size);
     }
   }
 

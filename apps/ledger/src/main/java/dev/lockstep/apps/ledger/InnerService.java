@@ -78,7 +78,11 @@ final class InnerService {
             : ((BatchExecutable) service).executeUnordered(query, context));
   }
 
-  /** Answers a query that was ordered. The service sees it as unordered, and so changes nothing. */
+  boolean isRead(byte[] command) {
+    return service instanceof ReadOnlyCommands reads && reads.isRead(command);
+  }
+
+  /** Answers a declared read that was ordered. The service sees it as unordered. */
   byte[] orderedQuery(byte[] query, MessageContext at) {
     MessageContext unordered =
         new MessageContext(at.batch(), at.client(), at.session(), at.sequence(), -1);

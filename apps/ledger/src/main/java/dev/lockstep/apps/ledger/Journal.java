@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Journal implements AutoCloseable {
   private static final int VERSION = 1;
-  private static final long RETRY_MILLIS = 500;
+  private static final long FIRST_RETRY_MILLIS = 250;
+  private static final long LAST_RETRY_MILLIS = 8_000;
   private static final long RECHECK_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   /** The replicated state, as it starts a snapshot. */
@@ -63,6 +64,7 @@ final class Journal implements AutoCloseable {
   private boolean verified = true;
   private boolean checkWanted = true;
 
+  private volatile long usedBytes;
   private volatile boolean complete;
   private volatile @Nullable Repair repair;
 
@@ -80,6 +82,11 @@ final class Journal implements AutoCloseable {
     return commandBytes;
   }
 
+  /** What counts against the quota. Any thread. */
+  long usedBytes() {
+    return usedBytes;
+  }
+
   /** Appends the entries of a batch, with their concatenated commands. */
   synchronized void append(List<byte[]> entries, byte[] commands) {
     List<Tile> filled = new ArrayList<>();
@@ -95,7 +102,12 @@ final class Journal implements AutoCloseable {
       // An exception would count as the command's result. This error stops the replica.
       throw new InternalError("the ledger's archive cannot be written: " + e.getMessage(), e);
     }
-    commandBytes += commands.length;
+    setCommandBytes(commandBytes + commands.length);
+  }
+
+  private void setCommandBytes(long bytes) {
+    commandBytes = bytes;
+    usedBytes = frontier.size() * Entry.BYTES + bytes;
   }
 
   synchronized State state() {
@@ -104,7 +116,7 @@ final class Journal implements AutoCloseable {
 
   synchronized void restore(State state) {
     frontier = new Frontier(state.size(), state.frontier());
-    commandBytes = state.commandBytes();
+    setCommandBytes(state.commandBytes());
     wantCheck();
   }
 
@@ -151,9 +163,9 @@ final class Journal implements AutoCloseable {
     }
   }
 
-  /** Any thread. */
-  boolean isComplete() {
-    return complete;
+  /** Whether the archive is checked, has no gaps, and reaches this size. */
+  boolean hasAll(long size) {
+    return complete && frontier.size() >= size;
   }
 
   /** Any thread. */
@@ -173,11 +185,10 @@ final class Journal implements AutoCloseable {
       while (true) {
         Repair next = new Repair(awaitCheck(), archive, peers);
         repair = next;
-        while (!succeeds(next)) {
-          Thread.sleep(RETRY_MILLIS);
+        if (finish(next)) {
+          archive.sync();
+          onChecked();
         }
-        archive.sync();
-        onChecked();
       }
     } catch (InterruptedException | ClosedByInterruptException e) {
       Thread.currentThread().interrupt();
@@ -196,13 +207,28 @@ final class Journal implements AutoCloseable {
     return new Frontier(frontier.size(), frontier.encode());
   }
 
-  private static boolean succeeds(Repair running) {
-    try {
-      running.run();
-      return true;
-    } catch (UncheckedIOException noPeerHasIt) {
-      return false;
+  /** Retries the gaps. Returns false when a new check is due, which finds the open ones again. */
+  private boolean finish(Repair running) throws InterruptedException {
+    long began = System.nanoTime();
+    for (long pause = FIRST_RETRY_MILLIS; ; pause = Math.min(2 * pause, LAST_RETRY_MILLIS)) {
+      try {
+        running.run();
+        return true;
+      } catch (UncheckedIOException noPeerHasIt) {
+        if (isCheckDueAfter(pause, began)) {
+          return false;
+        }
+      }
     }
+  }
+
+  private synchronized boolean isCheckDueAfter(long pauseMillis, long lastCheck)
+      throws InterruptedException {
+    if (!checkWanted) {
+      wait(pauseMillis);
+    }
+    checkWanted |= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastCheck) > RECHECK_MILLIS;
+    return checkWanted;
   }
 
   private synchronized void onChecked() {

@@ -59,6 +59,7 @@ public sealed class Ledger
   private final Recoverable state;
   private final InnerService inner;
   private final Journal journal;
+  private final ArchiveLimit limit;
   private final Predicate<UUID> auditors;
 
   /** What the inner replier pushed in the current batch, by the position of the command. */
@@ -67,7 +68,9 @@ public sealed class Ledger
   private Ledger(ServiceHost host, Executable service, Recoverable state) {
     this.service = service;
     this.state = state;
+    checkParameters(host.parameters());
     auditors = auditors(host.parameters());
+    limit = new ArchiveLimit(LedgerQuota.initial(host.parameters()));
     inner = new InnerService(service);
     journal = new Journal(host);
     host.runInBackground(journal::keepComplete);
@@ -76,7 +79,7 @@ public sealed class Ledger
   /**
    * Wraps a service. The result is a {@link RequestVerifier} only if the service is one.
    *
-   * @throws IllegalArgumentException if the parameter {@value #AUDITORS} is malformed
+   * @throws IllegalArgumentException as {@link #checkParameters} does
    */
   public static <S extends Executable & Recoverable> Ledger around(ServiceHost host, S service) {
     return service instanceof RequestVerifier
@@ -85,10 +88,23 @@ public sealed class Ledger
   }
 
   /**
-   * The clients that a group's parameters name as auditors.
+   * Checks the parameters whose names start with {@code ledger.}.
    *
    * @throws IllegalArgumentException with one sentence
    */
+  public static void checkParameters(Map<String, String> parameters) {
+    List<String> known = List.of(AUDITORS, LedgerQuota.PARAMETER);
+    for (String name : parameters.keySet()) {
+      if (name.startsWith("ledger.") && !known.contains(name)) {
+        throw new IllegalArgumentException(
+            "there is no parameter " + name + "; a ledger has " + String.join(" and ", known));
+      }
+    }
+    auditors(parameters);
+    LedgerQuota.initial(parameters);
+  }
+
+  /** The clients that a group's parameters name as auditors. Throws as the check does. */
   public static Predicate<UUID> auditors(Map<String, String> parameters) {
     String named = parameters.get(AUDITORS);
     if (named == null || named.equals("all")) {
@@ -101,10 +117,15 @@ public sealed class Ledger
     return clients::contains;
   }
 
+  /** Whether bytes that a service's {@link RequestVerifier} sees are the append of a hash. */
+  public static boolean isAppend(byte[] command) {
+    return Operation.of(command) == Operation.APPEND;
+  }
+
   @Override
   public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
     pushes.clear();
-    LedgerBatch batch = new LedgerBatch(inner, journal, this::outbox);
+    LedgerBatch batch = new LedgerBatch(inner, journal, limit, this::outbox);
     for (int i = 0; i < commands.length; i++) {
       batch.add(commands[i], contexts.get(i));
     }
@@ -131,9 +152,13 @@ public sealed class Ledger
     Operation operation = Operation.of(command);
     if (operation == Operation.SIZE) {
       return LedgerBatch.withNumber(journal.size(), new byte[0]);
+    } else if (operation == Operation.QUOTA) {
+      return limit.describe(journal.usedBytes());
+    } else if (operation == Operation.CALL) {
+      return LedgerBatch.withNumber(
+          Operation.NO_ENTRY, inner.query(Operation.argument(command), context));
     }
-    return inner.query(
-        operation == Operation.QUERY ? Operation.argument(command) : command, context);
+    return inner.query(command, context);
   }
 
   @Override
@@ -149,7 +174,7 @@ public sealed class Ledger
           DirectQueries.isFromPeer(context) || auditors.test(context.client())
               ? journal.commands(Operation.number(query, 0), Operation.number(query, 1))
               : null;
-      case COMPLETE -> new byte[] {(byte) (journal.isComplete() ? 1 : 0)};
+      case COMPLETE -> new byte[] {(byte) (journal.hasAll(Operation.number(query, 0)) ? 1 : 0)};
       default -> null;
     };
   }
@@ -186,12 +211,14 @@ public sealed class Ledger
   @Override
   public Snapshot snapshot() {
     Journal.State own = journal.state();
+    Snapshot quota = limit.snapshot();
     Snapshot rest = state.snapshot();
     return new Snapshot() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
         journal.sync(); // the log is truncated behind this checkpoint, and cannot rewrite it then
         own.writeTo(out);
+        quota.writeTo(out);
         rest.writeTo(out);
       }
 
@@ -205,6 +232,7 @@ public sealed class Ledger
   @Override
   public void restore(InputStream in) throws IOException {
     journal.restore(Journal.State.read(in));
+    limit.restore(in);
     state.restore(in);
   }
 
@@ -222,6 +250,7 @@ public sealed class Ledger
 
   @Override
   public void setApprovals(Approvals approvals) {
+    limit.setApprovals(approvals);
     if (service instanceof ManagedService managed) {
       managed.setApprovals(approvals);
     }
@@ -235,6 +264,7 @@ public sealed class Ledger
   @Override
   public List<String> warnings() {
     List<String> all = new ArrayList<>(journal.warnings());
+    all.addAll(limit.warnings(journal.usedBytes()));
     if (service instanceof ServiceWarnings own) {
       all.addAll(own.warnings());
     }
@@ -256,10 +286,11 @@ public sealed class Ledger
     @Override
     public boolean isValid(UUID client, byte[] command) {
       Operation operation = Operation.of(command);
-      boolean wrapped = operation == Operation.CALL || operation == Operation.QUERY;
       return operation == Operation.SIZE
+          || operation == Operation.QUOTA
+          || operation == Operation.SET_QUOTA
           || ((RequestVerifier) inner())
-              .isValid(client, wrapped ? Operation.argument(command) : command);
+              .isValid(client, operation == Operation.CALL ? Operation.argument(command) : command);
     }
   }
 }

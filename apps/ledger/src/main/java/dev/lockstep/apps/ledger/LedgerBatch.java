@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** One batch on its way through the inner service, and the entries that it makes. */
@@ -17,6 +18,7 @@ final class LedgerBatch {
 
   private final InnerService inner;
   private final Journal journal;
+  private final ArchiveLimit limit;
   private final Function<MessageContext, Replier.Outbox> outboxes;
   private final List<byte[]> replies = new ArrayList<>();
   private final List<byte[]> entries = new ArrayList<>();
@@ -30,9 +32,13 @@ final class LedgerBatch {
       byte[] command, MessageContext context, long offset, byte[] hash, boolean wantsIndex) {}
 
   LedgerBatch(
-      InnerService inner, Journal journal, Function<MessageContext, Replier.Outbox> outboxes) {
+      InnerService inner,
+      Journal journal,
+      ArchiveLimit limit,
+      Function<MessageContext, Replier.Outbox> outboxes) {
     this.inner = inner;
     this.journal = journal;
+    this.limit = limit;
     this.outboxes = outboxes;
   }
 
@@ -42,24 +48,56 @@ final class LedgerBatch {
         && !InnerService.areAdjacent(group.get(group.size() - 1).context, context)) {
       executeGroup();
     }
-    long offset = journal.commandBytes() + archived.size();
-    if (operation == Operation.QUERY) {
-      executeGroup();
-      replies.add(inner.orderedQuery(Operation.argument(bytes), context));
-    } else if (operation == Operation.SIZE) {
-      executeGroup();
-      replies.add(withNumber(journal.size() + entries.size(), EMPTY));
+    if (operation == Operation.SIZE) {
+      answer(() -> withNumber(journal.size() + entries.size(), EMPTY));
+    } else if (operation == Operation.QUOTA) {
+      answer(() -> limit.describe(usedBytes()));
+    } else if (operation == Operation.SET_QUOTA) {
+      answer(() -> limit.set(Operation.argument(bytes)));
     } else if (operation == Operation.APPEND) {
-      executeGroup();
-      addEntry(
-          Entry.Kind.APPEND,
-          new Call(EMPTY, context, offset, Operation.argument(bytes), true),
-          EMPTY);
+      append(Operation.argument(bytes), context);
+    } else if (operation == Operation.CALL) {
+      call(Operation.argument(bytes), context, true);
     } else {
-      byte[] command = operation == Operation.CALL ? Operation.argument(bytes) : bytes;
+      call(bytes, context, false);
+    }
+  }
+
+  /** Replies without an entry, after all earlier commands. */
+  private void answer(Supplier<byte[]> reply) {
+    executeGroup();
+    replies.add(reply.get());
+  }
+
+  private long usedBytes() {
+    return journal.usedBytes()
+        + (long) (entries.size() + group.size()) * Entry.BYTES
+        + archived.size();
+  }
+
+  private long offset() {
+    return journal.commandBytes() + archived.size();
+  }
+
+  private void append(byte[] hash, MessageContext context) {
+    executeGroup();
+    if (limit.allows(usedBytes() + Entry.BYTES)) {
+      addEntry(Entry.Kind.APPEND, new Call(EMPTY, context, offset(), hash, true), EMPTY);
+    } else {
+      replies.add(limit.refusal());
+    }
+  }
+
+  private void call(byte[] command, MessageContext context, boolean wantsIndex) {
+    if (inner.isRead(command)) {
+      executeGroup();
+      byte[] result = inner.orderedQuery(command, context);
+      replies.add(wantsIndex ? withNumber(Operation.NO_ENTRY, result) : result);
+    } else if (limit.allows(usedBytes() + Entry.BYTES + command.length)) {
+      group.add(new Call(command, context, offset(), Merkle.sha256(command), wantsIndex));
       archived.writeBytes(command);
-      group.add(
-          new Call(command, context, offset, Merkle.sha256(command), operation == Operation.CALL));
+    } else {
+      answer(limit::refusal);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.lockstep.apps.ledger;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -72,7 +73,13 @@ public final class LedgerClient implements Invoker {
         .toList();
   }
 
-  /** Has the service execute a command. Fails as {@link #invokeOrdered} does. */
+  /**
+   * Has the service execute a command.
+   *
+   * @throws InvocationException as {@link #invokeOrdered} does; {@code REFUSED} if the ledger is
+   *     full
+   * @throws IllegalArgumentException for one of the service's {@link ReadOnlyCommands}
+   */
   public Recorded call(byte[] command) {
     return recorded(proxy.invokeOrdered(Operation.CALL.with(command)));
   }
@@ -92,13 +99,23 @@ public final class LedgerClient implements Invoker {
 
   private Recorded recorded(byte[] reply) {
     long index = number(reply);
+    if (index == Operation.NO_ENTRY) {
+      throw new IllegalArgumentException("the command is a read, which makes no entry");
+    }
     known.accumulateAndGet(index + 1, Math::max);
-    return new Recorded(index, new Bytes(Arrays.copyOfRange(reply, Long.BYTES, reply.length)));
+    return new Recorded(index, new Bytes(result(reply)));
   }
 
-  private static long number(byte[] reply) {
+  private static byte[] result(byte[] reply) {
+    number(reply);
+    return Arrays.copyOfRange(reply, Long.BYTES, reply.length);
+  }
+
+  /** The number with which a reply of the ledger starts. */
+  static long number(byte[] reply) {
+    ServiceWrapper.throwIfRefusal(reply);
     long number = reply.length < Long.BYTES ? -1 : ByteBuffer.wrap(reply).getLong();
-    if (!Frontier.isSize(number)) {
+    if (!Frontier.isSize(number) && number != Operation.NO_ENTRY) {
       throw new InvocationException(
           InvocationException.Outcome.EXECUTED, "the group has no ledger");
     }
@@ -200,14 +217,14 @@ public final class LedgerClient implements Invoker {
     }
   }
 
-  /** Those of these replicas that say within a second that their archive has no gaps. */
-  public List<Integer> withCompleteArchive(List<Integer> ids) {
+  /** Those of these replicas that say within a second that they have all entries below a size. */
+  public List<Integer> withCompleteArchive(List<Integer> ids, long size) {
     Map<Integer, CompletableFuture<Boolean>> answers = new TreeMap<>();
     for (int id : ids) {
       answers.put(
           id,
           proxy
-              .askOne(id, Operation.COMPLETE.withNumbers())
+              .askOne(id, Operation.COMPLETE.withNumbers(size))
               .orTimeout(1, TimeUnit.SECONDS)
               .handle((answer, failed) -> Arrays.equals(answer, new byte[] {1})));
     }
@@ -217,21 +234,23 @@ public final class LedgerClient implements Invoker {
 
   @Override
   public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
-    return callAsync(operation).thenApply(done -> done.result().array());
+    return proxy.invokeOrderedAsync(Operation.CALL.with(operation)).thenApply(LedgerClient::result);
   }
 
   @Override
   public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
-    return proxy.invokeUnorderedAsync(Operation.QUERY.with(operation));
+    return proxy
+        .invokeUnorderedAsync(Operation.CALL.with(operation))
+        .thenApply(LedgerClient::result);
   }
 
   @Override
   public byte[] invokeOrdered(byte[] operation) {
-    return call(operation).result().array();
+    return result(proxy.invokeOrdered(Operation.CALL.with(operation)));
   }
 
   @Override
   public byte[] invokeUnordered(byte[] operation) {
-    return proxy.invokeUnordered(Operation.QUERY.with(operation));
+    return result(proxy.invokeUnordered(Operation.CALL.with(operation)));
   }
 }

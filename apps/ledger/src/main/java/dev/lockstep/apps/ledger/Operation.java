@@ -12,10 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 enum Operation {
-  /** Ordered; a command. Replies with the i64 index of the entry, and the result. */
+  /** A command or a read. Replies with the i64 index of its entry or NO_ENTRY, and the result. */
   CALL(-1),
-  /** A query for the inner service. It makes no entry, even if it is ordered. */
-  QUERY(-1),
   /** Ordered; a hash. Replies as CALL does. */
   APPEND(Merkle.HASH_BYTES),
   /** A query for the i64 number of entries. */
@@ -28,8 +26,15 @@ enum Operation {
   FRONTIER(Long.BYTES),
   /** Direct: i64 offset, i64 length. Only for replicas and auditors. */
   COMMANDS(2 * Long.BYTES),
-  /** Direct: answers the byte 1 if the replica's archive is checked and has no gaps. */
-  COMPLETE(0);
+  /** Direct: i64 size. Answers the byte 1 if the replica has checked all entries below it. */
+  COMPLETE(Long.BYTES),
+  /** A query for the i64 serial, i64 quota and i64 used bytes of the {@link LedgerQuota}. */
+  QUOTA(0),
+  /** Ordered; i64 next serial, i64 quota, and the managers' approval of the bytes so far. */
+  SET_QUOTA(-1);
+
+  /** In place of an index, for a read that made no entry. */
+  static final long NO_ENTRY = Long.MAX_VALUE;
 
   private static final byte[] MAGIC = {(byte) 0xff, 'L', 'E', 'D', 'G', 'E', 'R'};
   private static final int HEAD_BYTES = MAGIC.length + 1;

@@ -3,8 +3,11 @@ package dev.lockstep.apps.ledger;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Checks an archive against a tree, and fills in what is missing or damaged from other sources. */
 @NullMarked
@@ -18,11 +21,16 @@ final class Repair {
     }
   }
 
+  private static final int MAX_SHOWN_RANGES = 3;
+
   private final Archive archive;
   private final Sources local;
   private final Sources others;
   private final Tree tree;
-  private volatile long checked;
+
+  /** The tiles of entries that are not confirmed yet, with their commands. Guarded by this. */
+  private final BitSet open = new BitSet();
+
   private volatile boolean foundGap;
 
   /** The frontier must not change. */
@@ -31,22 +39,56 @@ final class Repair {
     this.others = others;
     local = new Sources(archive);
     tree = new Tree(frontier, this::load);
+    open.set(0, Math.toIntExact((tree.size() + Tile.WIDTH - 1) / Tile.WIDTH));
   }
 
   /**
-   * Works until the archive has all of the tree. A later call continues where this one failed.
+   * Works through the whole tree, also past a gap. A later call retries the gaps.
    *
    * @throws UncheckedIOException if no source has what is missing, or the thread is interrupted
    */
   void run() {
-    while (checked < tree.size()) {
+    UncheckedIOException first = null;
+    for (int index = nextOpen(0); index >= 0; index = nextOpen(index + 1)) {
       if (Thread.currentThread().isInterrupted()) {
         throw new UncheckedIOException(new InterruptedIOException("interrupted"));
       }
-      Tile tile = tree.tile(0, checked / Tile.WIDTH);
-      Sources.runs(tile).forEach(this::checkCommands);
-      checked = tile.index * Tile.WIDTH + tile.width();
+      UncheckedIOException gap = check(index);
+      first = first == null ? gap : first;
     }
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  /** Checks a tile of entries and its commands. Returns the reason if a part is still missing. */
+  private @Nullable UncheckedIOException check(int index) {
+    Tile tile;
+    try {
+      tile = tree.tile(0, index);
+    } catch (UncheckedIOException e) {
+      return e;
+    }
+    UncheckedIOException gap = null;
+    for (List<Entry> run : Sources.runs(tile)) {
+      try {
+        checkCommands(run);
+      } catch (UncheckedIOException e) {
+        gap = e;
+      }
+    }
+    if (gap == null) {
+      confirm(index);
+    }
+    return gap;
+  }
+
+  private synchronized int nextOpen(int from) {
+    return open.nextSetBit(from);
+  }
+
+  private synchronized void confirm(int index) {
+    open.clear(index);
   }
 
   private Tile load(int level, long index, byte[] root) {
@@ -80,12 +122,20 @@ final class Repair {
   }
 
   /** Any thread. */
-  List<String> warnings() {
+  synchronized List<String> warnings() {
+    List<String> ranges = new ArrayList<>();
+    int from = open.nextSetBit(0);
+    while (from >= 0 && ranges.size() < MAX_SHOWN_RANGES) {
+      int to = open.nextClearBit(from);
+      long end = Math.min((long) to * Tile.WIDTH, tree.size());
+      ranges.add((long) from * Tile.WIDTH + " to " + (end - 1));
+      from = open.nextSetBit(to);
+    }
+    String all = String.join(", ", ranges) + (from >= 0 ? " and more" : "");
     String text =
         foundGap
-            ? "its ledger archive lacks some of the entries %d to %d, and is fetching them"
-            : "it has yet to check the entries %d to %d of its ledger archive";
-    long next = checked;
-    return next < tree.size() ? List.of(text.formatted(next, tree.size() - 1)) : List.of();
+            ? "its ledger archive lacks some of the entries " + all + ", and is fetching them"
+            : "it has yet to check the entries " + all + " of its ledger archive";
+    return ranges.isEmpty() ? List.of() : List.of(text);
   }
 }

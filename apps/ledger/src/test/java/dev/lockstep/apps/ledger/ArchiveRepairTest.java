@@ -43,7 +43,8 @@ class ArchiveRepairTest {
   }
 
   private static void awaitComplete(LedgerClient client, int replica) throws InterruptedException {
-    Ledgers.await(() -> !client.withCompleteArchive(List.of(replica)).isEmpty());
+    long size = client.size();
+    Ledgers.await(() -> !client.withCompleteArchive(List.of(replica), size).isEmpty());
   }
 
   @Test

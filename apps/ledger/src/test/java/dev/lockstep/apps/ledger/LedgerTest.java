@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
+import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.testkit.TestContexts;
 import dev.lockstep.testkit.TestHost;
@@ -33,6 +34,13 @@ class LedgerTest {
   private final TestHost host = new TestHost(Map.of(Ledger.AUDITORS, "c12ab-34cd"));
   private final TestContexts contexts = new TestContexts();
   private Ledger ledger = Ledger.around(host, new Tally());
+
+  private static final class DeclaredReads extends Tally implements ReadOnlyCommands {
+    @Override
+    public boolean isRead(byte[] command) {
+      return Arrays.equals(command, bytes("?"));
+    }
+  }
 
   @AfterEach
   void end() throws IOException {
@@ -66,11 +74,13 @@ class LedgerTest {
   }
 
   @Test
-  void everyCallMakesOneEntryAndNoQueryDoes() {
+  void everyCallMakesOneEntryAndNoDeclaredReadDoes() {
+    ledger = Ledger.around(host, new DeclaredReads());
     byte[][] replies =
         batch(
             bytes("plain"),
-            Operation.QUERY.with(bytes("?")),
+            bytes("?"),
+            Operation.CALL.with(bytes("?")),
             Operation.CALL.with(bytes("throw")),
             Operation.SIZE.withNumbers(),
             Operation.APPEND.with(Merkle.sha256(bytes("file"))),
@@ -80,6 +90,7 @@ class LedgerTest {
             new byte[][] {
               bytes("1"),
               bytes("1"),
+              LedgerBatch.withNumber(Operation.NO_ENTRY, bytes("1")),
               LedgerBatch.withNumber(1, bytes("")),
               LedgerBatch.withNumber(2, bytes("")),
               LedgerBatch.withNumber(2, bytes("")),
@@ -92,6 +103,64 @@ class LedgerTest {
     assertThat(entries.get(2).isCall(bytes("file"), bytes("")))
         .as("an append is no call")
         .isFalse();
+  }
+
+  @Test
+  void aReadThatIsOrderedReachesExecuteOrdered() {
+    class Local extends Tally {
+      @Override
+      public byte[] executeUnordered(byte[] command, MessageContext context) {
+        return bytes("differs between replicas");
+      }
+    }
+    ledger = Ledger.around(host, new Local());
+    assertThat(batch(Operation.CALL.with(bytes("?")))[0])
+        .isEqualTo(LedgerBatch.withNumber(0, bytes("1")));
+  }
+
+  @Test
+  void callsBeyondTheQuotaAreNeitherExecutedNorRecorded() throws IOException {
+    ledger.close();
+    try (TestHost small = new TestHost(Map.of(LedgerQuota.PARAMETER, "756B"))) {
+      ledger = Ledger.around(small, new DeclaredReads());
+      fill(2);
+      assertThat(ledger.warnings()).isEmpty();
+      byte[] append = Operation.APPEND.with(new byte[32]);
+      byte[][] replies =
+          batch(new byte[301], append, new byte[0], bytes("x"), append, append, bytes("?"));
+      for (int refused : new int[] {0, 3, 5}) {
+        assertThatThrownBy(() -> ServiceWrapper.throwIfRefusal(replies[refused]))
+            .hasMessageContaining("the ledger is full");
+      }
+      assertThat(replies[4]).isEqualTo(LedgerBatch.withNumber(4, new byte[0]));
+      assertThat(replies[6]).isEqualTo(bytes("3"));
+      assertThat(size()).isEqualTo(5);
+      assertThat(small.directory().resolve("ledger/commands")).hasSize(6);
+      assertThat(ledger.warnings()).singleElement().asString().contains("756 of its 756");
+    }
+  }
+
+  @Test
+  void onlyAFreshApprovalChangesTheQuotaAndASnapshotKeepsIt() throws IOException {
+    ledger.setApprovals(Arrays::equals);
+    byte[] head = Operation.SET_QUOTA.withNumbers(1, 153);
+    byte[] approved = ByteBuffer.allocate(48).put(head).put(head).array();
+    byte[] otherSize = ByteBuffer.wrap(approved.clone()).putLong(16, 1000).array();
+    byte[][] replies =
+        batch(Operation.SET_QUOTA.withNumbers(1), head, otherSize, approved, approved);
+    assertThat(replies[3]).isEqualTo(LedgerBatch.withNumber(1, new byte[0]));
+    for (int refused : new int[] {0, 1, 2, 4}) {
+      assertThatThrownBy(() -> ServiceWrapper.throwIfRefusal(replies[refused]))
+          .hasMessageContaining("the quota stays");
+    }
+    fill(1);
+    byte[] saved = snapshot();
+    ledger.close();
+    ledger = Ledger.around(host, new Tally());
+    ledger.restore(new ByteArrayInputStream(saved));
+    fill(1);
+    assertThat(batch(Operation.QUOTA.withNumbers())[0])
+        .isEqualTo(ByteBuffer.allocate(24).putLong(1).putLong(153).putLong(153).array());
   }
 
   /** Entries and snapshots are stored and signed, so their bytes must never change. */
@@ -109,7 +178,7 @@ class LedgerTest {
                 + "%016x%016x%016x%016x%08x%016x%08x".formatted(6, 7, 8, 9, 10, 0, 1)
                 + HexFormat.of().formatHex(Merkle.sha256(bytes("a")))
                 + HexFormat.of().formatHex(Merkle.sha256(bytes("1")))
-                + "%016x".formatted(1));
+                + "%016x%016x%016x".formatted(0, 16L << 30, 1));
   }
 
   @Test

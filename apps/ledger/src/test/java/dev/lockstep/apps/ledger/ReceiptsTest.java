@@ -139,10 +139,7 @@ class ReceiptsTest {
       List<CompletableFuture<byte[]>> replies =
           IntStream.range(0, 600)
               .mapToObj(
-                  i ->
-                      i % 7 == 0
-                          ? Operation.QUERY.with(bytes("?"))
-                          : new byte[i == 1 ? 90_000 : 3000])
+                  i -> i % 7 == 0 ? Operation.SIZE.withNumbers() : new byte[i == 1 ? 90_000 : 3000])
               .map(cluster.client()::invokeOrderedAsync)
               .toList();
       assertThat(replies).map(reply -> new String(reply.join(), UTF_8)).contains("6");

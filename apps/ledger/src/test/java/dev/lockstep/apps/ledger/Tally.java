@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** Counts commands. "throw" throws, "clock" reads the local clock, and "?" only asks. */
+/** Counts commands. "throw" throws, and "clock" reads the local clock. */
 class Tally implements Service {
   long count;
 

@@ -32,10 +32,18 @@ public final class NotaryClient {
   /**
    * Commits a transaction, and waits for its receipt.
    *
-   * @throws InvocationException if the group does not answer or sign in time
+   * @throws InvocationException if the group does not answer or sign in time, or its ledger is full
    */
   public Outcome commit(Transaction transaction) {
-    LedgerClient.Recorded done = ledger.call(transaction.command());
+    LedgerClient.Recorded done;
+    try {
+      done = ledger.call(transaction.command());
+    } catch (InvocationException e) {
+      if (e.outcome() == InvocationException.Outcome.REFUSED && isForbidden()) {
+        return new Outcome.Forbidden();
+      }
+      throw e;
+    }
     return read(
         done.result().array(),
         (status, in) ->
@@ -79,6 +87,13 @@ public final class NotaryClient {
         ledger.invokeUnordered(state.encodeTo(NotaryWire.Request.CONSUMER.start()).toByteArray()),
         (status, in) ->
             status == NotaryWire.Status.NOT_FOUND ? Optional.empty() : Optional.of(in.digest()));
+  }
+
+  /** Replicas refuse the commits of an unlisted client before ordering, and give no reason. */
+  private boolean isForbidden() {
+    return read(
+        ledger.invokeUnordered(NotaryWire.Request.PERMISSION.start().toByteArray()),
+        (status, in) -> status == NotaryWire.Status.FORBIDDEN);
   }
 
   private Instant commitTime(TxId id) {

@@ -1,11 +1,14 @@
 package dev.lockstep.apps.ledger.notary;
 
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.StateSize;
+import dev.lockstep.apps.ledger.Ledger;
+import dev.lockstep.apps.ledger.ReadOnlyCommands;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
@@ -24,9 +27,10 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated notary. Run it inside a {@link dev.lockstep.apps.ledger.Ledger}. */
+/** The replicated notary. Run it inside a {@link Ledger}. */
 @NullMarked
-public final class NotaryService implements Service, StateSize, ServiceWarnings {
+public final class NotaryService
+    implements Service, RequestVerifier, ReadOnlyCommands, StateSize, ServiceWarnings {
   private static final int VERSION = 1;
 
   // A transaction's row: its id, the digest of its command, the time of its commit.
@@ -56,6 +60,36 @@ public final class NotaryService implements Service, StateSize, ServiceWarnings 
     quotas.clients().keySet().forEach(client -> usedBy.put(client, 0L));
   }
 
+  /** Keeps junk, and the commits and appends of unlisted clients, out of the ledger. */
+  @Override
+  public boolean isValid(UUID client, byte[] command) {
+    if (isRead(command)) {
+      return true;
+    } else if (!mayCommit(client)) {
+      return false;
+    }
+    try {
+      Decoder in = new Decoder(command, CodecLimits.DEFAULTS);
+      NotaryWire.Request request = NotaryWire.head(in, NotaryWire.Request.values());
+      Transaction.decode(in);
+      return request == NotaryWire.Request.COMMIT;
+    } catch (DecodeException | IllegalArgumentException e) {
+      return Ledger.isAppend(command);
+    }
+  }
+
+  @Override
+  public boolean isRead(byte[] command) {
+    return command.length >= 2
+        && command.length <= 2 + StateRef.BYTES
+        && command[0] == NotaryWire.FORMAT
+        && command[1] != NotaryWire.Request.COMMIT.ordinal();
+  }
+
+  private boolean mayCommit(UUID client) {
+    return quotas.clients().isEmpty() || quotas.clients().containsKey(client);
+  }
+
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     return execute(command, context);
@@ -73,9 +107,15 @@ public final class NotaryService implements Service, StateSize, ServiceWarnings 
       NotaryWire.Request request = NotaryWire.head(in, NotaryWire.Request.values());
       if (request != NotaryWire.Request.COMMIT) {
         byte[] found =
-            request == NotaryWire.Request.CONSUMER
-                ? consumer(StateRef.decode(in))
-                : commitTime(in.digest());
+            switch (request) {
+              case CONSUMER -> consumer(StateRef.decode(in));
+              case COMMIT_TIME -> commitTime(in.digest());
+              default ->
+                  (mayCommit(context.client())
+                          ? NotaryWire.Status.FOUND
+                          : NotaryWire.Status.FORBIDDEN)
+                      .alone();
+            };
         in.end();
         return found;
       }
@@ -89,7 +129,7 @@ public final class NotaryService implements Service, StateSize, ServiceWarnings 
   }
 
   private byte[] commit(Transaction transaction, Digest content, MessageContext context) {
-    if (!quotas.clients().isEmpty() && !quotas.clients().containsKey(context.client())) {
+    if (!mayCommit(context.client())) {
       return NotaryWire.Status.FORBIDDEN.alone();
     }
     Digest id = transaction.id().value();

@@ -20,7 +20,9 @@ final class NotaryWire {
     /** A state. The reply is FOUND with the hash of the consumer's id, or NOT_FOUND. */
     CONSUMER,
     /** An id. The reply is FOUND with the i64 time of its commit, or NOT_FOUND. */
-    COMMIT_TIME;
+    COMMIT_TIME,
+    /** The reply is FOUND if the caller may commit, or FORBIDDEN. */
+    PERMISSION;
 
     Encoder start() {
       return new Encoder().u8(FORMAT).u8(ordinal());
