@@ -49,34 +49,45 @@ class ApprovalsTest {
   }
 
   /** The owners' folders are o0, o1 and so on. The folder g has a client and no manager key. */
-  private void found(int owners) throws IOException {
+  private void found(int owners, String options) throws IOException {
     String files =
         IntStream.range(0, owners).mapToObj(this::keygen).collect(Collectors.joining(","));
-    group.ok("init @g --managers members --join " + files);
+    group.ok("init @g --managers members --join " + files + " " + options);
     assertThat(group.path("g/manager")).doesNotExist();
     for (int id = 0; id < owners; id++) {
       copy("g/cluster.yaml", "o" + id + "/cluster.yaml");
     }
   }
 
+  /** Reads the proposal in a folder, and signs what was shown. */
+  private String approve(String folder, String file) {
+    return group.ok("view %s approve %s --expect %s".formatted(folder, file, hash(folder, file)));
+  }
+
+  private String hash(String folder, String file) {
+    return group.ok("view " + folder + " approve --dry-run " + file)
+        .split("Hash: ")[1]
+        .split("\\s")[0];
+  }
+
   private void approveAndSubmit(String file, int... owners) {
-    IntStream.of(owners).forEach(id -> group.ok("view @o" + id + " approve " + file));
+    IntStream.of(owners).forEach(id -> approve("@o" + id, file));
     group.ok("view @g submit " + file);
   }
 
   @Test
   @Tag("slow")
   void threeOwnersReplaceAMemberWhoseOwnerDoesNotAnswer() throws IOException {
-    found(4);
+    found(4, "");
     IntStream.of(0, 1, 2).forEach(id -> group.ok("up @o" + id + " --service kv"));
     group.ok("kv @g put a 1");
     String replace = "view @g replace 3 --public " + keygen(4);
     assertThat(group.refused(replace)).contains("--propose");
 
     group.ok(replace + " --propose @first");
-    assertThat(group.ok("view @o0 approve @first")).contains("+ learner 4 at 127.0.0.1", "1 of 3");
-    group.ok("view @o0 approve @first");
-    group.ok("view @o1 approve @first");
+    assertThat(approve("@o0", "@first")).contains("+ learner 4 at 127.0.0.1", "1 of 3");
+    approve("@o0", "@first");
+    approve("@o1", "@first");
     assertThat(group.refused("view @g submit @first")).contains("3 managers and has 2");
     approveAndSubmit("@first", 2);
     assertThat(group.refused("view @g submit @first")).contains("made for view 0");
@@ -87,17 +98,17 @@ class ApprovalsTest {
     group.ok(replace + " --propose @second");
     for (int id = 0; id < 3; id++) {
       copy("second", "second" + id);
-      assertThat(group.ok("view @o%d approve @second%d".formatted(id, id)))
+      assertThat(approve("@o" + id, "@second" + id))
           .contains("- member 3 ", "+ member 4 ", "of member 3", "of member 4")
-          .doesNotContain("member 2", "ViewChange");
+          .doesNotContain("- member 2", "+ member 2", "ViewChange");
     }
     group.ok("view @g submit @second0 @second1 @second2");
     assertThat(group.ok("view @g history")).contains("replicas [0, 1, 2, 4]");
 
     group.ok("view @g set-limits --batch-bytes 2MiB --propose @third");
     assertThat(group.refused("view @o3 approve @third")).contains("no key of a manager");
-    group.ok("view @o0 approve @third");
-    group.ok("view @o1 approve @third");
+    approve("@o0", "@third");
+    approve("@o1", "@third");
     signAsRemovedOwner(group.path("third"));
     assertThat(group.refused("view @g submit @third")).contains("has 2");
     approveAndSubmit("@third", 4);
@@ -133,7 +144,7 @@ class ApprovalsTest {
   @Test
   @Tag("slow")
   void theManagersFollowEveryChangeOfMembers() throws IOException {
-    found(2);
+    found(2, "");
     IntStream.of(0, 1).forEach(id -> group.ok("up @o" + id + " --service kv"));
     String newcomer = keygen(2);
     group.ok("view @g add --public " + newcomer + " --propose @add");
@@ -148,6 +159,9 @@ class ApprovalsTest {
     approveAndSubmit("@remove", 0, 1, 2);
     group.ok("view @g set-weights 1=2 --propose @weights");
     approveAndSubmit("@weights", 1, 2);
+    group.ok("leader @g move 2 --propose @lead");
+    assertThat(approve("@o1", "@lead")).contains("+ leader 2");
+    approveAndSubmit("@lead", 2);
     assertThat(Owner.keysOf(ClusterDirectory.open(group.path("g")).view())).containsOnlyKeys(1, 2);
   }
 
@@ -169,7 +183,7 @@ class ApprovalsTest {
         .contains("+ revoked c12ab-34cd", "0 of 1");
     assertThat(group.refused("view @g submit @revoke")).contains("has 0");
     assertThat(group.refused("view @g submit @revoke @move")).contains("different changes");
-    group.ok("view @g approve @revoke");
+    approve("@g", "@revoke");
     group.ok("view @g submit @revoke");
     assertThat(group.refused("view @g approve @move")).contains("made for view 0");
 
@@ -181,6 +195,80 @@ class ApprovalsTest {
 
     assertThat(group.ok("trust @g @trust")).contains("view 1");
     assertThat(group.refused("trust @g @revoke")).contains("not a trust file");
+  }
+
+  @Test
+  @Tag("slow")
+  void anOfflineManagerSeesAllThatItSignsAndNeverStepsBack() throws IOException {
+    group.init("--replicas 1");
+    group.ok("up @g --service counter");
+    Files.createDirectory(group.path("offline"));
+    copy("g/cluster.yaml", "offline/cluster.yaml");
+    group.ok("view @g revoke c1-1 --propose @old");
+    group.ok("view @g revoke c1-2");
+    group.ok("view @g revoke c1-3 --propose @new");
+    group.ok("view @g revoke c1-4 --propose @swapped");
+    Files.move(group.path("g/manager"), group.path("offline/manager"));
+
+    String unsigned = Files.readString(group.path("new"));
+    assertThat(group.ok("view @offline approve --dry-run @new"))
+        .contains("+ revoked c1-3", "    member 0 at", "    manager-key ", "    revoked c1-2");
+    assertThat(group.refused("view @offline approve @new")).contains("--expect");
+    assertThat(group.refused("view @offline approve @new --expect " + hash("@g", "@swapped")))
+        .contains("another change");
+    assertThat(group.path("new")).hasContent(unsigned);
+    assertThat(group.path("offline/views")).doesNotExist();
+
+    approve("@offline", "@new");
+    assertThat(group.refused("view @offline approve --dry-run @old")).contains("made for view 0");
+  }
+
+  @Test
+  @Tag("slow")
+  void ownersRaiseTheQuotaOfALedgerOneAfterAnother() throws IOException {
+    found(2, "--ledger");
+    for (String owner : List.of("o0", "o1")) {
+      group.ok("up @" + owner + " --service counter");
+      Files.createSymbolicLink(group.path(owner + "/client"), group.path("g/client"));
+    }
+    assertThat(group.refused("ledger quota @g 20GiB")).contains("no key");
+    assertThat(group.refused("ledger quota @o0 20GiB")).contains("--approvals");
+    assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");
+    assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");
+    assertThat(group.refused("ledger quota @o1 21GiB --approvals @a")).contains("this SIZE");
+    assertThat(group.refused("ledger quota @o1 20GiB --approvals @o1/cluster.yaml"))
+        .contains("does not hold approvals");
+    assertThat(group.ok("ledger quota @g")).contains("16 GiB");
+    assertThat(group.ok("ledger quota @o1 20GiB --approvals @a")).contains("20 GiB");
+    assertThat(group.refused("ledger quota @o1 20GiB --approvals @a")).contains("changed since");
+  }
+
+  @Test
+  @Tag("slow")
+  void anOwnerKeepsItsManagerKeyWhenARestoreReplacesItsReplica() throws IOException {
+    found(2, "");
+    for (int id = 0; id < 2; id++) {
+      Files.move(group.path("o%d/replica-%d".formatted(id, id)), group.path("g/replica-" + id));
+    }
+    Path cluster = group.path("g/cluster.yaml");
+    Files.writeString(cluster, Files.readString(cluster).replace("period: 10000", "period: 20"));
+    group.ok("up @g --service kv");
+    for (int i = 0; i < 25; i++) {
+      group.ok("kv @g put a 1");
+    }
+    group.ok("down @g");
+    group.ok("backup @g/replica-1 @b");
+    Files.move(group.path("g/replica-0"), group.path("lost"));
+    Files.move(group.path("g/replica-1/data"), group.path("lost-data"));
+    group.ok("restore @b @g --replace 0 --forget-later-decisions");
+    group.ok("up @g --service kv");
+    assertThat(Owner.keysOf(ClusterDirectory.open(group.path("g")).view())).containsOnlyKeys(1, 2);
+
+    copy("g/cluster.yaml", "o0/cluster.yaml");
+    copy("g/cluster.yaml", "o1/cluster.yaml");
+    group.ok("view @g revoke c1-2 --propose @revoke");
+    approveAndSubmit("@revoke", 0, 1);
+    assertThat(group.ok("kv @g get a")).isEqualTo("1\n");
   }
 
   @Test

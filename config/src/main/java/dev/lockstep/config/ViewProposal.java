@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -109,7 +110,7 @@ public record ViewProposal(
    * @throws IllegalArgumentException with one sentence if the group would refuse the change
    */
   public View base(List<CertifiedView> known) {
-    ProvenViews proven = ViewProofs.of(cluster).extend(known).extend(views);
+    ProvenViews proven = proven(known);
     View base = proven.newest();
     Rule.require(
         change.base() <= base.id(),
@@ -130,6 +131,16 @@ public record ViewProposal(
         .filter(learner -> base.anyOrNull(learner.replica()) == null)
         .forEach(Contact::decode);
     return base;
+  }
+
+  /** The views that were proved before, and those of the file that follow from them. */
+  public ProvenViews proven(List<CertifiedView> known) {
+    return ViewProofs.of(cluster).extend(known).extend(views);
+  }
+
+  /** The hash that an approval signs, as 64 hex digits. */
+  public String hash() {
+    return HexFormat.of().formatHex(new Encoder().digest(change.hash()).toByteArray());
   }
 
   /** The same with these approvals too. Only valid ones of the view's managers are kept. */

@@ -7,6 +7,7 @@ import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,18 +65,33 @@ final class LeaderCommand implements Runnable {
               defaultValue = "60",
               description = "How long to wait for it (default: ${DEFAULT-VALUE}).")
           int timeout,
+      @Option(
+              names = "--propose",
+              paramLabel = "FILE",
+              description =
+                  "Only write the change to this file, for 'view approve' and 'view submit'.")
+          Path proposal,
       @Option(names = "--json", description = "Print one JSON object.") boolean json)
       throws IOException, InterruptedException {
     if (timeout < 1) {
       throw new ParameterException(
           spec.commandLine(), "--timeout is " + timeout + " but must be at least 1");
     }
+    if (proposal != null && json) {
+      throw new ParameterException(spec.commandLine(), "--propose has no result for --json");
+    }
     PrintWriter out = spec.commandLine().getOut();
     ClusterDirectory directory = folder.open();
-    PrintWriter progress = new PrintWriter(Writer.nullWriter());
+    PrintWriter progress = proposal != null ? out : new PrintWriter(Writer.nullWriter());
     try (GroupSession group = GroupSessions.open(directory, progress, timeout)) {
       int leader = id == null ? next(group.directory(), group.manager().view()) : id;
+      if (proposal != null) {
+        group.proposeTo(proposal);
+      }
       group.change(now -> now.withLeader(leader));
+      if (proposal != null) {
+        return 0;
+      }
       View view = group.manager().view();
       awaitLead(group.directory(), leader, timeout);
       if (json) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -21,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "approve",
     description = {
-      "Show what a proposal changes, and add the signature of the manager key in DIR.",
-      "It needs no connection to the group. Pass the file on only if you agree with it."
+      "Add the signature of the manager key in DIR to a proposal. It needs no connection.",
+      "Read the change with --dry-run first, then sign it with --expect. An approval cannot be withdrawn."
     },
     mixinStandardHelpOptions = true)
 @NullMarked
@@ -30,8 +31,14 @@ final class ViewApproveCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The proposal; the signature is added to it.")
   private Path file;
 
-  @Option(names = "--dry-run", description = "Only show the change.")
+  @Option(names = "--dry-run", description = "Only show the change and its hash.")
   private boolean dryRun;
+
+  @Option(
+      names = "--expect",
+      paramLabel = "HASH",
+      description = "Sign, if the change still has the hash that --dry-run showed.")
+  private @Nullable String expected;
 
   @ParentCommand private ViewCommand view;
   @Spec private CommandSpec spec;
@@ -57,11 +64,22 @@ final class ViewApproveCommand implements Callable<Integer> {
       throw new CommandFailure(
           directory.path() + " holds no key of a manager of view " + base.id());
     }
+    if (expected == null && !dryRun) {
+      throw new CommandFailure(
+          "nothing was signed: read the change with --dry-run, then give its hash with --expect");
+    } else if (expected != null && !expected.strip().equalsIgnoreCase(proposal.hash())) {
+      throw new CommandFailure(
+          "nothing was signed: " + file + " holds another change than the one with that hash");
+    }
     PrintWriter out = spec.commandLine().getOut();
     out.printf("%s changes view %d:%n", file, base.id());
     difference.forEach(line -> out.println("  " + Text.printable(line)));
     ViewProposal approved = proposal.withApprovals(base, own);
+    out.printf("Hash: %s%n", proposal.hash());
     if (!dryRun) {
+      // A machine without a replica learns of views only here. Without them, stolen keys of
+      // founders could prove any history to it.
+      directory.views().update(proposal.proven(directory.views().chain()).chain());
       approved.write(file);
     }
     out.printf("Approvals: %d of %d.%n", approved.approvals().size(), base.managers().needed());

@@ -32,7 +32,10 @@ final class ViewDifference {
     after = change;
   }
 
-  /** Lines that start with - for what ends, and with + for what begins. */
+  /**
+   * Lines that start with - for what ends, + for what begins, and a space for what stays. A
+   * signature covers the whole new view but only the number of the old one, so all of it is shown.
+   */
   static List<String> of(ClusterConfig cluster, View base, ViewChange change) {
     ViewDifference difference = new ViewDifference(cluster, base, change);
     difference.compare(difference::replicas);
@@ -47,7 +50,7 @@ final class ViewDifference {
     List<String> old = describe.apply(before);
     List<String> next = describe.apply(after);
     old.stream().filter(line -> !next.contains(line)).forEach(line -> lines.add("- " + line));
-    next.stream().filter(line -> !old.contains(line)).forEach(line -> lines.add("+ " + line));
+    next.forEach(line -> lines.add((old.contains(line) ? "  " : "+ ") + line));
   }
 
   private List<String> replicas(ViewChange view) {
