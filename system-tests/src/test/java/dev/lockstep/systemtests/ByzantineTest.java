@@ -121,6 +121,7 @@ class ByzantineTest {
   }
 
   @Test
+  @Tag("slow")
   void leaderThatEquivocates() throws Exception {
     long began = leaderThat("equivocate");
     stillServes("a leader that equivocates (with the crash before it)", began, 200);

@@ -467,6 +467,7 @@ class HostileTest {
   }
 
   @Test
+  @Tag("slow")
   void clientThatNeverReadsItsReplies() throws Exception {
     String[] entries = new String[90];
     Arrays.fill(entries, "x".repeat(1000));
