@@ -42,12 +42,14 @@ public final class SignatureProvider {
 
   /** The fastest that works here: native code, Bouncy Castle, or what the JDK has. */
   public static SignatureProvider best() {
-    return CANDIDATES.stream()
-        .map(SignatureProvider::tried)
-        .flatMap(Optional::stream)
-        .findFirst()
-        .orElseThrow(
-            () -> new IllegalStateException("this Java platform has no Ed25519 signatures"));
+    return Best.FOUND.orElseThrow(
+        () -> new IllegalStateException("this Java platform has no Ed25519 signatures"));
+  }
+
+  /** Searches once, on first use: trying a provider generates two key pairs. */
+  private static final class Best {
+    static final Optional<SignatureProvider> FOUND =
+        CANDIDATES.stream().map(SignatureProvider::tried).flatMap(Optional::stream).findFirst();
   }
 
   private static final List<Supplier<Provider>> CANDIDATES =
