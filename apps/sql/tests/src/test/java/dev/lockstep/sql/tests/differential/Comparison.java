@@ -230,9 +230,16 @@ final class Comparison {
     script.add(Script.COMMIT);
     report.event("commits");
     Answer actual = commit(subject.connection());
-    Answer expected = commit(plain);
     // The driver documents 23000 for any deferred constraint.
     Sql commit = Sql.change("commit").scanning();
+    if (actual
+        .refused()) { // the replicas ran a statement of the transaction with different results
+      report.refused(commit, actual);
+      plain.rollback();
+      setAutoCommit(true);
+      return;
+    }
+    Answer expected = commit(plain);
     Optional<String> difference = Oracle.difference(commit, expected, actual);
     if (difference.isPresent()) {
       throw failure("commit: " + difference.get(), commit, expected, actual);

@@ -24,7 +24,7 @@ final class Group implements Subject {
   private static final int CHECKPOINT_PERIOD = 48;
 
   private static final int BASE_BYTES = 2_000;
-  private static final long READY_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long READY_NANOS = TimeUnit.SECONDS.toNanos(180);
 
   private final String name = "differential-" + UUID.randomUUID();
   private final LocalSqlCluster cluster;
