@@ -31,6 +31,10 @@ final class Comparison {
   private final Set<Table> changedInTransaction = new LinkedHashSet<>();
   private boolean inTransaction;
   private boolean aborted;
+
+  /** Whether the engine was free to choose the rows of a result in this transaction. */
+  private boolean sawAnyRows;
+
   private Answer last = Answer.done(-1);
 
   Comparison(Connection plain, Subject subject, Report report, Dialect dialect) {
@@ -88,6 +92,7 @@ final class Comparison {
   /** Returns whether the statement succeeded on both sides. */
   boolean run(Sql sql) {
     report.statement();
+    sawAnyRows |= !sql.rowsDefined;
     last = Answer.of(subject.connection(), sql);
     script.add(Script.line(sql, last));
     if (!last.succeeded()) {
@@ -223,6 +228,7 @@ final class Comparison {
     plain.setAutoCommit(on);
     inTransaction = !on;
     aborted = false;
+    sawAnyRows = false;
     savepoints.clear();
   }
 
@@ -232,8 +238,8 @@ final class Comparison {
     Answer actual = commit(subject.connection());
     // The driver documents 23000 for any deferred constraint.
     Sql commit = Sql.change("commit").scanning();
-    if (actual
-        .refused()) { // the replicas ran a statement of the transaction with different results
+    // Replicas may choose different rows. If only the first one does, the caller must try again.
+    if (actual.refused() || sawAnyRows && actual.state().equals("40001")) {
       report.refused(commit, actual);
       plain.rollback();
       setAutoCommit(true);
