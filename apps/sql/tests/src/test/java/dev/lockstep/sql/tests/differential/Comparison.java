@@ -32,8 +32,8 @@ final class Comparison {
   private boolean inTransaction;
   private boolean aborted;
 
-  /** Whether the engine was free to choose the rows of a result in this transaction. */
-  private boolean sawAnyRows;
+  /** Whether the engine chose rows, or which row gets a generated value, in this transaction. */
+  private boolean mayDiffer;
 
   private Answer last = Answer.done(-1);
 
@@ -92,7 +92,7 @@ final class Comparison {
   /** Returns whether the statement succeeded on both sides. */
   boolean run(Sql sql) {
     report.statement();
-    sawAnyRows |= !sql.rowsDefined;
+    mayDiffer |= !sql.rowsDefined;
     last = Answer.of(subject.connection(), sql);
     script.add(Script.line(sql, last));
     if (!last.succeeded()) {
@@ -170,6 +170,7 @@ final class Comparison {
   Answer compare(Table table, boolean drew) {
     if (inTransaction) {
       changedInTransaction.add(table);
+      mayDiffer |= !table.columns(each -> each.open).isEmpty();
     }
     Sql all = Sql.query("select * from " + table).showing(table);
     Answer actual = Answer.of(subject.connection(), all);
@@ -228,7 +229,7 @@ final class Comparison {
     plain.setAutoCommit(on);
     inTransaction = !on;
     aborted = false;
-    sawAnyRows = false;
+    mayDiffer = false;
     savepoints.clear();
   }
 
@@ -239,7 +240,7 @@ final class Comparison {
     // The driver documents 23000 for any deferred constraint.
     Sql commit = Sql.change("commit").scanning();
     // Replicas may choose different rows. If only the first one does, the caller must try again.
-    if (actual.refused() || sawAnyRows && actual.state().equals("40001")) {
+    if (actual.refused() || mayDiffer && actual.state().equals("40001")) {
       report.refused(commit, actual);
       plain.rollback();
       setAutoCommit(true);
