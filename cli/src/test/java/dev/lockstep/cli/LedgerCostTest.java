@@ -29,6 +29,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,8 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "ledger.cost.rounds", matches = "\\d+")
 class LedgerCostTest {
   private static final int ROUNDS = Integer.getInteger("ledger.cost.rounds", 0);
-  private static final int SECONDS = Integer.getInteger("ledger.cost.seconds", 4);
-  private static final int WARM_UP_ROUNDS = Integer.getInteger("ledger.cost.warm-up", 5);
+  private static final int SECONDS = Integer.getInteger("ledger.cost.seconds", 3);
+  private static final int WARM_UP_ROUNDS = Integer.getInteger("ledger.cost.warm-up", 8);
   private static final int IN_FLIGHT = 200;
   private static final byte[] VALUE = new byte[256];
 
@@ -63,7 +64,8 @@ class LedgerCostTest {
     List<String> words = new ArrayList<>(List.of(init.split(" ")));
     words.addAll(List.of(folder.toString(), "--base-port", "" + ClusterCommandsTest.freePorts()));
     assertThat(Commands.run(words.toArray(String[]::new)).err()).isEmpty();
-    group.run("up", up);
+    group.run(
+        "up", Stream.concat(Stream.of(up), Stream.of("--timeout", "300")).toArray(String[]::new));
     return group.clients("load", 1).get(0);
   }
 
@@ -126,13 +128,15 @@ class LedgerCostTest {
   @Test
   void costOfALedger(@TempDir Path folder) throws Exception {
     ServiceProxy plain = start(folder.resolve("plain"), "init", "--service", "kv");
-    ServiceProxy proxy = start(folder.resolve("ledger"), "init --ledger", "--service", "kv");
+    ServiceProxy proxy =
+        start(
+            folder.resolve("ledger"),
+            "init --ledger --parameter ledger.bytes=100GiB",
+            "--service",
+            "kv");
     LedgerClient ledger = new LedgerClient(proxy);
     List<byte[]> puts = IntStream.range(0, 1000).mapToObj(LedgerCostTest::put).toList();
     Supplier<byte[]> put = () -> puts.get(ThreadLocalRandom.current().nextInt(puts.size()));
-    LedgerClient notary =
-        new LedgerClient(
-            start(folder.resolve("notary"), "notary init --parameter notary.states=50000000"));
     for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
       if (round == 0) {
         figures.clear();
@@ -144,7 +148,6 @@ class LedgerCostTest {
       throughput(
           "with receipts",
           () -> ledger.callAsync(put.get()).thenCompose(done -> ledger.receiptAsync(done.index())));
-      throughput("notary commits of 2 inputs", () -> notary.callAsync(freshCommit()));
       latency("without a ledger", () -> plain.invokeOrdered(put.get()));
       latency("with a ledger", () -> ledger.call(put.get()));
       latency("with its receipt", () -> ledger.receipt(ledger.call(put.get()).index()));
@@ -155,6 +158,28 @@ class LedgerCostTest {
     }
     Trust trust = Trust.of(ClusterDirectory.open(folder.resolve("ledger")).cluster(), List.of());
     assertThat(ledger.receipt(ledger.size() / 2).verify(trust).kind()).isEqualTo(Entry.Kind.CALL);
+    report();
+
+    // Apart from the others, because the notary's large checkpoints would disturb them.
+    groups.remove(0).close();
+    LedgerClient notary =
+        new LedgerClient(
+            start(folder.resolve("notary"), "notary init --parameter notary.states=50000000"));
+    for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+      if (round == 0) {
+        figures.clear();
+        System.out.printf("[measured] states before: %d%n", 2 * notary.size());
+      }
+      throughput("notary commits of 2 inputs", () -> notary.callAsync(freshCommit()));
+      if (round >= 0) {
+        throughput("puts with a ledger", () -> ledger.callAsync(put.get()));
+      }
+    }
+    System.out.printf("[measured] states after: %d%n", 2 * notary.size());
+    report();
+  }
+
+  private void report() {
     figures.forEach(
         (name, values) -> {
           List<Double> sorted = values.stream().sorted().toList();
