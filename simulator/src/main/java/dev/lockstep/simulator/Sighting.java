@@ -59,6 +59,9 @@ public sealed interface Sighting {
   /** The service of a correct replica executed a batch; hash of its whole state afterwards. */
   record Executed(int replica, long instance, Digest stateHash) implements Sighting {}
 
+  /** A correct replica would sign a note about its service's state after the instance. */
+  record Attested(int replica, long instance, Digest stateHash) implements Sighting {}
+
   /** A correct replica answers a client. */
   record Replied(int replica, ClientId client, Message.ToClient message) implements Sighting {}
 

@@ -30,6 +30,7 @@ public final class Checkers {
         new ResultChecker(context),
         new ReplyChecker(context),
         new PushChecker(),
+        new NoteChecker(),
         new WorkChecker(),
         new LinearizabilityChecker());
   }

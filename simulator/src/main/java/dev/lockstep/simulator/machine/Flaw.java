@@ -71,6 +71,11 @@ public interface Flaw {
     return true;
   }
 
+  /** Whether a state is attested, given the core's verdict. */
+  default boolean attests(boolean allowed) {
+    return allowed;
+  }
+
   /** Something that is done with a message before the core gets it. */
   default void receives(Replica core, Message.ReplicaMessage message) {}
 

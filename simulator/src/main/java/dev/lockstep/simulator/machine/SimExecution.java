@@ -146,7 +146,19 @@ final class SimExecution {
       pushes.forEach(push -> process.ports().reply(push.client(), push.message()));
       pushes.clear();
     }
+    attest(delivery.instance());
     process.replica().onExecuted(delivery.instance(), results, pushes);
+  }
+
+  /** As if a client asked for an attestation after every batch. */
+  private void attest(long instance) {
+    if (world.config().durable()
+        && world.config().view().byzantine()
+        && process.isCorrect()
+        && service.lastInstance() == instance
+        && world.flaw().attests(process.replica().inspect().mayAttest(instance))) {
+      world.saw(new Sighting.Attested(process.id(), instance, service.stateHash()));
+    }
   }
 
   void read(ClientId client, Request request, int replier) {

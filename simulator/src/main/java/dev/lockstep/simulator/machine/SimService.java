@@ -172,6 +172,10 @@ final class SimService {
     return true;
   }
 
+  long lastInstance() {
+    return executed;
+  }
+
   Digest stateHash() {
     return new Digest(history, contents, executed, (long) copies << 32 | registers.size());
   }

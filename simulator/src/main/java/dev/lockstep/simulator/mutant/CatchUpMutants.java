@@ -69,6 +69,15 @@ final class CatchUpMutants {
                   }
                 })
             .huntedIn(FULL_BFT.withAdversary("forged-state")),
+        breaks("unverified-state-attested", "notes are signed from a state that is not verified")
+            .at(
+                new Flaw() {
+                  @Override
+                  public boolean attests(boolean allowed) {
+                    return true;
+                  }
+                })
+            .huntedIn(FULL_BFT.withAdversary("forged-state")),
         stalls(
                 "equal-targets-at-a-quorum",
                 "a transfer begins only when a quorum offers the same checkpoint, which never"
