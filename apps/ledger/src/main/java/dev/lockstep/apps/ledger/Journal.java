@@ -224,8 +224,9 @@ final class Journal implements AutoCloseable {
 
   private synchronized boolean isCheckDueAfter(long pauseMillis, long lastCheck)
       throws InterruptedException {
-    if (!checkWanted) {
-      wait(pauseMillis);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+    while (!checkWanted && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
     checkWanted |= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastCheck) > RECHECK_MILLIS;
     return checkWanted;
