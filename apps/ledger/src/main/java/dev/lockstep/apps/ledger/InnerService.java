@@ -78,8 +78,9 @@ final class InnerService {
             : ((BatchExecutable) service).executeUnordered(query, context));
   }
 
-  boolean isRead(byte[] command) {
-    return service instanceof ReadOnlyCommands reads && reads.isRead(command);
+  boolean isRead(byte[] command, MessageContext context) {
+    return service instanceof ReadOnlyCommands reads
+        && guarded(context, () -> reads.isRead(command), false);
   }
 
   /** Answers a declared read that was ordered. The service sees it as unordered. */

@@ -89,7 +89,7 @@ final class LedgerBatch {
   }
 
   private void call(byte[] command, MessageContext context, boolean wantsIndex) {
-    if (inner.isRead(command)) {
+    if (inner.isRead(command, context)) {
       executeGroup();
       byte[] result = inner.orderedQuery(command, context);
       replies.add(wantsIndex ? withNumber(Operation.NO_ENTRY, result) : result);

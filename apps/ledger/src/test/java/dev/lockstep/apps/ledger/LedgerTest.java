@@ -38,7 +38,7 @@ class LedgerTest {
   private static final class DeclaredReads extends Tally implements ReadOnlyCommands {
     @Override
     public boolean isRead(byte[] command) {
-      return Arrays.equals(command, bytes("?"));
+      return command[0] == '?'; // throws for an empty command, which must then count as a write
     }
   }
 
