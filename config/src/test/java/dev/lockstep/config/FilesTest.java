@@ -223,6 +223,9 @@ class FilesTest {
     assertThat(revoked.refresh()).isTrue();
     assertThat(revoked.contains(alice)).isTrue();
     assertThat(revoked.contains(new ClientId(0x12ab, 0x34cd))).isTrue();
+    assertThat(RevokedClients.parse("00000000000012ab00000000000034cd"))
+        .isPresent()
+        .isEqualTo(RevokedClients.parse("c12ab-34cd"));
     refused("'bob' is not a client identity", () -> made.revokeClient("bob"));
     Files.writeString(file, "somebody\n");
     refused("line 1: 'somebody' is not a client identity", revoked::refresh);
