@@ -96,6 +96,7 @@ class LedgerCommandsTest {
     group.ok("ledger mirror @g @m --commands");
     group.ok("view @g revoke c12ab-34cd");
     assertThat(group.refused("ledger quota @g 2")).contains("SIZE", "GiB");
+    assertThat(group.refused("ledger quota @g 100B")).contains("already uses");
     assertThat(group.ok("ledger quota @g 1MiB")).contains("quota of 1 MiB");
     group.ok(put);
     group.ok("down @g");

@@ -85,6 +85,11 @@ final class LedgerQuotaCommand implements Callable<Integer> {
     ClusterDirectory directory = ClusterDirectory.open(group.directory());
     ManagerApprovals managers = new ManagerApprovals(directory.cluster());
     LedgerQuota current = LedgerQuota.read(proxy);
+    if (bytes < current.usedBytes()) {
+      throw new CommandFailure(
+          "the ledger already uses %d bytes, which is more than %s; give a larger SIZE"
+              .formatted(current.usedBytes(), size));
+    }
     byte[] statement = current.statement(bytes);
     if (managers.extend(statement, new byte[0], directory.managerKeys()).length == 0) {
       throw new CommandFailure(directory.path() + " holds no key of a founding manager");
