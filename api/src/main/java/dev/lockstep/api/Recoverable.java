@@ -40,4 +40,18 @@ public interface Recoverable {
    * throws, the replica stops.
    */
   default void onVerified() {}
+
+  /**
+   * Whether commands may be executed before their order is final, and undone if it turns out
+   * differently. That saves one message delay in a group whose policy has tentative replies.
+   *
+   * <p>Return true only if {@link #snapshot} is cheap, because it is then called twice per batch,
+   * if commands have no effect outside the state, and if {@link #restore} leaves earlier snapshots
+   * intact. Implement {@link Snapshot#revert} unless the state is small. A service with a {@link
+   * Replier}, {@link DirectQueries} or {@link Attesting} is never executed tentatively. Asked once,
+   * at the start.
+   */
+  default boolean allowsTentativeExecution() {
+    return false;
+  }
 }

@@ -37,6 +37,16 @@ class RepeatingValuesTest {
     }
   }
 
+  @Test
+  void withTentativeExecution() throws Exception {
+    try (RunningGroup group = new RunningGroup(folder.resolve("cluster"))) {
+      group.run("init", "--base-port", "" + ClusterCommandsTest.freePorts());
+      group.up();
+      group.run("view", "set-policy", "--replies", "tentative");
+      disturbUnderLoad(group, 4);
+    }
+  }
+
   private static void disturbUnderLoad(RunningGroup group, int size) throws Exception {
     group.up();
     try (MapWorkload load =

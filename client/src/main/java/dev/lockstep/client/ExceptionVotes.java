@@ -56,6 +56,11 @@ final class ExceptionVotes {
     }
   }
 
+  /** Whether any replica has reported an exception for the request with this number. */
+  boolean hasAny(long id) {
+    return !open.isEmpty() && open.containsKey(id);
+  }
+
   /**
    * Ends the count of a request.
    *

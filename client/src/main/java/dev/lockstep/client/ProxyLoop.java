@@ -47,9 +47,6 @@ import org.slf4j.LoggerFactory;
 final class ProxyLoop implements ClientActions, LinkHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyLoop.class);
 
-  /** A timer fires no sooner than this after it is set, in microseconds. */
-  private static final long TIMER_GRAIN = 1_000;
-
   private static final QuorumRule QUORUMS = Rules.standard().quorum();
   private static final String CLOSED = "the proxy is closed";
 
@@ -90,7 +87,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private boolean closed;
 
   private final CompletableFuture<Void> over = new CompletableFuture<>();
-  private long timerAt = Long.MAX_VALUE;
+  private final LoopTimer timer;
 
   /** The request that was encoded last: it usually goes to all replicas in a row. */
   private Message.ClientRequest encodedMessage;
@@ -103,6 +100,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   ProxyLoop(EventLoop loop, KnownGroup group, InstantSource wallClock, IntConsumer onDone) {
     this.wallClock = wallClock;
     this.loop = loop;
+    timer = new LoopTimer(loop, () -> guarded(this::enter));
     this.group = group;
     limits = group.view().codecLimits();
     this.onDone = onDone;
@@ -235,24 +233,8 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     inBundle = false;
     links.flush();
     callbacks.runAll();
-    arm();
+    timer.arm(Math.min(client.nextDeadline(), bundler.nextDeadline()));
     maybeEnd();
-  }
-
-  private void arm() {
-    long deadline = Math.min(client.nextDeadline(), bundler.nextDeadline());
-    if (deadline < timerAt) {
-      timerAt = deadline;
-      long delay = Math.max(TIMER_GRAIN, deadline - System.nanoTime() / 1000);
-      loop.schedule(() -> guarded(() -> wake(deadline)), delay, TimeUnit.MICROSECONDS);
-    }
-  }
-
-  private void wake(long deadline) {
-    if (timerAt == deadline) {
-      timerAt = Long.MAX_VALUE;
-      enter();
-    }
   }
 
   private void drain() {
@@ -413,6 +395,12 @@ final class ProxyLoop implements ClientActions, LinkHandler {
         && result != null) {
       callbacks.add(() -> call.listener.onReply(replica, result.array()));
     }
+  }
+
+  /** One Byzantine replica among f+1 could hide an exception, and a listener wants many replies. */
+  @Override
+  public boolean needsQuorum(long id) {
+    return exceptions.hasAny(id) || ((Call) bundler.firstOf(id)).listener != null;
   }
 
   @Override

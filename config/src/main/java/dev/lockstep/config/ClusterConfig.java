@@ -421,6 +421,12 @@ public record ClusterConfig(
       return this;
     }
 
+    /** Gives the replicas that were added these weights, in the order of their ids. */
+    public Builder weights(List<Integer> weights) {
+      ClusterRules.weigh(members, weights);
+      return this;
+    }
+
     /** Adds all replicas of these keys on the loopback interface, at ports that follow later. */
     public Builder local(ClusterKeys keys) {
       keys.replicas().forEach(credentials -> replica(credentials, "127.0.0.1", 0, 0));

@@ -2,10 +2,13 @@ package dev.lockstep.config;
 
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -176,6 +179,9 @@ final class ClusterRules {
 
   static View firstView(
       View.Mode mode, int faults, int window, Limits limits, List<ClusterConfig.Member> members) {
+    Rule.require(
+        limits.policy().equals(Policy.DEFAULT),
+        "a new cluster has the default policy; set another with a view change");
     return new View(
         0,
         1,
@@ -186,5 +192,24 @@ final class ClusterRules {
         members.stream().map(ClusterConfig.Member::id).toList(),
         0,
         limits);
+  }
+
+  /** Sorts the members by id, and gives them these weights. */
+  static void weigh(List<ClusterConfig.Member> members, List<Integer> weights) {
+    Rule.require(
+        weights.size() == members.size(),
+        "there are " + weights.size() + " weights for " + members.size() + " replicas");
+    members.sort(Comparator.comparingInt(ClusterConfig.Member::id));
+    Iterator<Integer> next = weights.iterator();
+    members.replaceAll(
+        m ->
+            new ClusterConfig.Member(
+                m.id(),
+                m.host(),
+                m.peerPort(),
+                m.clientPort(),
+                next.next(),
+                m.tlsPin(),
+                m.signingKey()));
   }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.config;
 
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View.RequestAuthentication;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ public final class LimitsBuilder {
   private long clockBoundMicros;
   private RequestAuthentication authentication;
   private long requestTimeoutMicros;
+  private final Policy policy;
 
   private LimitsBuilder(Limits from) {
     batchRequests = from.batchRequests();
@@ -37,6 +39,7 @@ public final class LimitsBuilder {
     clockBoundMicros = from.clockBoundMicros();
     authentication = from.authentication();
     requestTimeoutMicros = from.requestTimeoutMicros();
+    policy = from.policy();
   }
 
   /** Begins with the limits for a local network and vouched requests. */
@@ -147,7 +150,8 @@ public final class LimitsBuilder {
             openBoundMicros,
             clockBoundMicros,
             authentication,
-            requestTimeoutMicros);
+            requestTimeoutMicros,
+            policy);
     ClusterRules.check(limits);
     return limits;
   }

@@ -101,7 +101,7 @@ final class ClientGate implements ClientListener.Handler {
       }
     } else if (judged instanceof Asking asking) {
       protocol.execute(() -> questions.accept(asking));
-      lane.penalize(connection); // an answer is long, and nobody needs many
+      lane.onQuestion(connection);
     } else {
       lane.penalize(connection);
     }

@@ -7,9 +7,11 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.replica.RequestIntake.Incoming;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -29,6 +31,11 @@ final class ClientLane {
 
   private static final long RESUME_MILLIS = 1;
 
+  /** A connection may ask for views once in this time, and so many times in a burst. */
+  private static final long QUESTION_NANOS = 250_000_000;
+
+  private static final int QUESTION_BURST = 8;
+
   private final EventLoop loop;
   private final boolean isProtocolLoop;
   private final RequestHandover handover;
@@ -38,6 +45,11 @@ final class ClientLane {
 
   /** Those that let too many replies pile up. */
   private final Set<ClientConnection> unreadable = new HashSet<>();
+
+  /** When the questions of each connection that has asked any are paid off. */
+  private final Map<ClientConnection, Long> questionsPaidAt = new HashMap<>();
+
+  private final LongSupplier clock;
 
   /** What was brought in this turn. */
   private List<Incoming> requests = new ArrayList<>();
@@ -58,6 +70,7 @@ final class ClientLane {
     this.handover = handover;
     this.counters = counters;
     penalties = new Penalties<>(clock);
+    this.clock = clock;
   }
 
   void add(ClientConnection connection) {
@@ -70,6 +83,7 @@ final class ClientLane {
   void remove(ClientConnection connection) {
     connections.remove(connection);
     penalties.forget(connection);
+    questionsPaidAt.remove(connection);
     unreadable.remove(connection);
   }
 
@@ -81,6 +95,17 @@ final class ClientLane {
   /** The client sent more than it may, or what makes no sense: it is not even read for a while. */
   void penalize(ClientConnection connection) {
     hold(connection, penalties.penalize(connection));
+  }
+
+  /** The client asks for views. An answer can be long, and a correct client needs few. */
+  void onQuestion(ClientConnection connection) {
+    long now = clock.getAsLong();
+    long owed = Math.max(0, questionsPaidAt.getOrDefault(connection, now) - now);
+    if (owed >= QUESTION_BURST * QUESTION_NANOS) {
+      penalize(connection);
+    } else {
+      questionsPaidAt.put(connection, now + owed + QUESTION_NANOS);
+    }
   }
 
   private void hold(ClientConnection connection, long pauseNanos) {

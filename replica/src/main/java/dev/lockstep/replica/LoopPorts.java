@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.Codec;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.Delivery;
@@ -136,6 +137,10 @@ final class LoopPorts implements Actions {
       peers.send((int) client.low(), Codec.encode(message));
       return;
     }
+    if (message instanceof TentativeReply tentative
+        && executor.thrown().noticeOf(client, tentative.reply().requestDigest()) != null) {
+      return; // only final replies report an exception
+    }
     byte[] notice =
         message instanceof Message.Reply reply && reply.outcome() == Outcome.EXECUTED
             ? executor.thrown().noticeOf(client, reply.requestDigest())
@@ -241,6 +246,21 @@ final class LoopPorts implements Actions {
   @Override
   public void read(ClientId client, Request request, int replier) {
     toExecute.add(new ServiceExecutor.Query(client, request, replier));
+  }
+
+  @Override
+  public boolean canRunAhead() {
+    return executor.canRunAhead();
+  }
+
+  @Override
+  public void runAhead(Delivery delivery) {
+    toExecute.add(new ServiceExecutor.RunAhead(delivery));
+  }
+
+  @Override
+  public void rollBack(long instance) {
+    toExecute.add(new ServiceExecutor.RollBack(instance));
   }
 
   @Override

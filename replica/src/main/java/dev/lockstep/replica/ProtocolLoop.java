@@ -374,6 +374,10 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
           for (ServiceExecutor.Result result : results) {
             if (result instanceof ServiceExecutor.Executed executed) {
               core.onExecuted(executed.instance(), executed.results(), executed.pushes());
+            } else if (result instanceof ServiceExecutor.RanAhead ahead) {
+              core.onRanAhead(ahead.instance(), ahead.results());
+            } else if (result instanceof ServiceExecutor.RollBack undone) {
+              core.onRolledBack(undone.instance());
             } else if (result instanceof ServiceExecutor.Read read) {
               core.onRead(read.client(), read.request(), read.replier(), read.result());
             } else if (result instanceof ServiceExecutor.Throttled throttled) {

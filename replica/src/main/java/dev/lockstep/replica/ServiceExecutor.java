@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>To wake it and be woken by it takes the protocol loop longer than few commands of a service
  * that {@linkplain SingleExecutable#isQuick is quick}. So while the thread has nothing to do, the
- * loop executes those itself, up to {@link #COMMANDS_IN_PLACE} and {@link #BYTES_IN_PLACE} a turn.
+ * loop executes those itself, up to {@link InPlace#COMMANDS} and {@link InPlace#BYTES} a turn.
  * Never reads: a client can have any number of them done by one replica, and each vote would wait.
  */
 final class ServiceExecutor {
@@ -49,6 +49,11 @@ final class ServiceExecutor {
   sealed interface Work {}
 
   record Batch(Delivery delivery) implements Work {}
+
+  /** A batch that is not decided yet. Its {@link Batch} follows, or a {@link RollBack}. */
+  record RunAhead(Delivery delivery) implements Work {}
+
+  record RollBack(long instance) implements Work, Result {}
 
   record Query(ClientId client, Request request, int replier, DirectQueryServer.Call directOrNull)
       implements Work {
@@ -80,6 +85,8 @@ final class ServiceExecutor {
   record Executed(long instance, List<ServiceResult> results, List<ClientPush> pushes)
       implements Result {}
 
+  record RanAhead(long instance, List<ServiceResult> results) implements Result {}
+
   record Read(ClientId client, Request request, int replier, ServiceResult result)
       implements Result {}
 
@@ -96,17 +103,12 @@ final class ServiceExecutor {
   /** How long reads are executed before it is looked whether a batch was decided. */
   private static final long READS_NANOS = 500_000;
 
-  /** Commands of one turn that the loop executes: a fraction of a millisecond. */
-  static final int COMMANDS_IN_PLACE = 1024;
-
-  /** The same of their bytes and those of their replies; the last reply may go beyond. */
-  static final int BYTES_IN_PLACE = 64 << 10;
-
   private final int self;
   private final Executable service;
   private final Recoverable state;
   private final Replier replier;
   private final boolean quick;
+  private final boolean canRunAhead;
   private final int resultBytes;
   private final ServiceFailures failures;
   private final ThrownCommands thrown = new ThrownCommands();
@@ -135,6 +137,7 @@ final class ServiceExecutor {
   /** Reads that wait between batches. The core bounds how many of each client do. */
   private final ReadQueue reads = new ReadQueue(accounts, results::add);
 
+  private final TentativeBatches tentative;
   private final Thread thread;
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
@@ -186,12 +189,18 @@ final class ServiceExecutor {
     this.state = state;
     this.replier = replier;
     quick = replier == null && service instanceof SingleExecutable single && single.isQuick();
+    canRunAhead = replier == null && TentativeBatches.areAllowed(service, state);
+    tentative = new TentativeBatches(state);
     this.resultBytes = resultBytes;
     failures = new ServiceFailures(self, counters, clock);
     this.done = done;
     this.onFatal = onFatal;
     this.clock = clock;
     thread = threads.newThread(this::run);
+  }
+
+  boolean canRunAhead() {
+    return canRunAhead;
   }
 
   void start() {
@@ -204,10 +213,10 @@ final class ServiceExecutor {
    * @throws Error of the service, after which the replica must not go on
    */
   void submit(List<Work> bundle) {
-    long room = quick && handed.get() == 0 ? roomForReplies(bundle) : -1;
+    long room = quick && handed.get() == 0 ? InPlace.roomForReplies(bundle) : -1;
     if (room >= 0 && serviceLock.tryLock()) {
       try {
-        executeInPlace(bundle, room);
+        executeInPlace(bundle, tentative.isEmpty() ? room : -1);
       } finally {
         serviceLock.unlock();
       }
@@ -241,22 +250,6 @@ final class ServiceExecutor {
     if (!rest.isEmpty()) {
       hand(rest);
     }
-  }
-
-  /** Bytes that its commands leave to their replies; less than 0 if it is not for the loop. */
-  private static long roomForReplies(List<Work> bundle) {
-    long room = BYTES_IN_PLACE;
-    int commands = 0;
-    for (Work work : bundle) {
-      if (!(work instanceof Batch batch)) {
-        return -1;
-      }
-      for (Delivery.Command each : batch.delivery().commands()) {
-        commands += each.request().commands();
-        room -= each.request().operation().length();
-      }
-    }
-    return commands <= COMMANDS_IN_PLACE ? room : -1;
   }
 
   private void hand(List<Work> bundle) {
@@ -336,6 +329,7 @@ final class ServiceExecutor {
       taken++;
       for (Work work : bundle) {
         if (work instanceof Stop) {
+          tentative.close();
           return false;
         } else if (work instanceof Restore restore) {
           begin(restore);
@@ -394,7 +388,7 @@ final class ServiceExecutor {
 
   private void fix(OwnCheckpoint taking) {
     try {
-      taking.onFixed(state.snapshot());
+      taking.onFixed(tentative.deliveredState());
     } catch (Throwable e) {
       LOG.error(
           "replica {} instance {}: the service's snapshot() failed", self, taking.instance(), e);
@@ -404,9 +398,13 @@ final class ServiceExecutor {
 
   private Result execute(Work work) {
     if (work instanceof Batch batch) {
-      Executed executed = begin(batch.delivery()).finish();
-      noteWork(batch.delivery());
-      return executed;
+      return tentative.isEmpty() ? execute(batch.delivery()) : tentative.confirm();
+    } else if (work instanceof RunAhead ahead) {
+      Executed executed = tentative.run(last, () -> execute(ahead.delivery()));
+      return new RanAhead(executed.instance(), executed.results());
+    } else if (work instanceof RollBack rollBack) {
+      last = tentative.rollBack(rollBack.instance());
+      return rollBack;
     } else if (work instanceof Begun begun) {
       return begun.execution().finish();
     } else if (work instanceof Install install) {
@@ -449,6 +447,12 @@ final class ServiceExecutor {
       threw.put(index, e.getClass().getName());
       return null;
     }
+  }
+
+  private Executed execute(Delivery delivery) {
+    Executed executed = begin(delivery).finish();
+    noteWork(delivery);
+    return executed;
   }
 
   private void noteWork(Delivery delivery) {

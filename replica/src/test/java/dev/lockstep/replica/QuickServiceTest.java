@@ -1,7 +1,5 @@
 package dev.lockstep.replica;
 
-import static dev.lockstep.replica.ServiceExecutor.BYTES_IN_PLACE;
-import static dev.lockstep.replica.ServiceExecutor.COMMANDS_IN_PLACE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -171,23 +169,23 @@ class QuickServiceTest {
 
   @Test
   void manyCommandsLongOnesAndReadsAreNot() throws InterruptedException {
-    Batch most = batch(1, Integer.BYTES, new int[COMMANDS_IN_PLACE / 64][64]);
+    Batch most = batch(1, Integer.BYTES, new int[InPlace.COMMANDS / 64][64]);
     assertThat(threadsOf(most)).doesNotContain("T");
     assertThat(threadsOf(most, one(2, 0))).doesNotContain("L");
-    assertThat(threadsOf(batch(1, BYTES_IN_PLACE + 1, new int[1]))).isEqualTo("T");
+    assertThat(threadsOf(batch(1, InPlace.BYTES + 1, new int[1]))).isEqualTo("T");
     assertThat(threadsOf(one(1, 0), read(0))).isEqualTo("TT");
   }
 
   /** A short command may have a long reply, and a client may send a thousand of them. */
   @Test
   void theLoopStopsAtTheCommandWhoseReplyMakesThemLong() throws InterruptedException {
-    int half = BYTES_IN_PLACE / 2;
+    int half = InPlace.BYTES / 2;
     assertThat(threadsOf(one(1, half), one(2, 0, half, 0), one(3, 0))).isEqualTo("LLLTT");
   }
 
   @Test
   void nothingOvertakesABatchThatTheThreadHas() throws InterruptedException {
-    executor.submit(List.of(batch(1, BYTES_IN_PLACE, new int[] {0, WAITS})));
+    executor.submit(List.of(batch(1, InPlace.BYTES, new int[] {0, WAITS})));
     service.waiting.acquire();
     executor.submit(List.of(one(2, 0)));
     service.goOn.release();
@@ -239,7 +237,7 @@ class QuickServiceTest {
       int[][] requests = new int[random.nextInt(4)][];
       for (int i = 0; i < requests.length; i++) {
         int[] lengths = random.ints(1 + random.nextInt(3), 0, 20).toArray();
-        lengths[random.nextInt(lengths.length)] = random.nextInt(200) == 0 ? BYTES_IN_PLACE : 0;
+        lengths[random.nextInt(lengths.length)] = random.nextInt(200) == 0 ? InPlace.BYTES : 0;
         requests[i] = lengths;
       }
       batches.add(batch(instance, Integer.BYTES, requests));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import dev.lockstep.api.Service;
+import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.CommandService;
 import dev.lockstep.services.command.Status;
 import java.io.ByteArrayInputStream;
@@ -36,6 +37,13 @@ public final class Hostile {
       byte[] command = hostile(valid.get(random.nextInt(valid.size())), random);
       invoker.invokeUnordered(command);
       assertThat(DirectInvoker.snapshotOf(service)).isEqualTo(state);
+      if (i % 8 == 0) {
+        try (Snapshot savepoint = service.snapshot()) {
+          invoker.invokeOrdered(command);
+          assertThat(savepoint.revert()).isTrue();
+        }
+        assertThat(DirectInvoker.snapshotOf(service)).isEqualTo(state);
+      }
       long before = allocated();
       byte[] reply = invoker.invokeOrdered(command);
       long allocated = allocated() - before;

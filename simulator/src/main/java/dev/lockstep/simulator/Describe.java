@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.message.Testimony;
 import java.util.List;
 
@@ -63,6 +64,8 @@ public final class Describe {
           + m.index()
           + " "
           + Digest.hash(m.payload().array());
+    } else if (message instanceof TentativeReply m) {
+      return "TENTATIVE g" + m.regency() + " " + message(m.reply());
     } else if (message instanceof Message.Reply m) {
       return "REPLY s"
           + m.session()

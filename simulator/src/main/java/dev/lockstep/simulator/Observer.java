@@ -9,4 +9,9 @@ public interface Observer {
    * @param now global virtual time in microseconds
    */
   void saw(long now, Sighting sighting);
+
+  /** Whether nothing that it has seen still waits for a later event to be judged. */
+  default boolean isSettled() {
+    return true;
+  }
 }

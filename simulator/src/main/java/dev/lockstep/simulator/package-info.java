@@ -14,6 +14,7 @@
  *   <li>{@code client}: correct clients, Byzantine ones, and the one who changes the group
  *   <li>{@code run}: seeds: one run, many of them, a failing one made smaller
  *   <li>{@code script}: a cluster that follows a script instead of a seed, for scenario tests
+ *   <li>{@code lab}: latency and cost of a group that is spread over given sites
  *   <li>{@code mutant}: the protocol with one rule broken, to see that the checkers notice
  * </ul>
  *

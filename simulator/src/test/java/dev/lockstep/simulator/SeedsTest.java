@@ -39,6 +39,12 @@ class SeedsTest {
   }
 
   @Test
+  void soAreRunsOverDistantSites() {
+    assertThat(run(1, 10, Restrictions.smallRuns().withGeo()).failures()).isEmpty();
+    assertThat(run(1, 5, Restrictions.smallRuns().withGeo().withChanges()).failures()).isEmpty();
+  }
+
+  @Test
   @Tag("slow")
   void soAreManyMore() {
     assertThat(run(31, 400, Restrictions.free()).failures()).isEmpty();

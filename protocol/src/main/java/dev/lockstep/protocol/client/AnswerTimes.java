@@ -24,6 +24,15 @@ final class AnswerTimes {
 
   /** Nearly every call is answered within this, in microseconds; 0 before the first answer. */
   long usualMicros() {
-    return meanMicros + 4 * deviationMicros;
+    // On a steady link the deviation tends to 0, and every other call would be late.
+    return meanMicros + Math.max(4 * deviationMicros, meanMicros / 8);
+  }
+
+  long meanMicros() {
+    return meanMicros;
+  }
+
+  boolean isKnown() {
+    return known;
   }
 }

@@ -3,6 +3,8 @@ package dev.lockstep.protocol.client;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
+import dev.lockstep.protocol.message.TentativeReply;
+import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,9 @@ final class Ballot {
   private final QuorumSystem quorums;
   private final HeldResults held;
   private final Message.Reply[] replies;
+
+  /** Null until one comes. They count only in {@link #tentativelyAgreeing} (RULES 42). */
+  private TentativeReply[] tentative;
 
   /**
    * @param held by all ballots of the view together
@@ -40,10 +45,59 @@ final class Ballot {
     }
   }
 
+  /** Keeps the member's last tentative reply. It never replaces a final one. */
+  void put(int member, TentativeReply given) {
+    if (tentative == null) {
+      tentative = new TentativeReply[replies.length];
+    }
+    Message.Reply earlier = tentativeOrNull(member);
+    Message.Reply reply =
+        held.hasRoom(member, earlier, given.reply()) ? given.reply() : given.reply().asDigest();
+    held.replace(member, earlier, reply);
+    tentative[member] = new TentativeReply(given.regency(), reply);
+  }
+
+  private Message.Reply tentativeOrNull(int member) {
+    return tentative == null || tentative[member] == null ? null : tentative[member].reply();
+  }
+
+  /**
+   * A quorum that has the same result as this member, in final replies and in tentative ones of one
+   * regency and instance; 0 if there is none.
+   */
+  long tentativelyAgreeing(int member, QuorumRule rule) {
+    Message.Reply own = has(member) ? replies[member] : tentativeOrNull(member);
+    for (int i = 0; tentative != null && i < replies.length; i++) {
+      if (!has(i) && tentative[i] != null && agree(own, tentative[i].reply(), null)) {
+        long members = supporting(tentative[i], rule);
+        if (rule.isTentativeAnswer(quorums, members)) {
+          return members;
+        }
+      }
+    }
+    return 0;
+  }
+
+  private long supporting(TentativeReply one, QuorumRule rule) {
+    long members = 0;
+    for (int i = 0; i < replies.length; i++) {
+      boolean supports =
+          has(i)
+              ? agree(one.reply(), replies[i], null)
+              : tentative[i] != null
+                  && agree(one.reply(), tentative[i].reply(), null)
+                  && rule.isSameRound(one.regency(), tentative[i].regency())
+                  && one.reply().instance() == tentative[i].reply().instance();
+      members |= supports ? 1L << i : 0;
+    }
+    return members;
+  }
+
   /** Nothing of it is needed any more. */
   void discard() {
     for (int i = 0; i < replies.length; i++) {
       held.replace(i, replies[i], null);
+      held.replace(i, tentativeOrNull(i), null);
     }
   }
 
@@ -150,6 +204,10 @@ final class Ballot {
     for (int i = 0; i < replies.length; i++) {
       if ((members & 1L << i) != 0 && replies[i] != null && replies[i].result() != null) {
         return replies[i].result();
+      }
+      Message.Reply early = (members & 1L << i) == 0 ? null : tentativeOrNull(i);
+      if (early != null && early.result() != null && (!has(i) || agree(early, replies[i], null))) {
+        return early.result();
       }
     }
     return null;

@@ -237,12 +237,20 @@ final class Calls {
    * differ are a reason to order it in any case.
    */
   void onReadTimeout(Pending read) {
-    if (sender.areReadsThrottled() && !read.ballot.isSplit(read.comparator())) {
+    boolean isSplit = read.ballot.isSplit(read.comparator());
+    long due = RequestSender.sum(read.launchedAt, sender.readTimes().timeoutMicros());
+    if (!isSplit && (sender.areReadsThrottled() || sender.now() < due)) {
       read.orderAt = sender.after(config.timing().readTimeoutMicros());
+      if (sender.now() < due) {
+        read.orderAt = Math.min(read.orderAt, due);
+      }
       sender.schedule(read);
-    } else {
-      order(read);
+      return;
     }
+    if (!read.ballot.hasResults()) {
+      sender.readTimes().onAbandoned(read, sender.quorums());
+    }
+    order(read);
   }
 
   /** An unordered read found no quorum: the same call, but ordered. */
@@ -319,6 +327,7 @@ final class Calls {
       order(read);
       return;
     }
+    sender.onAnswered(read, answer.members());
     Bytes value = quorum.valueOrAsk(read, answer.members());
     if (value != null) {
       finish(read, ClientResult.executed(value));

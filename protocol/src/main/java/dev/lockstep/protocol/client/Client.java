@@ -7,6 +7,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.QuorumRule;
@@ -63,7 +64,7 @@ public final class Client {
     this.actions = actions;
     usualTimeout = config.timing().callTimeoutMicros();
     sender = new RequestSender(config, rule, signer, actions);
-    quorum = new ReplyQuorum(sender);
+    quorum = new ReplyQuorum(sender, actions);
     calls = new Calls(config, sender, quorum, actions);
     sessions = new ClientSessions(config, sender, quorum, calls, actions);
     pushes = new PushVotes(sender.view(), rule);
@@ -154,8 +155,7 @@ public final class Client {
     } else if (pending.kind == Request.Kind.OPEN && sessions.isTooLate(pending)) {
       // Replicas need not agree any more that they saw it: those that did not would never answer.
       sessions.onTooLate(pending);
-    } else {
-      sender.retransmit(pending);
+    } else if (sender.retransmit(pending)) {
       follower.onSilence();
     }
   }
@@ -331,6 +331,9 @@ public final class Client {
     if (message instanceof Message.Reply reply) {
       onReply(replica, view().indexOf(replica), reply);
       calls.sendWaiting();
+    } else if (message instanceof TentativeReply tentative) {
+      onTentative(replica, view().indexOf(replica), tentative);
+      calls.sendWaiting();
     } else if (message instanceof Message.Push push) {
       if (view().anyOrNull(replica) == null) {
         actions.ignored(replica, Ignored.NOT_A_MEMBER);
@@ -350,6 +353,8 @@ public final class Client {
     Ignored reason = quorum.reasonToIgnore(position, pending, reply);
     if (reason == Ignored.OTHER_VIEW) {
       follower.onHint(reply.view());
+    } else if (reason == Ignored.UNKNOWN_REQUEST) {
+      sender.readTimes().onLateReply(replica, reply, sender.now());
     }
     if (reason != null) {
       actions.ignored(replica, reason);
@@ -364,6 +369,27 @@ public final class Client {
       actions.replied(pending.call.id(), replica, reply.outcome(), reply.result());
     }
     count(pending, position);
+  }
+
+  private void onTentative(int replica, int position, TentativeReply tentative) {
+    Message.Reply reply = tentative.reply();
+    Pending pending = sender.underWayOrNull(reply.requestDigest());
+    if (pending != null && !quorum.takesTentative(pending)) {
+      return;
+    }
+    Ignored reason =
+        reply.outcome() == Outcome.EXECUTED
+            ? quorum.reasonToIgnore(position, pending, reply)
+            : Ignored.MALFORMED;
+    if (reason != null) {
+      actions.ignored(replica, reason);
+      return;
+    }
+    pending.ballot.put(position, tentative);
+    ReplyQuorum.Answer answer = quorum.tentativeAnswerOrNull(pending, position);
+    if (answer != null) {
+      onOrderedAnswered(pending, answer);
+    }
   }
 
   private void count(Pending pending, int position) {
@@ -385,7 +411,10 @@ public final class Client {
       return;
     }
     switch (pending.kind) {
-      case OPEN -> sessions.onOpenAnswered(pending, answer);
+      case OPEN -> {
+        sender.readTimes().onOpened(sender.now() - pending.launchedAt);
+        sessions.onOpenAnswered(pending, answer);
+      }
       case ORDERED -> onOrderedAnswered(pending, answer);
       case CLOSE -> sessions.onCloseAnswered(pending, answer.outcome());
       case UNORDERED -> calls.onReadAnswered(pending, answer);
@@ -394,7 +423,7 @@ public final class Client {
 
   private void onOrderedAnswered(Pending pending, ReplyQuorum.Answer answer) {
     Session session = pending.session;
-    sender.onAnswered(pending);
+    sender.onAnswered(pending, answer.members());
     switch (answer.outcome()) {
       case REFUSED -> {
         // Nobody is ever to execute its sequence, and what comes after it in the session would wait

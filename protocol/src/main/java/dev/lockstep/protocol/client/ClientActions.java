@@ -70,6 +70,11 @@ public interface ClientActions {
    */
   default void replied(long call, int replica, Outcome outcome, Bytes result) {}
 
+  /** Whether the call must wait for a vote quorum of final replies, whatever the view's policy. */
+  default boolean needsQuorum(long call) {
+    return false;
+  }
+
   /** At least one correct replica pushed this; told once. */
   default void pushed(Message.Push push) {}
 

@@ -47,8 +47,8 @@ public record ClientConfig(
    * @param retransmitMicros until a request is sent again for the first time; doubles with every
    *     retry
    * @param retransmitCapMicros the most that it doubles to
-   * @param readTimeoutMicros until an unordered read without a quorum is ordered instead, unless
-   *     replicas answer reads with BUSY
+   * @param readTimeoutMicros until an unordered read without a quorum is ordered instead, or longer
+   *     if reads take longer; not while replicas answer reads with BUSY
    * @param callTimeoutMicros until a call is answered that its outcome is not known; {@link
    *     Long#MAX_VALUE} for never
    * @param openDeadlineMicros how long an OPEN may take effect. Cut to what the view allows less

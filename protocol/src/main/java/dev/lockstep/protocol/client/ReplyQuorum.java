@@ -6,14 +6,15 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
+import dev.lockstep.protocol.view.Policy;
 import java.util.List;
 
 /**
  * What enough replies say (RULES 29 to 31): which replies count, whether a quorum agrees, and what
  * its result is, if need be by asking one of it for the whole.
  *
- * <p>A quorum is always the vote quorum of the client's view, also in crash mode, so that a read
- * quorum meets the quorum that answered a write (F6).
+ * <p>A quorum is the vote quorum of the client's view, also in crash mode (F6). Only the results of
+ * ordered commands can need fewer replies, if the view's policy says so.
  */
 final class ReplyQuorum {
   /**
@@ -24,8 +25,10 @@ final class ReplyQuorum {
   record Answer(Outcome outcome, long members) {}
 
   private final RequestSender sender;
+  private final ClientActions actions;
 
-  ReplyQuorum(RequestSender sender) {
+  ReplyQuorum(RequestSender sender, ClientActions actions) {
+    this.actions = actions;
     this.sender = sender;
   }
 
@@ -81,9 +84,35 @@ final class ReplyQuorum {
    */
   Answer answerOrNull(Pending pending, int position) {
     long agreeing = pending.ballot.agreeing(position, pending.comparator());
-    return sender.quorums().isVoteQuorum(agreeing)
-        ? new Answer(pending.ballot.outcome(position), agreeing)
-        : null;
+    Outcome outcome = pending.ballot.outcome(position);
+    boolean isEnough =
+        sender.quorums().isVoteQuorum(agreeing)
+            || (outcome == Outcome.EXECUTED
+                && mayEndEarly(pending)
+                && sender.rule().isEarlyAnswer(sender.quorums(), agreeing));
+    return isEnough ? new Answer(outcome, agreeing) : tentativeAnswerOrNull(pending, position);
+  }
+
+  /** The same with tentative replies (RULES 42). */
+  Answer tentativeAnswerOrNull(Pending pending, int position) {
+    long members =
+        takesTentative(pending) ? pending.ballot.tentativelyAgreeing(position, sender.rule()) : 0;
+    return members == 0 ? null : new Answer(Outcome.EXECUTED, members);
+  }
+
+  /** Whether tentative replies can complete the call. */
+  boolean takesTentative(Pending pending) {
+    return sender.view().limits().policy().replies() == Policy.Replies.TENTATIVE
+        && sender.view().byzantine()
+        && mayEndEarly(pending);
+  }
+
+  private boolean mayEndEarly(Pending pending) {
+    return sender.view().limits().policy().replies() != Policy.Replies.QUORUM
+        && pending.request.kind() == Request.Kind.ORDERED
+        && pending.call != null
+        && !pending.isCustom()
+        && !actions.needsQuorum(pending.call.id());
   }
 
   /** Whether no quorum can agree any more unless members change their replies. */

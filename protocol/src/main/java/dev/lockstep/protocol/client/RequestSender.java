@@ -10,7 +10,6 @@ import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,8 +24,6 @@ import java.util.Set;
  * way.
  */
 final class RequestSender {
-  /** For so long a member that let a result be waited for is not named as the replier. */
-  static final long PASSED_OVER_MICROS = 1_000_000;
 
   private final ClientConfig config;
   private final QuorumRule rule;
@@ -38,8 +35,7 @@ final class RequestSender {
   private HeldResults held;
   private BusyMembers busy;
 
-  /** By position in the view. */
-  private long[] passedOverUntil;
+  private Repliers repliers;
 
   private long now;
   private long wall;
@@ -58,6 +54,7 @@ final class RequestSender {
 
   private final AnswerTimes answerTimes = new AnswerTimes();
 
+  private final ReadTimes readTimes;
   private final Wakeups timers = new Wakeups();
 
   /** When a call was answered last, and how long it had taken. */
@@ -74,6 +71,7 @@ final class RequestSender {
     this.rule = rule;
     this.signer = signer;
     this.actions = actions;
+    readTimes = new ReadTimes(config.timing());
     enter(config.view());
   }
 
@@ -85,8 +83,7 @@ final class RequestSender {
     quorums = new QuorumSystem(next, rule);
     held = new HeldResults(next.size());
     busy = new BusyMembers(quorums);
-    passedOverUntil = new long[next.size()];
-    Arrays.fill(passedOverUntil, Long.MIN_VALUE);
+    repliers = new Repliers(next.size());
   }
 
   private static boolean isSigned(View view) {
@@ -95,6 +92,14 @@ final class RequestSender {
 
   View view() {
     return view;
+  }
+
+  ReadTimes readTimes() {
+    return readTimes;
+  }
+
+  QuorumRule rule() {
+    return rule;
   }
 
   QuorumSystem quorums() {
@@ -199,7 +204,7 @@ final class RequestSender {
 
   /** Sends to all members of the view with an empty ballot and from the shortest interval on. */
   private void start(Pending pending) {
-    pending.replier = replierFor(pending);
+    pending.replier = repliers.choose(pending, now);
     pending.ballot = new Ballot(quorums, held);
     pending.launchedAt = now;
     pending.intervalMicros = config.timing().retransmitMicros();
@@ -207,15 +212,6 @@ final class RequestSender {
       unsigned.add(pending);
     }
     sendToAll(pending);
-  }
-
-  /** The members in turn, but for those that are passed over, unless all are. */
-  private int replierFor(Pending pending) {
-    int member = (int) (pending.number % view.size());
-    for (int i = 0; i < view.size() && now < passedOverUntil[member]; i++) {
-      member = (member + 1) % view.size();
-    }
-    return member;
   }
 
   /** Signs what was launched since the last time, and sends it. */
@@ -243,11 +239,16 @@ final class RequestSender {
   /**
    * A quorum answered the call. Counts once: a liar who repeats itself makes it so again and again.
    */
-  void onAnswered(Pending pending) {
+  void onAnswered(Pending pending, long members) {
     if (pending.answered) {
       return;
     }
     pending.answered = true;
+    repliers.onAnswered(pending, members, now);
+    if (pending.kind == Request.Kind.UNORDERED) {
+      readTimes.onAnswered(now - pending.launchedAt);
+      return;
+    }
     answerTimes.add(now - pending.launchedAt);
     answeredAt = now;
     answeredAfter = now - pending.launchedAt;
@@ -256,19 +257,22 @@ final class RequestSender {
   /**
    * Nobody answered in time, or too few: to all again, and later the next time. But not as long as
    * other calls take as well, since then nothing is lost.
+   *
+   * @return whether it was sent
    */
-  void retransmit(Pending pending) {
+  boolean retransmit(Pending pending) {
     long lostAt = lostAt(pending);
     if (now < lostAt) {
       pending.sendAt = lostAt;
       schedule(pending);
-      return;
+      return false;
     }
     pending.repeated = true;
     pending.resent = true;
     pending.intervalMicros = longer(pending.intervalMicros);
     pending.replier = (pending.replier + 1) % view.size();
     sendToAll(pending);
+    return true;
   }
 
   /**
@@ -276,9 +280,8 @@ final class RequestSender {
    * however long that is, and a copy would make the queue longer.
    */
   private long lostAt(Pending pending) {
-    long usual =
-        pending.launchedAt
-            + Math.min(answerTimes.usualMicros(), config.timing().retransmitCapMicros());
+    long expected = Math.max(answerTimes.usualMicros(), readTimes.usualMicros());
+    long usual = pending.launchedAt + Math.min(expected, config.timing().retransmitCapMicros());
     boolean queued = answeredAt - pending.launchedAt <= 2 * answeredAfter;
     return queued ? Math.max(usual, sum(answeredAt, config.timing().retransmitMicros())) : usual;
   }
@@ -357,7 +360,7 @@ final class RequestSender {
       return;
     }
     pending.askedForWhole = true;
-    passedOverUntil[pending.replier] = after(PASSED_OVER_MICROS);
+    repliers.passOver(pending.replier, now);
     do {
       pending.replier = (pending.replier + 1) % view.size();
     } while ((pending.agreeing & 1L << pending.replier) == 0);

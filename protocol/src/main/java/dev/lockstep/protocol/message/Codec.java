@@ -75,8 +75,7 @@ public final class Codec {
   private static final int FETCH_VIEWS = 29;
   private static final int RESULTS = 30;
   private static final int VOUCHED = 31;
-
-  private static final Outcome[] OUTCOMES = Outcome.values();
+  private static final int TENTATIVE_REPLY = 32;
 
   private Codec() {}
 
@@ -132,11 +131,13 @@ public final class Codec {
     } else if (message instanceof RecoverReply reply) {
       encode(out.u8(RECOVER_REPLY), reply);
     } else if (message instanceof ClientRequest request) {
-      encode(out.u8(CLIENT_REQUEST), request);
+      ClientCodec.encode(out.u8(CLIENT_REQUEST), request);
     } else if (message instanceof Reply reply) {
-      encode(out.u8(REPLY), reply);
+      ClientCodec.encode(out.u8(REPLY), reply);
+    } else if (message instanceof TentativeReply tentative) {
+      ClientCodec.encode(out.u8(TENTATIVE_REPLY).i64(tentative.regency()), tentative.reply());
     } else if (message instanceof Push push) {
-      encode(out.u8(PUSH), push);
+      ClientCodec.encode(out.u8(PUSH), push);
     } else if (message instanceof Certify certify) {
       out.u8(CERTIFY).i32(certify.view()).bytes(certify.signature());
     } else if (message instanceof Views views) {
@@ -180,9 +181,10 @@ public final class Codec {
           case MISSING -> missing(in);
           case RECOVER -> recover(in);
           case RECOVER_REPLY -> recoverReply(in);
-          case CLIENT_REQUEST -> clientRequest(in);
-          case REPLY -> reply(in);
-          case PUSH -> push(in);
+          case CLIENT_REQUEST -> ClientCodec.clientRequest(in);
+          case REPLY -> ClientCodec.reply(in);
+          case TENTATIVE_REPLY -> new TentativeReply(in.i64(), ClientCodec.reply(in));
+          case PUSH -> ClientCodec.push(in);
           case FETCHED -> fetched(in);
           case FETCH_OFFERS -> new FetchOffers();
           case OFFERS -> new Offers(Elements.offers(in), in.i64(), in.i64());
@@ -446,52 +448,5 @@ public final class Codec {
         in.i64(),
         in.flag() ? Elements.certificate(in) : null,
         Elements.claims(in));
-  }
-
-  // ---- clients ------------------------------------------------------------------------------
-  private static void encode(Encoder out, ClientRequest message) {
-    Elements.putRequest(out, message.request());
-    out.i32(message.replier()).i64(message.answered()).flag(message.again());
-  }
-
-  private static ClientRequest clientRequest(Decoder in) throws DecodeException {
-    return new ClientRequest(Elements.request(in), in.i32(), in.i64(), in.flag());
-  }
-
-  private static void encode(Encoder out, Reply message) {
-    out.i32(message.view())
-        .i64(message.session())
-        .i64(message.sequence())
-        .digest(message.requestDigest())
-        .u8(message.outcome().ordinal())
-        .digest(message.resultDigest())
-        .flag(message.result() != null);
-    if (message.result() != null) {
-      out.bytes(message.result());
-    }
-    out.i64(message.instance());
-  }
-
-  private static Reply reply(Decoder in) throws DecodeException {
-    return new Reply(
-        in.i32(),
-        in.i64(),
-        in.i64(),
-        in.digest(),
-        in.oneOf(OUTCOMES, "outcome"),
-        in.digest(),
-        in.flag() ? in.bytes(in.limits().resultBytes(), "result") : null,
-        in.i64());
-  }
-
-  private static void encode(Encoder out, Push message) {
-    out.i64(message.instance())
-        .i32(message.position())
-        .i32(message.index())
-        .bytes(message.payload());
-  }
-
-  private static Push push(Decoder in) throws DecodeException {
-    return new Push(in.i64(), in.i32(), in.i32(), in.bytes(in.limits().resultBytes(), "push"));
   }
 }

@@ -20,7 +20,7 @@ public sealed interface Message {
   sealed interface FromClient extends Message {}
 
   /** Messages from a replica to a client. */
-  sealed interface ToClient extends Message {}
+  sealed interface ToClient extends Message permits Reply, TentativeReply, Push, Views {}
 
   // ---- normal phase -------------------------------------------------------------------------
 

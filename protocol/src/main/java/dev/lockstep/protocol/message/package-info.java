@@ -90,9 +90,13 @@
  * 29 FETCH_VIEWS      i32 above
  * 30 RESULTS          i64 instance, i64 checksum
  * 31 VOUCHED          reference*
+ * 32 TENTATIVE_REPLY  i64 regency, the fields of a REPLY
  * </pre>
  *
- * Types from 64 on are records of the vote file: {@link dev.lockstep.protocol.record.RecordCodec}.
+ * Type 32 goes only to clients of a view whose policy has tentative replies.
+ *
+ * <p>Types from 64 on are records of the vote file: {@link
+ * dev.lockstep.protocol.record.RecordCodec}.
  *
  * <p>Whatever is counted or has a length also has a limit ({@link
  * dev.lockstep.protocol.bytes.CodecLimits}), and is refused before anything is allocated when it

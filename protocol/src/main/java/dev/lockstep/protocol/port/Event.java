@@ -49,5 +49,9 @@ public enum Event {
   /** The service gives other results than that of a correct replica. */
   DIVERGED,
   LEARNER,
-  RECOVERED
+  RECOVERED,
+  /** A batch went to the service before it was decided. */
+  TENTATIVE_BATCH,
+  /** Batches that were executed tentatively are undone. */
+  ROLLED_BACK
 }

@@ -22,6 +22,27 @@ public interface Execution {
    */
   void snapshot(long instance);
 
+  /** Whether the service supports {@link #runAhead} and {@link #rollBack} (RULES 42). */
+  default boolean canRunAhead() {
+    return false;
+  }
+
+  /**
+   * Keep the state, and execute the next batch before it is decided; answer with {@link
+   * Replica#onRanAhead}. A later {@link #deliver} of the instance only confirms it, and is answered
+   * with the same results. A {@link #snapshot} holds no batch that is not confirmed.
+   */
+  default void runAhead(Delivery delivery) {
+    throw new UnsupportedOperationException("the service cannot run ahead");
+  }
+
+  /**
+   * Undo the unconfirmed batches from this instance on; answer with {@link Replica#onRolledBack}.
+   */
+  default void rollBack(long instance) {
+    throw new UnsupportedOperationException("the service cannot run ahead");
+  }
+
   /**
    * All pieces are stored: let the service take up that state, after all that was delivered before;
    * answer with {@link Replica#onInstalled}. Nothing is delivered in between.

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.ledger.CertificateCheck;
 import dev.lockstep.protocol.ledger.ClaimCheck;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.checkpoint.ReplicatedState;
+import dev.lockstep.protocol.replica.facts.ClientWaits;
 import dev.lockstep.protocol.replica.facts.Clocks;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Early;
@@ -65,6 +66,7 @@ abstract class AllFacts {
   final PeerCosts costs;
   final RequestCarrier carrier;
   final Timeouts timeouts;
+  final ClientWaits waits = new ClientWaits();
   final Clocks clocks;
   final Sessions sessions;
   final ReplyCache held;

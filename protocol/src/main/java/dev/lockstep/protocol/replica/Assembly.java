@@ -21,6 +21,7 @@ import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
 import dev.lockstep.protocol.replica.delivery.Deliverer;
 import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
 import dev.lockstep.protocol.replica.delivery.ResultComparison;
+import dev.lockstep.protocol.replica.delivery.RunAhead;
 import dev.lockstep.protocol.replica.membership.Membership;
 import dev.lockstep.protocol.replica.membership.Retirement;
 import dev.lockstep.protocol.replica.membership.ViewCertifier;
@@ -32,6 +33,7 @@ import dev.lockstep.protocol.replica.ordering.Voter;
 import dev.lockstep.protocol.replica.recovery.ReadGate;
 import dev.lockstep.protocol.replica.recovery.Recovery;
 import dev.lockstep.protocol.replica.regency.Entries;
+import dev.lockstep.protocol.replica.regency.LeaderWatch;
 import dev.lockstep.protocol.replica.regency.Stops;
 import dev.lockstep.protocol.replica.regency.SyncFollower;
 import dev.lockstep.protocol.replica.regency.SyncLeader;
@@ -58,6 +60,7 @@ final class Assembly extends AllFacts {
   private final Actions ports;
 
   final Stops stops;
+  final LeaderWatch leaderWatch;
   final Entries entries;
   final SyncFollower syncFollower;
   final SyncLeader syncLeader;
@@ -85,6 +88,7 @@ final class Assembly extends AllFacts {
   final Proposer proposer;
   final Decisions decisions;
   final ExecutionQueue executing;
+  final RunAhead runAhead;
   final Deliverer deliverer;
   final ResultComparison comparison;
   final Startup startup;
@@ -101,6 +105,7 @@ final class Assembly extends AllFacts {
 
     // A change of leader.
     stops = new Stops(self, views, clock, out, log, regency, voice, timeouts, life);
+    leaderWatch = new LeaderWatch(clock, regency, timeouts, waits, pool, stops);
     entries = entries();
     syncFollower = syncFollower();
     syncLeader = syncLeader();
@@ -116,7 +121,9 @@ final class Assembly extends AllFacts {
     server = new DecisionServer(views, out, log, costs, ports);
     fetcher = fetcher();
     status = status();
-    roundTrips = new RoundTrips(self, views, clock, out, window, timeouts, timing.statusPeriod());
+    roundTrips =
+        new RoundTrips(
+            self, views, clock, out, window, timeouts, config.entropy(), timing.statusPeriod());
     valueServer = new ValueServer(views, out, log, window, costs, carrier, pool, server);
     recovery = recovery();
     reads = reads();
@@ -124,21 +131,46 @@ final class Assembly extends AllFacts {
     // States: own ones, and those of others.
     checkpoints = checkpoints();
     checkpointServer = checkpointServer();
-    transfer = transfer();
 
     // The normal phase: a request comes in, is ordered, delivered, answered.
     replies = new Replies(self, views, log, voice, held, ports);
     lost = new LostRequests(out, sessions, replies);
     readBarrier =
         new ReadBarrier(
-            clock, out, window, voice, timeouts, held, replies, config.requestBudgets(), ports);
+            clock,
+            out,
+            window,
+            voice,
+            timeouts,
+            held,
+            replies,
+            config.requestBudgets(),
+            rules.tentative(),
+            ports);
+    executing = new ExecutionQueue(views, held, replies);
+    runAhead =
+        new RunAhead(
+            views,
+            out,
+            log,
+            window,
+            regency,
+            voice,
+            pool,
+            sessions,
+            executing,
+            replies,
+            readBarrier,
+            rules.tentative(),
+            ports);
+    transfer = transfer();
     admission = admission();
     lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();
     voter = voter();
     proposer = proposer();
     decisions = decisions();
-    executing = new ExecutionQueue(views, held, replies);
+
     deliverer = deliverer();
     comparison = new ResultComparison(views, voice, out);
 
@@ -314,12 +346,13 @@ final class Assembly extends AllFacts {
         voice,
         checkpoints,
         fetcher,
-        new Adoption(protocolState, codecLimits, ports, ports),
+        new Adoption(protocolState, codecLimits, ports, runAhead),
         certificates,
         ports,
         rules.transfer(),
         life,
         timing.statusPeriod(),
+        timeouts.distances(),
         8 * timing.fetchPeriod(),
         config.checkpointing().pieceBytes());
   }
@@ -406,6 +439,7 @@ final class Assembly extends AllFacts {
         window,
         voice,
         timeouts,
+        waits,
         values,
         pool,
         sessions,
@@ -415,7 +449,7 @@ final class Assembly extends AllFacts {
         valueFetcher,
         transfer,
         life,
-        ports);
+        runAhead);
   }
 
   private Startup startup() {

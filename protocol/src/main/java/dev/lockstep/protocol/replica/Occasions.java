@@ -36,6 +36,7 @@ final class Occasions {
     life.add((RegencyListener) parts.voter);
     life.add((RegencyListener) parts.proposer);
     life.add(parts.decisions);
+    life.add(parts.leaderWatch);
     life.add((RegencyListener) parts.status);
     life.add((RegencyListener) parts.testimony);
     life.add((RegencyListener) parts.syncLeader);

@@ -197,6 +197,7 @@ public final class Replica {
   public void onReconnect(int replica) {
     if (!voice.isHalted() && isPeer(replica)) {
       parts.status.onReconnect(replica);
+      parts.roundTrips.onReconnect(replica);
       advance();
     }
   }
@@ -262,6 +263,16 @@ public final class Replica {
       advance();
     }
     answer.run();
+  }
+
+  /** See {@link Actions#runAhead}. */
+  public void onRanAhead(long instance, List<ServiceResult> results) {
+    handle(() -> parts.runAhead.onRanAhead(instance, results));
+  }
+
+  /** See {@link Actions#rollBack}. */
+  public void onRolledBack(long instance) {
+    handle(() -> parts.readBarrier.onRolledBack(instance));
   }
 
   /** The service executed a read on its state as it was. */
@@ -373,6 +384,9 @@ public final class Replica {
         inbox.handleEarly();
       } while (parts.deliverer.advance());
       parts.voter.advance();
+    }
+    if (!voice.isHalted()) {
+      parts.runAhead.advance(parts.transfer);
     }
   }
 

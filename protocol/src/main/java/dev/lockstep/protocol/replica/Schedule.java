@@ -61,6 +61,7 @@ final class Schedule {
         VOUCHED_TIMEOUTS * parts.timeouts.longest(),
         parts.lost);
     parts.proposer.watchFillers();
+    parts.leaderWatch.onTime();
     parts.retirement.onTime();
   }
 }

@@ -16,7 +16,8 @@ public record Rules(
     RequestRule requests,
     RestartRule restart,
     TransferRule transfer,
-    ViewChangeRule views) {
+    ViewChangeRule views,
+    TentativeRule tentative) {
 
   private static final Rules STANDARD =
       new Rules(
@@ -29,7 +30,8 @@ public record Rules(
           RequestRule.STANDARD,
           RestartRule.STANDARD,
           TransferRule.STANDARD,
-          ViewChangeRule.STANDARD);
+          ViewChangeRule.STANDARD,
+          TentativeRule.STANDARD);
 
   public static Rules standard() {
     return STANDARD;
@@ -47,6 +49,7 @@ public record Rules(
         requests,
         restart,
         transfer,
-        views);
+        views,
+        tentative);
   }
 }

@@ -117,12 +117,15 @@ public interface ViewChangeRule {
   private static boolean isChangeable(Limits old, Limits wanted) {
     Limits same =
         old.with(wanted.batchBytes(), wanted.clockBoundMicros(), wanted.requestTimeoutMicros());
-    return same.equals(wanted) && wanted.batchBytes() > 0 && wanted.clockBoundMicros() > 0;
+    return same.with(wanted.policy()).equals(wanted)
+        && wanted.batchBytes() > 0
+        && wanted.clockBoundMicros() > 0;
   }
 
   /**
    * The view that comes of the change. Who leads goes on leading unless the change names another
    * one, and the others follow in their order; if it goes, the next one that stays takes its place.
+   * A change may also give the whole order.
    *
    * @param regency in which the batch with the request was proposed
    * @throws IllegalArgumentException if it would not satisfy the fault model
@@ -135,6 +138,10 @@ public interface ViewChangeRule {
     List<Integer> members = change.members().stream().map(Member::replica).toList();
     order.retainAll(members);
     members.stream().filter(each -> !order.contains(each)).forEach(order::add);
+    if (!change.leaderOrder().isEmpty()) {
+      order.clear();
+      order.addAll(change.leaderOrder());
+    }
     if (change.leader() != ViewChange.SAME) {
       if (!order.contains(change.leader())) {
         throw new IllegalArgumentException(

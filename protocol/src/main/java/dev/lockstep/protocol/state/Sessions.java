@@ -286,6 +286,28 @@ public final class Sessions implements ReplicatedPart {
     return known == null || !known.client.equals(client) ? -1 : known.executed.last();
   }
 
+  /** The clocks after a batch that follows these, or the delivered state; null if far ahead. */
+  Lookahead.Time timeAfterOrNull(Lookahead.Time beforeOrNull, long proposed) {
+    Lookahead.Time before =
+        beforeOrNull == null ? new Lookahead.Time(timeMicros, sessionTimeMicros) : beforeOrNull;
+    if (rule.isFarAhead(before.timeMicros(), proposed)) {
+      return null;
+    }
+    long time = rule.deliveredTime(before.timeMicros(), proposed, 0);
+    return new Lookahead.Time(
+        time, before.sessionTimeMicros() + rule.sessionTimeStep(before.timeMicros(), time));
+  }
+
+  /** As {@link #lastExecuted}, but -1 too if the session may expire or be revoked by then. */
+  long lastExecutedIfLive(Reference reference, long instance, Lookahead.Time then) {
+    LiveSession session = ownSession(reference);
+    boolean lives =
+        session != null
+            && session.activityMicros() > then.sessionTimeMicros() - limits.sessionTimeoutMicros()
+            && !revocations.isRevoked(reference.client(), instance);
+    return lives ? session.executed.last() : -1;
+  }
+
   /** Ordered time of the last delivered instance. */
   public long timeMicros() {
     return timeMicros;

@@ -22,6 +22,7 @@ import dev.lockstep.protocol.view.View.RequestAuthentication;
  * @param clockBoundMicros bound within which correct clocks agree (RULES 7)
  * @param requestTimeoutMicros how long replicas wait for a leader (RULES 36); 0 if each has its own
  *     patience
+ * @param policy options for wide-area networks
  */
 public record Limits(
     int batchRequests,
@@ -36,7 +37,43 @@ public record Limits(
     long openBoundMicros,
     long clockBoundMicros,
     RequestAuthentication authentication,
-    long requestTimeoutMicros) {
+    long requestTimeoutMicros,
+    Policy policy) {
+
+  private static final int TIMEOUT_VERSION = 3;
+  private static final int POLICY_VERSION = 4;
+
+  /** With the default policy. */
+  public Limits(
+      int batchRequests,
+      int batchBytes,
+      int requestBytes,
+      int sessionWindow,
+      int clientInFlight,
+      int sessionsPerClient,
+      int sessions,
+      int replyCacheBytes,
+      long sessionTimeoutMicros,
+      long openBoundMicros,
+      long clockBoundMicros,
+      RequestAuthentication authentication,
+      long requestTimeoutMicros) {
+    this(
+        batchRequests,
+        batchBytes,
+        requestBytes,
+        sessionWindow,
+        clientInFlight,
+        sessionsPerClient,
+        sessions,
+        replyCacheBytes,
+        sessionTimeoutMicros,
+        openBoundMicros,
+        clockBoundMicros,
+        authentication,
+        requestTimeoutMicros,
+        Policy.DEFAULT);
+  }
 
   /** Each replica has its own patience. */
   public Limits(
@@ -83,7 +120,27 @@ public record Limits(
         openBoundMicros,
         boundOfClocks,
         authentication,
-        requestTimeout);
+        requestTimeout,
+        policy);
+  }
+
+  /** The same with another policy. */
+  public Limits with(Policy other) {
+    return new Limits(
+        batchRequests,
+        batchBytes,
+        requestBytes,
+        sessionWindow,
+        clientInFlight,
+        sessionsPerClient,
+        sessions,
+        replyCacheBytes,
+        sessionTimeoutMicros,
+        openBoundMicros,
+        clockBoundMicros,
+        authentication,
+        requestTimeoutMicros,
+        other);
   }
 
   /** How long to wait for a leader, in microseconds, where a replica would wait so long. */
@@ -132,7 +189,31 @@ public record Limits(
     return result.length() <= replyCacheBytes;
   }
 
-  /** Without the timeout, which is written where a version has it. */
+  /** The oldest version of a view or a view change that can hold these limits: 1, 3 or 4. */
+  int version() {
+    if (!policy.equals(Policy.DEFAULT)) {
+      return POLICY_VERSION;
+    }
+    return requestTimeoutMicros == 0 ? 1 : TIMEOUT_VERSION;
+  }
+
+  /** Writes what later versions add to {@link #encodeTo}. */
+  void encodeLaterTo(Encoder out, int version) {
+    if (version >= TIMEOUT_VERSION) {
+      out.i64(requestTimeoutMicros);
+    }
+    if (version >= POLICY_VERSION) {
+      policy.encodeTo(out);
+    }
+  }
+
+  /** These limits with what {@link #encodeLaterTo} wrote. */
+  Limits withLater(Decoder in, int version) throws DecodeException {
+    Limits timed = version < TIMEOUT_VERSION ? this : with(batchBytes, clockBoundMicros, in.i64());
+    return version < POLICY_VERSION ? timed : timed.with(Policy.decode(in));
+  }
+
+  /** What the first version holds. */
   void encodeTo(Encoder out) {
     out.i32(batchRequests).i32(batchBytes).i32(requestBytes).i32(sessionWindow);
     out.i32(clientInFlight)

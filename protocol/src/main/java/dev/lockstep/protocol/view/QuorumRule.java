@@ -22,6 +22,21 @@ public interface QuorumRule {
     return view.byzantine() ? 2 * view.faults() + 1 : view.faults() + 1;
   }
 
+  /** Whether so many equal results complete an ordered command under early replies (RULES 29). */
+  default boolean isEarlyAnswer(QuorumSystem quorums, long members) {
+    return quorums.hasOneCorrect(members);
+  }
+
+  /** Whether so many equal results complete an ordered command if some are tentative (RULES 42). */
+  default boolean isTentativeAnswer(QuorumSystem quorums, long members) {
+    return quorums.isVoteQuorum(members);
+  }
+
+  /** Whether tentative replies of these regencies count together: only then they bind a value. */
+  default boolean isSameRound(long regency, long other) {
+    return regency == other;
+  }
+
   /**
    * Whose vote, in the next view, is one that the replica cast in the view before; -1 if it is
    * void. Positions move with a view change, ids do not.

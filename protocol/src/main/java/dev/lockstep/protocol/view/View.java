@@ -49,8 +49,8 @@ public record View(
   /** Somebody is revoked. */
   private static final int REVOKING_VERSION = 2;
 
-  /** Says how long to wait for a leader. */
-  private static final int VERSION = 3;
+  /** Version 3 says how long to wait for a leader, and this one has a policy. */
+  private static final int VERSION = 4;
 
   /** Most identities that are revoked, and most bytes of one. */
   private static final int REVOKED = 1024;
@@ -393,10 +393,7 @@ public record View(
   }
 
   private int version() {
-    if (limits.requestTimeoutMicros() != 0) {
-      return VERSION;
-    }
-    return revoked.isEmpty() ? FIRST_VERSION : REVOKING_VERSION;
+    return Math.max(limits.version(), revoked.isEmpty() ? FIRST_VERSION : REVOKING_VERSION);
   }
 
   /** Canonical bytes: all that a signature for the view stands for (RULES 35). */
@@ -415,9 +412,7 @@ public record View(
     if (version >= REVOKING_VERSION) {
       putIdentities(out, revoked);
     }
-    if (version == VERSION) {
-      out.i64(limits.requestTimeoutMicros());
-    }
+    limits.encodeLaterTo(out, version);
   }
 
   static void putIdentities(Encoder out, List<Bytes> identities) {
@@ -447,9 +442,7 @@ public record View(
     List<Member> learners = members(in);
     Managers managers = Managers.decode(in);
     List<Bytes> revoked = version == FIRST_VERSION ? List.of() : identities(in);
-    if (version == VERSION) {
-      limits = limits.with(limits.batchBytes(), limits.clockBoundMicros(), in.i64());
-    }
+    limits = limits.withLater(in, version);
     try {
       View view =
           new View(

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
  * @param learners ascending by id
  * @param leader member who leads when the view begins; {@link #SAME} for whoever leads then
  * @param revoked identities of clients and authorities, all together
+ * @param leaderOrder all members in the order in which they lead; empty to keep the order
  */
 public record ViewChange(
     int base,
@@ -33,7 +34,8 @@ public record ViewChange(
     Limits limits,
     Managers managers,
     int leader,
-    List<Bytes> revoked) {
+    List<Bytes> revoked,
+    List<Integer> leaderOrder) {
   /** Who leads goes on leading, if it stays. */
   public static final int SAME = -1;
 
@@ -43,8 +45,11 @@ public record ViewChange(
   /** Names a leader, or somebody who is revoked. */
   private static final int REVOKING_VERSION = 2;
 
-  /** Says how long to wait for a leader. */
-  private static final int VERSION = 3;
+  /** Says how long to wait for a leader. The newest that release 1e4b0723 knows. */
+  private static final int TIMEOUT_VERSION = 3;
+
+  /** Has a policy and a leader order. */
+  private static final int VERSION = 4;
 
   private static final String LABEL = "LOCKSTEP-VIEW-CHANGE";
 
@@ -55,6 +60,20 @@ public record ViewChange(
     members = sorted(members);
     learners = sorted(learners);
     revoked = List.copyOf(revoked);
+    leaderOrder = List.copyOf(leaderOrder);
+  }
+
+  /** Keeps the leader order. */
+  public ViewChange(
+      int base,
+      List<Member> members,
+      List<Member> learners,
+      int faults,
+      Limits limits,
+      Managers managers,
+      int leader,
+      List<Bytes> revoked) {
+    this(base, members, learners, faults, limits, managers, leader, revoked, List.of());
   }
 
   /** Changes nothing yet. */
@@ -97,20 +116,40 @@ public record ViewChange(
 
   /** The group tolerates so many faulty replicas. */
   public ViewChange withFaults(int number) {
-    return new ViewChange(base, members, learners, number, limits, managers, leader, revoked);
+    return new ViewChange(
+        base, members, learners, number, limits, managers, leader, revoked, leaderOrder);
   }
 
   public ViewChange withLimits(Limits others) {
-    return new ViewChange(base, members, learners, faults, others, managers, leader, revoked);
+    return new ViewChange(
+        base, members, learners, faults, others, managers, leader, revoked, leaderOrder);
   }
 
   public ViewChange withManagers(Managers others) {
-    return new ViewChange(base, members, learners, faults, limits, others, leader, revoked);
+    return new ViewChange(
+        base, members, learners, faults, limits, others, leader, revoked, leaderOrder);
   }
 
   /** This member leads from then on. */
   public ViewChange withLeader(int member) {
-    return new ViewChange(base, members, learners, faults, limits, managers, member, revoked);
+    return new ViewChange(
+        base, members, learners, faults, limits, managers, member, revoked, leaderOrder);
+  }
+
+  /** The first of these members leads from then on, and the others succeed it in this order. */
+  public ViewChange withLeaderOrder(List<Integer> order) {
+    return new ViewChange(
+        base, members, learners, faults, limits, managers, leader, revoked, order);
+  }
+
+  /** The same with another policy. */
+  public ViewChange withPolicy(Policy policy) {
+    return withLimits(limits.with(policy));
+  }
+
+  /** Whether replicas of release 1e4b0723 can read it. */
+  public boolean isKnownToAllReleases() {
+    return version() <= TIMEOUT_VERSION;
   }
 
   /** This client may do nothing any more, or this authority makes none any more. */
@@ -119,11 +158,13 @@ public record ViewChange(
     if (!all.contains(identity)) {
       all.add(identity);
     }
-    return new ViewChange(base, members, learners, faults, limits, managers, leader, all);
+    return new ViewChange(
+        base, members, learners, faults, limits, managers, leader, all, leaderOrder);
   }
 
   private ViewChange with(List<Member> newMembers, List<Member> newLearners) {
-    return new ViewChange(base, newMembers, newLearners, faults, limits, managers, leader, revoked);
+    return new ViewChange(
+        base, newMembers, newLearners, faults, limits, managers, leader, revoked, leaderOrder);
   }
 
   private static List<Member> without(List<Member> replicas, int replica) {
@@ -136,19 +177,29 @@ public record ViewChange(
     return all;
   }
 
+  private int version() {
+    if (!leaderOrder.isEmpty()) {
+      return VERSION;
+    }
+    return Math.max(
+        limits.version(), leader == SAME && revoked.isEmpty() ? FIRST_VERSION : REVOKING_VERSION);
+  }
+
   private void encodeTo(Encoder out) {
-    boolean timed = limits.requestTimeoutMicros() != 0;
-    if (leader == SAME && revoked.isEmpty() && !timed) {
+    int version = version();
+    if (version == FIRST_VERSION) {
       putFirst(out.u8(FIRST_VERSION));
       return;
     }
     Encoder body = new Encoder(512);
     putFirst(body);
     View.putIdentities(body.i32(leader), revoked);
-    if (timed) {
-      body.i64(limits.requestTimeoutMicros());
+    limits.encodeLaterTo(body, version);
+    if (version == VERSION) {
+      body.i32(leaderOrder.size());
+      leaderOrder.forEach(body::i32);
     }
-    out.u8(timed ? VERSION : REVOKING_VERSION).bytes(new Bytes(body.toByteArray()));
+    out.u8(version).bytes(new Bytes(body.toByteArray()));
   }
 
   private void putFirst(Encoder out) {
@@ -166,17 +217,16 @@ public record ViewChange(
     if (version == FIRST_VERSION) {
       return first(in);
     }
-    if (version != REVOKING_VERSION && version != VERSION) {
+    if (version < REVOKING_VERSION || version > VERSION) {
       throw in.refuse("unknown version of a view change");
     }
     Decoder body = new Decoder(in.bytes(MOST, "view change").array(), CodecLimits.DEFAULTS);
     ViewChange known = first(body);
     int leader = body.i32();
     List<Bytes> revoked = View.identities(body);
-    Limits limits = known.limits;
-    if (version == VERSION) {
-      limits = limits.with(limits.batchBytes(), limits.clockBoundMicros(), body.i64());
-    }
+    Limits limits = known.limits.withLater(body, version);
+    List<Integer> order =
+        version == VERSION ? body.list(Long.SIZE, 4, "leaders", Decoder::i32) : List.of();
     ViewChange change =
         new ViewChange(
             known.base,
@@ -186,7 +236,8 @@ public record ViewChange(
             limits,
             known.managers,
             leader,
-            revoked);
+            revoked,
+            order);
     body.end();
     return change;
   }

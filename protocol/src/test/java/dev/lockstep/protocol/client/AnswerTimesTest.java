@@ -15,7 +15,7 @@ class AnswerTimesTest {
     for (int i = 0; i < 100; i++) {
       times.add(2_000_000);
     }
-    assertThat(times.usualMicros()).isBetween(2_000_000L, 2_001_000L);
+    assertThat(times.usualMicros()).isEqualTo(2_250_000L);
     for (int i = 0; i < 100; i++) {
       times.add(1_000);
     }

@@ -400,7 +400,10 @@ class ClientGroupTest {
 
   @Test
   void whatTheClientSaysIsTrue() {
-    for (long seed = 1; seed <= RUNS; seed++) {
+    // Few runs lose a session, and which ones depends on the client's timers.
+    for (long seed = 1;
+        seed <= RUNS || (!SEEN.contains(Status.LOST) && seed <= 10 * RUNS);
+        seed++) {
       try {
         new Run(seed).run();
       } catch (AssertionError | RuntimeException e) {

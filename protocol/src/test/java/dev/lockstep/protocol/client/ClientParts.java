@@ -31,7 +31,7 @@ final class ClientParts implements ClientActions {
         new ClientConfig(
             ClientHarness.ID, ClientHarness.CLUSTER, view, ClientHarness.TIMING, Digest.ZERO, 2);
     sender = new RequestSender(config, QuorumRule.STANDARD, signer, this);
-    quorum = new ReplyQuorum(sender);
+    quorum = new ReplyQuorum(sender, this);
     calls = new Calls(config, sender, quorum, this);
     sessions = new ClientSessions(config, sender, quorum, calls, this);
     at(0);

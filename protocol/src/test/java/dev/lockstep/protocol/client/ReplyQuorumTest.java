@@ -144,7 +144,7 @@ class ReplyQuorumTest {
     sender.askNow(pending);
     assertThat(parts.receivers()).containsExactly(1);
     assertThat(repliersFrom(2)).doesNotContain(0);
-    sender.advance(sender.now() + RequestSender.PASSED_OVER_MICROS, 0);
+    sender.advance(sender.now() + Repliers.PASSED_OVER_MICROS, 0);
     assertThat(repliersFrom(6)).containsExactlyInAnyOrder(0, 1, 2, 3);
   }
 

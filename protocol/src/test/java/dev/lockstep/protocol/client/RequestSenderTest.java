@@ -54,7 +54,7 @@ class RequestSenderTest {
   void waitsAsLongAsOtherCallsTake() {
     Pending slow = launched();
     parts.at(300);
-    sender.onAnswered(slow);
+    sender.onAnswered(slow, 0);
     sender.forget(slow);
     Pending next = launched();
     parts.receivers();
@@ -202,7 +202,7 @@ class RequestSenderTest {
     assertThat(parts.sent).noneMatch(sent -> sent.message().again());
     parts.receivers();
     parts.at(2000);
-    sender.onAnswered(before);
+    sender.onAnswered(before, 0);
     sender.retransmit(behind);
     assertThat(parts.sent).isEmpty();
 
@@ -218,7 +218,7 @@ class RequestSenderTest {
     Pending younger = launched();
     parts.receivers();
     parts.at(100);
-    sender.onAnswered(younger);
+    sender.onAnswered(younger, 0);
     sender.retransmit(lost);
     assertThat(parts.sent).hasSize(4);
   }
@@ -232,7 +232,7 @@ class RequestSenderTest {
     parts.receivers();
     for (int millis = 10; millis <= 1000; millis += 10) {
       parts.at(millis);
-      sender.onAnswered(pending);
+      sender.onAnswered(pending, 0);
     }
     sender.retransmit(pending);
     assertThat(parts.sent).hasSize(4);

@@ -143,7 +143,9 @@ class GoldenBytesTest {
           new Message.Views(List.of(CERTIFIED), 2, SIGNATURE),
           new Message.FetchViews(2),
           new Message.Results(1024, 7),
-          new Message.Vouched(List.of(ORDERED.reference())));
+          new Message.Vouched(List.of(ORDERED.reference())),
+          new TentativeReply(
+              9, new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)));
 
   private static final List<Record> RECORDS =
       List.of(

@@ -84,6 +84,10 @@ public final class RandomValues {
             flag() ? bytes() : null,
             i64()),
         new Message.Push(i64(), i32(), i32(), bytes()),
+        new TentativeReply(
+            i64(),
+            new Message.Reply(
+                i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),
         new Message.Fetched(i64(), i64(), i64(), i64()),
         new Message.FetchOffers(),
         new Message.Offers(list(4, () -> new Message.Offer(i64(), digest(), i64())), i64(), i64()),

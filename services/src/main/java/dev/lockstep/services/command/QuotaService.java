@@ -161,6 +161,18 @@ public abstract class QuotaService extends CommandService implements StateSize, 
     };
   }
 
+  /** An action that sets the quota and the size back to what they are now. */
+  protected final Runnable quotaReverter() {
+    long frozenSerial = serial;
+    long frozenQuota = quota;
+    long frozenSize = size;
+    return () -> {
+      serial = frozenSerial;
+      quota = frozenQuota;
+      size = frozenSize;
+    };
+  }
+
   /** Reads the header of a snapshot and resets the size; {@link #restored} adds each entry. */
   protected final SnapshotInput beginRestore(InputStream stream) throws IOException {
     SnapshotInput in = new SnapshotInput(stream, name, SNAPSHOT_WITHOUT_QUOTA, SNAPSHOT_WITH_QUOTA);

@@ -46,13 +46,20 @@ public final class CounterService extends CommandService {
   }
 
   @Override
+  public boolean allowsTentativeExecution() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     long now = value;
-    return stream -> {
-      SnapshotOutput out = new SnapshotOutput(stream, NAME, SNAPSHOT_VERSION);
-      out.i64(now);
-      out.flush();
-    };
+    Snapshot content =
+        stream -> {
+          SnapshotOutput out = new SnapshotOutput(stream, NAME, SNAPSHOT_VERSION);
+          out.i64(now);
+          out.flush();
+        };
+    return content.revertedBy(() -> value = now);
   }
 
   @Override

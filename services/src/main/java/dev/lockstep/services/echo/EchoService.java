@@ -86,13 +86,20 @@ public final class EchoService implements Service {
   }
 
   @Override
+  public boolean allowsTentativeExecution() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     long now = executed;
-    return stream -> {
-      SnapshotOutput out = new SnapshotOutput(stream, NAME, SNAPSHOT_VERSION);
-      out.i64(now);
-      out.flush();
-    };
+    Snapshot content =
+        stream -> {
+          SnapshotOutput out = new SnapshotOutput(stream, NAME, SNAPSHOT_VERSION);
+          out.i64(now);
+          out.flush();
+        };
+    return content.revertedBy(() -> executed = now);
   }
 
   @Override

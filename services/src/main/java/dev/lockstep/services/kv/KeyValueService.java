@@ -225,25 +225,39 @@ public final class KeyValueService extends QuotaService {
   }
 
   @Override
+  public boolean allowsTentativeExecution() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     CowTree<byte[], Stored> frozen = entries;
     long frozenVersion = lastVersion;
     edition = new Object();
     entries = frozen.in(edition);
     SnapshotHeader header = snapshotHeader();
-    return stream -> {
-      SnapshotOutput out = header.writeTo(stream);
-      out.i64(frozenVersion);
-      out.i64(frozen.size());
-      frozen.<IOException>scan(
-          (key, stored) -> {
-            out.bytes(key);
-            out.bytes(stored.value);
-            out.i64(stored.version);
-            return true;
-          });
-      out.flush();
-    };
+    Runnable quota = quotaReverter();
+    Snapshot content =
+        stream -> {
+          SnapshotOutput out = header.writeTo(stream);
+          out.i64(frozenVersion);
+          out.i64(frozen.size());
+          frozen.<IOException>scan(
+              (key, stored) -> {
+                out.bytes(key);
+                out.bytes(stored.value);
+                out.i64(stored.version);
+                return true;
+              });
+          out.flush();
+        };
+    return content.revertedBy(
+        () -> {
+          edition = new Object();
+          entries = frozen.in(edition);
+          lastVersion = frozenVersion;
+          quota.run();
+        });
   }
 
   @Override

@@ -326,27 +326,40 @@ public final class MapListService extends QuotaService {
   }
 
   @Override
+  public boolean allowsTentativeExecution() {
+    return true;
+  }
+
+  @Override
   public Snapshot snapshot() {
     CowTree<byte[], Table> frozen = tables;
     edition = new Object();
     tables = frozen.in(edition);
     SnapshotHeader header = snapshotHeader();
-    return stream -> {
-      SnapshotOutput out = header.writeTo(stream);
-      out.i64(frozen.size());
-      frozen.<IOException>scan(
-          (name, table) -> {
-            out.bytes(name);
-            out.i64(table.size());
-            table.<IOException>scan(
-                (key, entry) -> {
-                  out.bytes(entry);
-                  return true;
-                });
-            return true;
-          });
-      out.flush();
-    };
+    Runnable quota = quotaReverter();
+    Snapshot content =
+        stream -> {
+          SnapshotOutput out = header.writeTo(stream);
+          out.i64(frozen.size());
+          frozen.<IOException>scan(
+              (name, table) -> {
+                out.bytes(name);
+                out.i64(table.size());
+                table.<IOException>scan(
+                    (key, entry) -> {
+                      out.bytes(entry);
+                      return true;
+                    });
+                return true;
+              });
+          out.flush();
+        };
+    return content.revertedBy(
+        () -> {
+          edition = new Object();
+          tables = frozen.in(edition);
+          quota.run();
+        });
   }
 
   @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.DirectInvoker;
 import dev.lockstep.services.Hostile;
 import dev.lockstep.services.ServiceException;
@@ -12,6 +13,7 @@ import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.services.map.MapListService;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -180,5 +182,25 @@ class QuotaServiceTest {
           .isLessThanOrEqualTo(copy.quotaBytes().orElseThrow());
     }
     assertThat(refused).isBetween(20, 800);
+  }
+
+  @Test
+  void revertUndoesWritesAndQuotasAndLeavesOlderSnapshotsAlone() throws IOException {
+    store.put(bytes("a"), bytes("1"));
+    final byte[] first = DirectInvoker.snapshotOf(service);
+    final long size = service.stateBytes();
+    final Snapshot checkpoint = service.snapshot();
+    final Snapshot savepoint = service.snapshot();
+    store.put(bytes("a"), new byte[100]);
+    store.quota().set(0, OptionalLong.of(10), MANAGER);
+
+    assertThat(savepoint.revert()).isTrue();
+
+    assertThat(DirectInvoker.snapshotOf(service)).isEqualTo(first);
+    assertThat(service.stateBytes()).isEqualTo(size);
+    assertThat(store.put(bytes("a"), bytes("2"))).isEqualTo(2);
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    checkpoint.writeTo(written);
+    assertThat(written.toByteArray()).isEqualTo(first);
   }
 }

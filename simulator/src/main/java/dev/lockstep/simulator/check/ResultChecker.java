@@ -34,6 +34,9 @@ import java.util.Map;
  * <p>A client's calls are matched with its requests by the bytes of the operation. When a client
  * asks for the same thing more than once, any of its requests that has the right result will do,
  * but each for one call only.
+ *
+ * <p>A result may come before the delivery only if tentative replies have bound the request. It is
+ * judged when that request is delivered, which must happen.
  */
 public final class ResultChecker implements Observer {
   private record Call(ClientId client, boolean read, Bytes operation) {}
@@ -41,6 +44,8 @@ public final class ResultChecker implements Observer {
   private record Asked(ClientId client, Bytes operation) {}
 
   private record Executed(long instance, Bytes result) {}
+
+  private record Early(long call, Call asked, Bytes result) {}
 
   /** The command at this index of a request. */
   private record Part(Digest request, int index) {}
@@ -61,22 +66,30 @@ public final class ResultChecker implements Observer {
   /** Requests of which a client was told that they are never executed, with their calls. */
   private final Map<Part, Long> denied = new HashMap<>();
 
+  private final TentativeChecker tentative;
+
+  /** Results that came before their requests were delivered. */
+  private final List<Early> early = new ArrayList<>();
+
   private final long[] delivered;
   private long length;
   private long acknowledged;
 
   public ResultChecker(CheckContext context) {
     delivered = new long[Groups.REPLICAS];
+    tentative = new TentativeChecker(context);
   }
 
   @Override
   public void saw(long now, Sighting sighting) {
+    tentative.saw(now, sighting);
     if (sighting instanceof Started seen) {
       started(seen.replica(), seen.state());
     } else if (sighting instanceof Proved seen) {
       proved(seen.replica(), seen.instance());
     } else if (sighting instanceof Delivered seen) {
       delivered(seen.replica(), seen.delivery());
+      early.removeIf(each -> judge(each.call, each.asked, each.result));
     } else if (sighting instanceof Issued seen) {
       issued(seen.client(), seen.correct(), seen.request());
     } else if (sighting instanceof Invoked seen) {
@@ -90,6 +103,11 @@ public final class ResultChecker implements Observer {
     } else if (sighting instanceof Ended) {
       ended();
     }
+  }
+
+  @Override
+  public boolean isSettled() {
+    return early.isEmpty();
   }
 
   private void started(int replica, StartState state) {
@@ -189,6 +207,14 @@ public final class ResultChecker implements Observer {
     if (asked == null || asked.read) {
       return;
     }
+    if (!judge(call, asked, result)) {
+      early.add(new Early(call, asked, result));
+    }
+  }
+
+  /** Returns false if the result cannot be judged yet. */
+  private boolean judge(long call, Call asked, Bytes result) {
+    ClientId client = asked.client;
     List<Part> candidates = requests.getOrDefault(new Asked(client, asked.operation), List.of());
     Executed wrong = null;
     for (int i = 0; i < candidates.size(); i++) {
@@ -196,9 +222,13 @@ public final class ResultChecker implements Observer {
       if (executed != null && executed.result.equals(result)) {
         candidates.remove(i);
         acknowledged = Math.max(acknowledged, executed.instance);
-        return;
+        return true;
       }
       wrong = executed == null ? wrong : executed;
+    }
+    if (candidates.stream()
+        .anyMatch(each -> !results.containsKey(each) && tentative.isBound(each.request))) {
+      return false;
     }
     throw new Violation(
         "I9",
@@ -225,6 +255,10 @@ public final class ResultChecker implements Observer {
   }
 
   private void ended() {
+    if (!early.isEmpty()) {
+      throw new Violation(
+          "I9", "call " + early.get(0).call + " was answered tentatively, and never delivered so");
+    }
     long longest = 0;
     for (long log : delivered) {
       longest = Math.max(longest, log);

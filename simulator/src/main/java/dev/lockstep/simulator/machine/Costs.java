@@ -4,6 +4,7 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.TentativeReply;
 import java.util.List;
 
 /**
@@ -45,6 +46,8 @@ final class Costs {
       return SHORT_BYTES;
     } else if (message instanceof Message.Reply m) {
       return SHORT_BYTES + (m.result() == null ? 0 : m.result().length());
+    } else if (message instanceof TentativeReply m) {
+      return bytes(m.reply());
     } else if (message instanceof Message.Push m) {
       return SHORT_BYTES + m.payload().length();
     } else if (message instanceof Message.ClientRequest m) {

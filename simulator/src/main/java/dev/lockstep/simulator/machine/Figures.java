@@ -14,11 +14,16 @@ public final class Figures {
   private static final List<Event> TOLD =
       List.of(
           Event.CHECKPOINTED,
+          Event.TENTATIVE_BATCH,
+          Event.ROLLED_BACK,
           Event.TRANSFER_BEGUN,
           Event.TRANSFER_INSTALLED,
           Event.TRANSFER_DONE,
           Event.TRANSFER_BLAMED,
           Event.SOURCE_REPLACED);
+
+  /** Members, and as many that may join. */
+  private static final int MAX_REPLICAS = 128;
 
   /** Gets everything that correct replicas count. */
   public interface CountListener {
@@ -33,6 +38,7 @@ public final class Figures {
 
   private final Map<String, Long> faults = new TreeMap<>();
   private final long[] counts = new long[Event.values().length];
+  private final long[] workedNanos = new long[MAX_REPLICAS];
   private CountListener countListener;
 
   public void onCount(CountListener listener) {
@@ -52,6 +58,15 @@ public final class Figures {
       case SYNC_NOOP -> noop.add(regency);
       default -> {}
     }
+  }
+
+  void worked(int replica, long nanos) {
+    workedNanos[replica] += nanos;
+  }
+
+  /** How long the protocol thread of a correct replica has been busy, by the cost model. */
+  public long workedNanos(int replica) {
+    return workedNanos[replica];
   }
 
   /** A fault really happened. */

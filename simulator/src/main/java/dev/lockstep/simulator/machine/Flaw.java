@@ -46,6 +46,11 @@ public interface Flaw {
     return true;
   }
 
+  /** Whether a checkpoint leaves out the batches that were executed tentatively. */
+  default boolean checkpointsDeliveredState() {
+    return true;
+  }
+
   /** Mean time that a service takes to execute a request, in microseconds. */
   default int executes(int micros) {
     return micros;

@@ -192,6 +192,21 @@ final class ReplicaPorts implements Actions {
   }
 
   @Override
+  public boolean canRunAhead() {
+    return !world.config().workload().pushes();
+  }
+
+  @Override
+  public void runAhead(Delivery delivery) {
+    execution.runAhead(delivery);
+  }
+
+  @Override
+  public void rollBack(long instance) {
+    execution.rollBack(instance);
+  }
+
+  @Override
   public void snapshot(long instance) {
     execution.snapshot(instance);
   }

@@ -1,11 +1,13 @@
 package dev.lockstep.simulator.machine;
 
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.simulator.Sighting;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,6 +24,9 @@ final class SimExecution {
 
   private static final int BYTES_IN_PLACE = 64 << 10;
 
+  /** A batch that was executed before its delivery, with the state before it and the hash after. */
+  private record Ahead(long instance, byte[] before, List<ServiceResult> results, Digest after) {}
+
   private final World world;
   private final ReplicaProcess process;
   private final SimService service;
@@ -30,6 +35,11 @@ final class SimExecution {
 
   /** Batches of this turn that the protocol's thread will execute, unless other work follows. */
   private final List<Delivery> inPlace = new ArrayList<>();
+
+  private final ArrayDeque<Ahead> ahead = new ArrayDeque<>();
+
+  /** The last instance that was handed over to run ahead, and was not rolled back. */
+  private long sentAhead;
 
   /** When the last work is done, on either thread. */
   private long busyUntil;
@@ -41,6 +51,9 @@ final class SimExecution {
   private long snapshotAt;
 
   private byte[] snapshot;
+
+  /** The instance of the last snapshot. */
+  private long snapshotted = -1;
 
   SimExecution(World world, ReplicaProcess process, SimService service) {
     this.world = world;
@@ -71,6 +84,7 @@ final class SimExecution {
 
   /** When the service will have taken up a state, after everything before. */
   long whenInstalled() {
+    sentAhead = 0;
     handOver();
     return occupy(SimStorage.around(world.hardware(), world.config().network().install()));
   }
@@ -102,7 +116,7 @@ final class SimExecution {
   /** The batches of this turn go to the service's thread. */
   private void handOver() {
     for (Delivery delivery : inPlace) {
-      process.at(slot(delivery.size()), () -> executed(delivery));
+      process.at(slot(toExecute(delivery)), () -> executed(delivery));
     }
     inPlace.clear();
   }
@@ -113,7 +127,7 @@ final class SimExecution {
       handOver();
     }
     for (Delivery delivery : inPlace) {
-      process.spend(1_000 * micros(delivery.size()));
+      process.spend(1_000 * micros(toExecute(delivery)));
       busyUntil = Math.max(busyUntil + 1, process.whenDone());
       process.at(busyUntil, () -> executed(delivery));
     }
@@ -132,15 +146,58 @@ final class SimExecution {
     return commands > COMMANDS_IN_PLACE || bytes > BYTES_IN_PLACE;
   }
 
+  private int toExecute(Delivery delivery) {
+    return delivery.instance() <= sentAhead ? 0 : delivery.size();
+  }
+
+  void runAhead(Delivery delivery) {
+    handOver();
+    sentAhead = delivery.instance();
+    process.at(
+        slot(delivery.size()),
+        () -> {
+          byte[] before = service.snapshot();
+          List<ServiceResult> results = execute(delivery, new ArrayList<>());
+          ahead.add(new Ahead(delivery.instance(), before, results, service.stateHash()));
+          process.replica().onRanAhead(delivery.instance(), results);
+        });
+  }
+
+  void rollBack(long instance) {
+    handOver();
+    sentAhead = instance - 1;
+    process.at(
+        slot(1),
+        () -> {
+          while (!ahead.isEmpty() && ahead.getLast().instance() >= instance) {
+            service.restore(ahead.removeLast().before());
+          }
+          if (snapshotted == instance - 1) {
+            world.figures().happened("rolled-back-to-checkpoint");
+          }
+          process.replica().onRolledBack(instance);
+        });
+  }
+
+  private List<ServiceResult> execute(Delivery delivery, List<ClientPush> pushes) {
+    return service.execute(delivery, pushes).stream().map(ServiceResult::of).toList();
+  }
+
   private void executed(Delivery delivery) {
     List<ClientPush> pushes = new ArrayList<>();
+    Ahead confirmed = ahead.poll();
     List<ServiceResult> results =
-        service.execute(delivery, pushes).stream().map(ServiceResult::of).toList();
+        confirmed == null ? execute(delivery, pushes) : confirmed.results();
+    Digest state = confirmed == null ? service.stateHash() : confirmed.after();
     if (process.reportsState()) {
-      world.saw(new Sighting.Executed(process.id(), delivery.instance(), service.stateHash()));
+      world.saw(new Sighting.Executed(process.id(), delivery.instance(), state));
     }
     if (snapshotAt == delivery.instance()) {
-      snapshot = service.snapshot();
+      snapshotted = snapshotAt;
+      snapshot =
+          ahead.isEmpty() || !world.flaw().checkpointsDeliveredState()
+              ? service.snapshot()
+              : ahead.getFirst().before();
     }
     if (!world.flaw().pushesThroughCore()) {
       pushes.forEach(push -> process.ports().reply(push.client(), push.message()));

@@ -83,6 +83,7 @@ final class SimLoop {
   void spend(long nanos) {
     freeAt = Math.max(freeAt, world.now() * 1_000) + nanos;
     turnNanos += nanos;
+    world.figures().worked(process.id(), nanos);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.lockstep.simulator.machine;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.FaultEvent;
+import dev.lockstep.simulator.plan.Geography;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.util.ArrayList;
@@ -104,6 +105,10 @@ public final class SimNetwork {
   private final Endpoints receivers;
   private final SplittableRandom random;
   private final int jitter;
+
+  /** Null if the distance alone gives the times of the links. */
+  private final Geography sites;
+
   private final int bytesPerMicro;
 
   /** Null if messages are passed on as they are. */
@@ -123,6 +128,7 @@ public final class SimNetwork {
     this.random = RunConfigDraw.stream(config.seed(), "network");
     RunConfig.Distance distance = config.network().distance();
     this.jitter = distance.jitter;
+    sites = config.network().geographyOrNull();
     this.bytesPerMicro = distance.bytesPerMicro;
     this.wire = config.network().codec() ? new Wire(config.view().codecLimits()) : null;
     SplittableRandom geography = RunConfigDraw.stream(config.seed(), "geography");
@@ -132,6 +138,9 @@ public final class SimNetwork {
         // Most links are short; a few are as long as the distance allows.
         int spread = distance.baseMax - distance.baseMin;
         int base = distance.baseMin + (int) (spread * Math.pow(geography.nextDouble(), 2));
+        if (sites != null) {
+          base = sites.oneWayMicros(from, to, world.replicas());
+        }
         links[from * endpoints + to] = new Link(from, to, base);
       }
     }
@@ -199,11 +208,7 @@ public final class SimNetwork {
   private void transmit(Link link, Message message, long leaves) {
     // What is long takes its time, and holds up what follows it.
     link.sentBy = Math.max(leaves, link.sentBy) + Costs.bytes(message) / bytesPerMicro;
-    long delay = link.base + random.nextInt(jitter);
-    if ((random.nextInt() & 31) == 0) {
-      // A heavier tail than the uniform jitter: scheduling, retransmissions of the transport.
-      delay += random.nextInt(jitter * 8);
-    }
+    long delay = link.base + jitter(link);
     if (link.delay > 0) {
       delay += random.nextLong(link.delay);
     }
@@ -216,6 +221,18 @@ public final class SimNetwork {
       link.last = at;
     }
     world.schedule(at, new Arrival(link, message));
+  }
+
+  private long jitter(Link link) {
+    if (sites != null) {
+      return random.nextLong(1 + (long) link.base * sites.jitterPercent() / 100);
+    }
+    long micros = random.nextInt(jitter);
+    if ((random.nextInt() & 31) == 0) {
+      // A heavier tail than the uniform jitter: scheduling, retransmissions of the transport.
+      micros += random.nextInt(jitter * 8);
+    }
+    return micros;
   }
 
   private boolean isTargeted(int from, int to, Message message) {

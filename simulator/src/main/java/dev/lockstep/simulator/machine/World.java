@@ -208,6 +208,11 @@ public final class World {
     }
   }
 
+  /** Whether the run may end, as far as the observers are concerned. */
+  public boolean isSettled() {
+    return observers.stream().allMatch(Observer::isSettled);
+  }
+
   /** What happened so far, in numbers. */
   public Figures figures() {
     return figures;

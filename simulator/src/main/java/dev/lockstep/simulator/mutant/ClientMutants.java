@@ -6,8 +6,10 @@ import static dev.lockstep.simulator.mutant.Mutants.breaks;
 
 import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.machine.Flaw;
+import dev.lockstep.simulator.plan.Restrictions;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,6 +34,19 @@ final class ClientMutants {
         breaks("no-read-barrier-cft", "in crash mode, a read does not wait for accepted instances")
             .in(VotingRule.class, NO_READ_BARRIER)
             .huntedIn(ANY.withMode(View.Mode.CRASH)),
+        breaks("early-without-barrier", "a write ends on f+1 replies, and reads wait for no lock")
+            .in(VotingRule.class, NO_READ_BARRIER)
+            .huntedIn(ANY.withGeo().withFault(Restrictions.NONE)),
+        breaks("one-early-reply", "one reply completes a write in Byzantine mode")
+            .in(
+                QuorumRule.class,
+                new QuorumRule() {
+                  @Override
+                  public boolean isEarlyAnswer(QuorumSystem quorums, long members) {
+                    return true;
+                  }
+                })
+            .huntedIn(BFT.withGeo().withAdversary("false-replies")),
         breaks("unverified-pushes", "a replica pushes from a state that is not verified")
             .at(
                 new Flaw() {

@@ -30,7 +30,8 @@ public final class Mutants {
             LossMutants.all(),
             ClientMutants.all(),
             ViewMutants.all(),
-            ViewBoundaryMutants.all())
+            ViewBoundaryMutants.all(),
+            TentativeMutants.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -15,6 +15,7 @@ import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
  * @param small draw small, fast runs
  * @param changes a manager changes the group
  * @param bundles clients make many calls at a time, and send them together
+ * @param geo groups span the world, and use the options that are meant for that
  */
 public record Restrictions(
     Integer replicas,
@@ -25,13 +26,14 @@ public record Restrictions(
     String fault,
     boolean small,
     boolean changes,
-    boolean bundles) {
+    boolean bundles,
+    boolean geo) {
 
   /** In {@link #adversary} and {@link #fault}: none at all. */
   public static final String NONE = "none";
 
   private static final Restrictions FREE =
-      new Restrictions(null, null, null, null, null, null, false, false, false);
+      new Restrictions(null, null, null, null, null, null, false, false, false, false);
 
   public Restrictions {
     if (fault != null && !fault.equals(NONE) && Fault.byLabelOrNull(fault) == null) {
@@ -52,41 +54,47 @@ public record Restrictions(
   }
 
   public static Restrictions smallRuns() {
-    return new Restrictions(null, null, null, null, null, null, true, false, false);
+    return new Restrictions(null, null, null, null, null, null, true, false, false, false);
   }
 
   public Restrictions withAdversary(String name) {
-    return new Restrictions(replicas, tolerate, mode, window, name, fault, small, changes, bundles);
+    return new Restrictions(
+        replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo);
   }
 
   public Restrictions withFault(String name) {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, name, small, changes, bundles);
+        replicas, tolerate, mode, window, adversary, name, small, changes, bundles, geo);
   }
 
   public Restrictions withMode(View.Mode newMode) {
     return new Restrictions(
-        replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles);
+        replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles, geo);
   }
 
   public Restrictions withWindow(int newWindow) {
     return new Restrictions(
-        replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles);
+        replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles, geo);
   }
 
   public Restrictions withReplicas(int number, int faults) {
     return new Restrictions(
-        number, faults, mode, window, adversary, fault, small, changes, bundles);
+        number, faults, mode, window, adversary, fault, small, changes, bundles, geo);
   }
 
   public Restrictions withChanges() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, true, bundles);
+        replicas, tolerate, mode, window, adversary, fault, small, true, bundles, geo);
   }
 
   public Restrictions withBundles() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, changes, true);
+        replicas, tolerate, mode, window, adversary, fault, small, changes, true, geo);
+  }
+
+  public Restrictions withGeo() {
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, true);
   }
 
   /** As options of {@code ./lockstep sim}, with a leading space if there are any. */
@@ -100,6 +108,9 @@ public record Restrictions(
     }
     if (bundles) {
       out.append(" --bundles");
+    }
+    if (geo) {
+      out.append(" --geo");
     }
     if (replicas != null) {
       out.append(" --replicas ").append(replicas);

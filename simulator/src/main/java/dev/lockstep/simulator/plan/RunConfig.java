@@ -2,6 +2,7 @@ package dev.lockstep.simulator.plan;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,7 +51,9 @@ public record RunConfig(
   public enum Distance {
     LAN(50, 150, 60, 100, 10_000, 100_000),
     REGION(300, 1_500, 400, 40, 60_000, 200_000),
-    WAN(3_000, 20_000, 3_000, 8, 200_000, 400_000);
+    WAN(3_000, 20_000, 3_000, 8, 200_000, 400_000),
+    /** For runs with a {@link Geography}, which gives the times of the links. */
+    WORLD(0, 0, 0, 125, 400_000, 800_000);
 
     public final int baseMin;
     public final int baseMax;
@@ -84,6 +87,7 @@ public record RunConfig(
    * @param stateBytes what the state of the service has beside its registers
    * @param install mean time that the service needs to take up a state
    * @param quick whether the service lets the protocol's thread execute its batches
+   * @param geographyOrNull the times of the links; without it, they follow from the distance
    */
   public record Network(
       Distance distance,
@@ -94,7 +98,8 @@ public record RunConfig(
       int bundle,
       int stateBytes,
       int install,
-      boolean quick) {}
+      boolean quick,
+      Geography geographyOrNull) {}
 
   /**
    * What the correct clients do.
@@ -244,6 +249,10 @@ public record RunConfig(
     }
     if (workload.repeats()) {
       labels.add("repeating-values");
+    }
+    if (!view.limits().policy().equals(Policy.DEFAULT)) {
+      labels.add(
+          "replies=" + view.limits().policy().replies().name().toLowerCase(java.util.Locale.ROOT));
     }
     if (joiners > 0) {
       labels.add("changes");

@@ -7,6 +7,7 @@ import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Mode;
 import dev.lockstep.protocol.view.View.RequestAuthentication;
+import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.simulator.SimCrypto;
 import dev.lockstep.simulator.adversary.catalogue.Adversaries;
 import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Draws the configuration of a run (swarm testing: each run has a random subset of all faults,
@@ -74,9 +76,11 @@ public final class RunConfigDraw {
   RunConfig draw() {
     SplittableRandom hardware = stream(seed, "hardware");
     Distance distance =
-        any(
-            hardware,
-            List.of(Distance.LAN, Distance.LAN, Distance.LAN, Distance.REGION, Distance.WAN));
+        restrictions.geo()
+            ? Distance.WORLD
+            : any(
+                hardware,
+                List.of(Distance.LAN, Distance.LAN, Distance.LAN, Distance.REGION, Distance.WAN));
     long timeout =
         1_000L * between(hardware, distance.timeoutMin / 1_000, distance.timeoutMax / 1_000);
     // Slow disks and queues must fit into a request timeout, else every leader looks faulty.
@@ -92,7 +96,8 @@ public final class RunConfigDraw {
             any(hardware, List.of(0, 0, 50, 300)),
             any(service, List.of(0, 0, 0, 1_000, 16_000)),
             any(service, List.of(20, 2_000, (int) timeout / 4, (int) timeout * 2)),
-            chance(service, 40));
+            chance(service, 40),
+            restrictions.geo() ? GeoDraw.geography(seed) : null);
     boolean durable = chance(hardware, 55);
     FaultDraw faultDraw = new FaultDraw(seed, restrictions);
     Timing timing =
@@ -204,7 +209,7 @@ public final class RunConfigDraw {
   private View drawView(long timeout) {
     SplittableRandom random = stream(seed, "view");
     boolean crash = chance(random, restrictions.changes() ? 50 : CRASH_MODE_PERCENT);
-    boolean weighted = chance(random, WEIGHTED_PERCENT);
+    boolean weighted = chance(random, restrictions.geo() ? 70 : WEIGHTED_PERCENT);
     boolean wheat = chance(random, 60);
     int windowDrawn = chance(random, WINDOW_ONE_PERCENT) ? 1 : between(random, 2, 8);
     boolean unsigned = chance(random, UNSIGNED_PERCENT);
@@ -228,9 +233,12 @@ public final class RunConfigDraw {
     }
     int n = restrictions.replicas() != null ? restrictions.replicas() : factor * faults + 1 + spare;
     Limits limits = drawLimits(random, timeout, mode == Mode.BYZANTINE && !unsigned);
+    if (restrictions.geo()) {
+      limits = limits.with(GeoDraw.policy(seed));
+    }
     List<Integer> weights = uniform(n);
     if (weighted) {
-      weights = wheat ? wheat(n, faults, factor) : randomWeights(random, n, faults, factor);
+      weights = wheat ? wheat(mode, n, faults) : randomWeights(random, n, faults, factor);
       shuffle(random, weights);
     }
     return View.genesis(mode, window, weights, faults, limits);
@@ -256,25 +264,10 @@ public final class RunConfigDraw {
     return weights;
   }
 
-  /**
-   * WHEAT's assignment in integers: with n = factor*f + 1 + spare, the heavy ones have 1 + spare/f
-   * times the weight of the others.
-   */
-  private static List<Integer> wheat(int n, int faults, int factor) {
-    int spare = n - factor * faults - 1;
-    if (faults == 0 || spare <= 0) {
-      return uniform(n);
-    }
-    int divisor = gcd(faults, spare);
-    List<Integer> weights = new ArrayList<>();
-    for (int i = 0; i < n; i++) {
-      weights.add((i < (factor - 1) * faults ? faults + spare : faults) / divisor);
-    }
-    return weights;
-  }
-
-  private static int gcd(int a, int b) {
-    return b == 0 ? a : gcd(b, a % b);
+  private static List<Integer> wheat(Mode mode, int n, int faults) {
+    List<Integer> ids = IntStream.range(0, n).boxed().toList();
+    return new ArrayList<>(
+        Weights.of(mode, faults, ids, ids.subList(0, Weights.heavyCount(mode, n, faults))));
   }
 
   private static List<Integer> randomWeights(

@@ -2,14 +2,18 @@ package dev.lockstep.simulator.run;
 
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Member;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.simulator.client.SimManager;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.World;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 
 /**
@@ -124,7 +128,22 @@ final class Changes {
     return World.clientId(place).bytes();
   }
 
+  /** Other replies, or another leader order with other heavy members. */
+  private ViewChange geoChange(View view, ViewChange same) {
+    if (random.nextBoolean()) {
+      return same.withPolicy(
+          view.limits().policy().withReplies(any(List.of(Policy.Replies.values()))));
+    }
+    List<Integer> order = new ArrayList<>(view.leaderOrder());
+    Collections.shuffle(order, new Random(random.nextLong()));
+    int heavy = Weights.heavyCount(view.mode(), view.size(), view.faults());
+    return Weights.withHeavy(view.mode(), same.withLeaderOrder(order), order.subList(0, heavy));
+  }
+
   private ViewChange other(View view, ViewChange same) {
+    if (world.config().origin().geo() && random.nextBoolean()) {
+      return geoChange(view, same);
+    }
     Limits limits = view.limits();
     long patience = world.config().timing().requestTimeout();
     return switch (random.nextInt(10)) {

@@ -105,7 +105,9 @@ public final class Simulation {
         config.wrongClocks(),
         config.view().limits().clockBoundMicros(),
         4 * config.cappedTimeout(),
-        faulty + 4 + byClients + config.joiners());
+        config.view().limits().policy().termMicros() > 0
+            ? Integer.MAX_VALUE
+            : faulty + 4 + byClients + config.joiners());
   }
 
   /** Gets what each message took that a correct replica handled. */
@@ -422,7 +424,7 @@ public final class Simulation {
         return;
       }
     }
-    finished = true;
+    finished = world.isSettled() || world.now() > finalDeadline;
   }
 
   /** The correct members of the newest view; nothing is promised to those who had to go. */

@@ -13,6 +13,7 @@ import dev.lockstep.simulator.check.Checkers;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.FaultEvent;
+import dev.lockstep.simulator.plan.Geography;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigBuilder;
 import dev.lockstep.simulator.run.Simulation;
@@ -46,6 +47,7 @@ public final class SimClusterBuilder {
   private Checkpointing checkpointing = Checkpointing.NONE;
   private Variant variant = Variant.standard();
   private Tracer tracer;
+  private Geography geography;
   private UnaryOperator<Limits> limits = UnaryOperator.identity();
   private final Map<Integer, Adversary> scripted = new TreeMap<>();
   private final Map<Integer, Puppet> puppets = new TreeMap<>();
@@ -119,6 +121,13 @@ public final class SimClusterBuilder {
   /** So many more replicas can join, and {@link SimCluster#manager} changes the group. */
   public SimClusterBuilder joiners(int number) {
     joiners = number;
+    return this;
+  }
+
+  /** Replicas and clients are far apart, and the replicas have the default timing. */
+  public SimClusterBuilder geography(Geography sites) {
+    geography = sites;
+    timing = Timing.defaults();
     return this;
   }
 
@@ -237,7 +246,18 @@ public final class SimClusterBuilder {
         .timing(timing)
         .budgets(budgets)
         .checkpointing(checkpointing)
-        .network(new RunConfig.Network(RunConfig.Distance.LAN, codec, fsync, 5, 2, 0, 0, 20, false))
+        .network(
+            new RunConfig.Network(
+                geography == null ? RunConfig.Distance.LAN : RunConfig.Distance.WORLD,
+                codec,
+                fsync,
+                5,
+                2,
+                0,
+                0,
+                20,
+                false,
+                geography))
         .workload(
             new RunConfig.Workload(
                 SimCluster.CLIENTS, 0, 0, 1_000, 1, 1, 1, 0, 0, 0, 0, false, false, pushes, false))

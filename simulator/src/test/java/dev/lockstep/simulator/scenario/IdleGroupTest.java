@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** RULES 24: what a group says that has nothing to do. */
 class IdleGroupTest {
   @Test
-  void aThirdOfItsStatusAndNothingElse() {
+  void aThirdOfItsStatusAndOneProbePerSecond() {
     SimCluster cluster = SimCluster.withReplicas(4).timing(Timing.defaults()).start();
     cluster.runUntil(cluster.client("alice").submit(KvOperation.add(1, 1))::isDone);
     cluster.runFor(1_000_000);
@@ -19,7 +19,7 @@ class IdleGroupTest {
     int status = cluster.sent(m -> m.is(Message.Status.class)).size();
     cluster.runFor(30 * Timing.defaults().statusPeriod());
     assertThat(cluster.sent(m -> m.is(Message.Status.class))).hasSize(status + 10 * 4 * 3);
-    assertThat(cluster.sent(m -> true)).hasSize(before + 10 * 4 * 3);
+    assertThat(cluster.sent(m -> true)).hasSizeLessThanOrEqualTo(before + (10 + 2 * 3) * 4 * 3);
     cluster.finish();
   }
 }

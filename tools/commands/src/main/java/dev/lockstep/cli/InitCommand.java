@@ -9,6 +9,7 @@ import dev.lockstep.config.Owner;
 import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.Weights;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -49,7 +50,8 @@ public class InitCommand implements Callable<Integer> {
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      description = "Number of replicas (default: the fewest that tolerate the faults).")
+      description =
+          "Number of replicas (default: the fewest that tolerate the faults, and one more with --heavy).")
   private Integer replicas;
 
   @Option(
@@ -63,6 +65,9 @@ public class InitCommand implements Callable<Integer> {
       names = "--crash-only",
       description = "Replicas may crash but never lie: 2F+1 of them are enough, not 3F+1.")
   private boolean crashOnly;
+
+  @Option(names = "--heavy", paramLabel = "ID", split = ",", description = WeightsCommand.HEAVY)
+  private List<Integer> heavy = new ArrayList<>();
 
   @Mixin private InitOptions options;
 
@@ -195,7 +200,9 @@ public class InitCommand implements Callable<Integer> {
       throw bad("--faults is " + faults + " but must be 0 to " + MAX_REPLICAS);
     }
     int count =
-        replicas != null ? replicas : perFault * (faults == null ? DEFAULT_FAULTS : faults) + 1;
+        replicas != null
+            ? replicas
+            : perFault * (faults == null ? DEFAULT_FAULTS : faults) + (heavy.isEmpty() ? 1 : 2);
     if (count < 1 || count > MAX_REPLICAS) {
       throw bad(
           replicas != null
@@ -223,6 +230,9 @@ public class InitCommand implements Callable<Integer> {
     if (open) {
       builder.open();
     }
+    if (!heavy.isEmpty()) {
+      weigh(builder);
+    }
     Map<String, String> named = new HashMap<>(fixed);
     if (ledger) {
       named.put(GroupExtension.LEDGER, "1");
@@ -242,6 +252,11 @@ public class InitCommand implements Callable<Integer> {
     }
     Applications.extension(named); // refuses parameters with which no replica would start
     named.forEach(builder::parameter);
+  }
+
+  private void weigh(ClusterConfig.Builder builder) {
+    View equal = builder.build().view();
+    builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));
   }
 
   private Limits limits() {
@@ -314,6 +329,10 @@ public class InitCommand implements Callable<Integer> {
         (path, what) -> out.println("  " + path + " ".repeat(width - path.length() + 2) + what));
     if (managers == Managers.MEMBERS) {
       out.printf("A change needs the approval of %d owners.%n", cluster.managers().needed());
+    }
+    if (!heavy.isEmpty() && !spec.commandLine().getParseResult().hasMatchedOption("--window")) {
+      out.println(
+          "Between distant sites, --window 32 gives lower latency under load. It cannot be changed later.");
     }
     if (cluster.faults() == 0) {
       out.printf(

@@ -59,6 +59,8 @@ public final class Main implements Runnable {
           TortureCommand.class,
           SoakCommand.class,
           SimCommand.class,
+          PlanCommand.class,
+          LabCommand.class,
           CompletionCommand.class);
 
   /** The exit code for a command that was understood but did not succeed. */

@@ -104,6 +104,9 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--bundles", description = "Clients send several calls as one request.")
   private boolean bundles;
 
+  @Option(names = "--geo", description = "Spread the groups over the world.")
+  private boolean geo;
+
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
   private Integer replicas;
 
@@ -199,7 +202,7 @@ final class SimCommand implements Callable<Integer> {
     }
     try {
       return new Restrictions(
-          replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles);
+          replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles, geo);
     } catch (IllegalArgumentException e) {
       throw bad(e.getMessage() + "; 'lockstep sim --list' names all");
     }

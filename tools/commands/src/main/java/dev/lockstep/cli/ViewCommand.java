@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +30,13 @@ import picocli.CommandLine.Spec;
           + " need it, and then exits. An interrupted command is finished by running"
           + " it again."
     },
-    subcommands = {ViewRevokeCommand.class, ViewApproveCommand.class, ViewSubmitCommand.class},
+    subcommands = {
+      ViewRevokeCommand.class,
+      ViewApproveCommand.class,
+      ViewSubmitCommand.class,
+      WeightsCommand.class,
+      PolicyCommand.class
+    },
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
@@ -422,34 +427,5 @@ final class ViewCommand implements Runnable {
                     new ParameterException(
                         spec.commandLine(),
                         option + " is '" + textOrNull + "' but must be " + units.rule()));
-  }
-
-  @Command(
-      name = "set-weights",
-      description = "Change the weights of the members' votes.",
-      mixinStandardHelpOptions = true)
-  int setWeights(
-      @Parameters(
-              paramLabel = "ID=WEIGHT",
-              arity = "1..*",
-              description = "A member and its new weight.")
-          Map<Integer, Integer> weights)
-      throws IOException, InterruptedException {
-    try (GroupSession group = open()) {
-      View view = group.manager().view();
-      for (int id : weights.keySet()) {
-        if (!view.contains(id)) {
-          throw new ParameterException(spec.commandLine(), "replica " + id + " is not a member");
-        }
-      }
-      group.change(
-          now -> {
-            for (Map.Entry<Integer, Integer> each : weights.entrySet()) {
-              now = now.withMember(view.anyOrNull(each.getKey()).withWeight(each.getValue()));
-            }
-            return now;
-          });
-      return 0;
-    }
   }
 }

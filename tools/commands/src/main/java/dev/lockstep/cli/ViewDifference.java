@@ -81,6 +81,10 @@ final class ViewDifference {
     all.add("clock-bound " + Units.DURATION.format(view.limits().clockBoundMicros()));
     all.add("request-timeout " + Units.DURATION.format(view.limits().requestTimeoutMicros()));
     all.add("approvals needed " + view.managers().needed());
+    all.add("policy " + ViewReport.policy(view.limits().policy()));
+    if (!view.leaderOrder().isEmpty()) {
+      all.add("leader order " + view.leaderOrder());
+    }
     if (view.leader() != ViewChange.SAME) {
       all.add("leader " + view.leader());
     }
@@ -129,13 +133,15 @@ final class ViewDifference {
             .withFaults(after.faults())
             .withManagers(after.managers())
             .withLeader(after.leader())
+            .withLeaderOrder(after.leaderOrder())
             .withLimits(
                 before
                     .limits()
                     .with(
                         limits.batchBytes(),
                         limits.clockBoundMicros(),
-                        limits.requestTimeoutMicros()));
+                        limits.requestTimeoutMicros()))
+            .withPolicy(limits.policy());
     if (!shown.equals(after)) {
       lines.add("- " + before);
       lines.add("+ " + after);

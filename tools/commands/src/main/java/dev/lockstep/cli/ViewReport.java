@@ -5,12 +5,14 @@ import dev.lockstep.config.Units;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,6 +38,10 @@ final class ViewReport {
         limits.requestTimeoutMicros() == 0
             ? "set per replica"
             : Units.DURATION.format(limits.requestTimeoutMicros()));
+    out.println("leader order " + view.leaderOrder());
+    if (!limits.policy().equals(Policy.DEFAULT)) {
+      out.println("policy " + policy(limits.policy()));
+    }
     for (View.Member member : view.everybody().toList()) {
       ClusterConfig.Member contact = group.contact(member);
       out.printf(
@@ -91,6 +97,16 @@ final class ViewReport {
     }
     summary.put("replicas", replicas);
     summary.put("revoked", view.revoked().size());
+    summary.put("leader_order", view.leaderOrder());
+    summary.put("policy", policy(view.limits().policy()));
     return summary;
+  }
+
+  static Map<String, Object> policy(Policy policy) {
+    Map<String, Object> options = new LinkedHashMap<>();
+    options.put("replies", policy.replies().name().toLowerCase(Locale.ROOT));
+    options.put("depose_slow_leader", policy.deposesSlowLeader());
+    options.put("term_us", policy.termMicros());
+    return options;
   }
 }

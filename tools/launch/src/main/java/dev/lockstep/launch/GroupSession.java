@@ -18,6 +18,7 @@ import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.protocol.view.Weights;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -184,7 +185,7 @@ public final class GroupSession implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw refusal(e);
     }
-    int leader = wanted.leader();
+    int leader = wanted.leaderOrder().isEmpty() ? wanted.leader() : next.leaderOrder().get(0);
     Predicate<Set<Integer>> canLead = up -> leader == ViewChange.SAME || up.contains(leader);
     Set<Integer> up =
         manager.answering(
@@ -202,12 +203,16 @@ public final class GroupSession implements AutoCloseable {
     listener.check(this, wanted);
   }
 
-  /** Has the group changed, and says what it is then; or proposes the change. */
+  /**
+   * Has the group changed, and says what it is then; or proposes the change. Recomputes WHEAT's
+   * weights.
+   */
   public void change(UnaryOperator<ViewChange> wanted) throws InterruptedException {
     UnaryOperator<ViewChange> change =
         now -> {
           try {
-            return Owner.withManagers(manager.view(), wanted.apply(now), newcomers);
+            return Owner.withManagers(
+                manager.view(), Weights.rebalanced(manager.view(), wanted.apply(now)), newcomers);
           } catch (IllegalArgumentException e) {
             throw new GroupException("nothing was changed: " + e.getMessage());
           }
@@ -310,7 +315,8 @@ public final class GroupSession implements AutoCloseable {
         now.id(),
         now.firstInstance(),
         ids(now.members()),
-        now.learners().isEmpty() ? "" : ", learners " + ids(now.learners()),
+        (Weights.heavy(now).isEmpty() ? "" : ", heavy " + Weights.heavy(now))
+            + (now.learners().isEmpty() ? "" : ", learners " + ids(now.learners())),
         now.faults());
   }
 

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
+import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.ReplyCache;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
  * Takes unordered reads, and holds each one until the service has executed every instance that this
  * replica had locked when the read came (RULES 29). An idle replica holds nothing back. Reads that
  * wait count against the same budgets as those that the service is working on.
+ *
+ * <p>Under tentative execution a read may see undelivered batches. Its answer then waits for their
+ * delivery, and it is executed again if they are rolled back (RULES 42).
  */
 @NullMarked
 public final class ReadBarrier implements DeliveryListener {
@@ -33,10 +37,23 @@ public final class ReadBarrier implements DeliveryListener {
   private final ReplyCache executed;
   private final Replies replies;
   private final Reads budget;
+  private final TentativeRule rule;
   private final Execution execution;
 
-  /** In order of arrival, which is also the order of their instances. */
+  /** In order of arrival, behind those that are executed again. */
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+  private final HeldReads held = new HeldReads();
+
+  /**
+   * The last instance that was handed to the service tentatively, and the last that it executed.
+   */
+  private long sentAhead;
+
+  private long ranAhead;
+
+  /** The highest instance that was rolled back. A read may have been released because of it. */
+  private long undone;
 
   /**
    * Creates a barrier with no reads waiting.
@@ -52,6 +69,7 @@ public final class ReadBarrier implements DeliveryListener {
       ReplyCache executed,
       Replies replies,
       RequestBudgets budgets,
+      TentativeRule rule,
       Execution execution) {
     this.clock = clock;
     this.out = out;
@@ -61,6 +79,7 @@ public final class ReadBarrier implements DeliveryListener {
     this.executed = executed;
     this.replies = replies;
     budget = new Reads(budgets);
+    this.rule = rule;
     this.execution = execution;
   }
 
@@ -69,13 +88,17 @@ public final class ReadBarrier implements DeliveryListener {
       return;
     }
     if (!budget.begin(read)) {
-      out.count(Event.OVER_BUDGET);
-      out.count(Event.READ_DROPPED);
-      replies.refuse(read, replier, isStuck() ? Outcome.REFUSED : Outcome.BUSY);
+      drop(read, replier);
       return;
     }
     waiting.add(new Waiting(read, replier, window.readBarrier(), clock.now()));
     release();
+  }
+
+  private void drop(Request read, int replier) {
+    out.count(Event.OVER_BUDGET);
+    out.count(Event.READ_DROPPED);
+    replies.refuse(read, replier, isStuck() ? Outcome.REFUSED : Outcome.BUSY);
   }
 
   /**
@@ -84,21 +107,62 @@ public final class ReadBarrier implements DeliveryListener {
    */
   private boolean isStuck() {
     Waiting oldest = waiting.peek();
-    return oldest != null
-        && oldest.instance() > window.lastDelivered()
-        && clock.now() - oldest.sinceMicros() > timeouts.current();
+    long overdue = clock.now() - timeouts.current();
+    return held.oldestSinceMicros() < overdue
+        || (oldest != null
+            && oldest.instance() > window.lastDelivered()
+            && oldest.sinceMicros() < overdue);
   }
 
-  /** Hands the reads to the service whose instances it has executed. */
+  /** Answers reads whose state is delivered, and hands on those whose instances the service has. */
   public void release() {
-    while (!waiting.isEmpty() && waiting.getFirst().instance() <= executed.lastInstance()) {
+    held.takeUpTo(
+        executed.lastInstance(), each -> answer(each.read(), each.replier(), each.result()));
+    long reached = Math.max(executed.lastInstance(), sentAhead);
+    while (!waiting.isEmpty() && waiting.getFirst().instance() <= reached) {
       Waiting next = waiting.removeFirst();
       execution.read(next.read().client(), next.read(), next.replier());
     }
   }
 
+  /** The service will be at this instance when it has done all that it was handed. */
+  public void onSentAhead(long instance) {
+    sentAhead = instance;
+    release();
+  }
+
+  /** The service has executed the instance tentatively. */
+  public void onRanAhead(long instance) {
+    ranAhead = instance;
+  }
+
+  /** The service has undone the instance and all above it. */
+  public void onRolledBack(long instance) {
+    undone = Math.max(undone, ranAhead);
+    ranAhead = instance - 1;
+    held.takeFrom(instance, each -> repeat(each.read(), each.replier()));
+    release();
+  }
+
+  private void repeat(Request read, int replier) {
+    waiting.addFirst(new Waiting(read, replier, undone, clock.now()));
+  }
+
   /** The service executed a read on its state as it was. */
   public void onDone(Request read, int replier, ServiceResult result) {
+    long seen = Math.max(executed.lastInstance(), ranAhead);
+    if (seen < undone) {
+      repeat(read, replier);
+      release();
+    } else if (!rule.holdsRead(seen, executed.lastInstance())) {
+      answer(read, replier, result);
+    } else if (!held.add(new HeldReads.Held(read, replier, result, seen, clock.now()))) {
+      budget.end(read);
+      drop(read, replier);
+    }
+  }
+
+  private void answer(Request read, int replier, ServiceResult result) {
     budget.end(read);
     replies.onRead(read.client(), read, replier, result);
   }
@@ -118,5 +182,7 @@ public final class ReadBarrier implements DeliveryListener {
   public void onAdopted(long instance) {
     waiting.forEach(each -> budget.end(each.read()));
     waiting.clear();
+    sentAhead = 0;
+    ranAhead = 0;
   }
 }

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
@@ -75,12 +76,21 @@ public final class Replies implements ViewListener {
     if (!voice.mayReply()) {
       return;
     }
+    send(client, shortened(reply, replier));
+  }
+
+  /** Sends a result that rests on locks of this regency, in a certified view (RULES 42). */
+  public void answerTentatively(ClientId client, int replier, long regency, Message.Reply reply) {
+    transport.reply(client, new TentativeReply(regency, shortened(reply, replier)));
+  }
+
+  private Message.Reply shortened(Message.Reply reply, int replier) {
     boolean whole =
         replier < 0
             || replier == self
             || reply.result() == null
             || reply.result().length() <= SMALL_RESULT;
-    send(client, whole ? reply : reply.asDigest());
+    return whole ? reply : reply.asDigest();
   }
 
   private void send(ClientId client, Message.Reply reply) {

@@ -106,6 +106,9 @@ public final class DecisionFetcher implements DeliveryListener {
 
   private long deliveredAt;
 
+  /** When no distant peer was ahead for the last time. */
+  private long levelAt = Long.MIN_VALUE;
+
   /**
    * @param fetchPeriodMicros how long to wait before it is looked again what is missing
    * @param statusPeriodMicros how often peers speak of themselves
@@ -281,7 +284,7 @@ public final class DecisionFetcher implements DeliveryListener {
 
   private void ask(int source, long from, long to, Bytes bodiesOrNull) {
     Range range = new Range(from, to, source, clock.now(), !Bytes.EMPTY.equals(bodiesOrNull));
-    range.deadline = clock.now() + patience();
+    range.deadline = clock.now() + patience(source);
     ranges.add(range);
     sources.onAsked(source);
     out.send(source, new Message.FetchDecisions(from, to, RANGE_BYTES, bodiesOrNull));
@@ -291,8 +294,8 @@ public final class DecisionFetcher implements DeliveryListener {
    * How long a source may say nothing. On a busy machine all take longer, and whoever shuns them
    * for it has nobody left to ask.
    */
-  private long patience() {
-    return timeouts.lossAfter(patienceMicros);
+  private long patience(int source) {
+    return timeouts.lossAfter(source, patienceMicros);
   }
 
   /** A good decision came from the peer, asked for or not. */
@@ -305,7 +308,7 @@ public final class DecisionFetcher implements DeliveryListener {
           && !(lacksBodies && range.hasBodies)) {
         range.next = Math.max(range.next, instance + 1);
         range.deadline =
-            Math.min(clock.now() + patience(), range.since + RANGE_PATIENCE * patience());
+            Math.min(clock.now() + patience(from), range.since + RANGE_PATIENCE * patience(from));
       }
     }
     if (lacksBodies && catching) {
@@ -396,9 +399,13 @@ public final class DecisionFetcher implements DeliveryListener {
     if (look) {
       nextLook = clock.now() + fetchPeriodMicros;
       wasLevel = archives.highest() <= log.last();
+      if (wasLevel && !timeouts.distances().isLocal()) {
+        levelAt = clock.now();
+      }
       complete = 0;
       // A peer is ahead and nothing happens: what would bring this replica forward was lost.
-      catching |= clock.now() - deliveredAt >= timeouts.lossAfter(fetchPeriodMicros);
+      catching |=
+          clock.now() - Math.max(deliveredAt, levelAt) >= timeouts.lossAfter(fetchPeriodMicros);
     }
     if (look || expired) {
       pump();

@@ -174,11 +174,14 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
       return; // no refusal: its word was heard, only the help waits
     }
     peer.at = clock.now();
-    if (status.lastDelivered() != peer.lastDelivered) {
+    // Far away, a STATUS that crosses the votes of a new instance is no sign of a loss.
+    boolean isLevel =
+        timeouts.distances().roundTrip(from) > 0 && status.lastDelivered() >= log.last();
+    if (status.lastDelivered() != peer.lastDelivered || isLevel) {
       peer.lastDelivered = status.lastDelivered();
       peer.standsSince = clock.now();
     }
-    long lossAfter = timeouts.lossAfter(periodMicros);
+    long lossAfter = timeouts.lossAfter(from, periodMicros);
     Resends.Lack lack =
         new Resends.Lack(
             from,

@@ -7,6 +7,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Execution;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.replica.facts.ClientWaits;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Lacking;
 import dev.lockstep.protocol.replica.facts.Slot;
@@ -44,6 +45,7 @@ public final class Deliverer implements DeliveryListener {
   private final Window window;
   private final Voice voice;
   private final Timeouts timeouts;
+  private final ClientWaits waits;
   private final Values values;
   private final RequestPool pool;
   private final LateClients late;
@@ -75,6 +77,7 @@ public final class Deliverer implements DeliveryListener {
       Window window,
       Voice voice,
       Timeouts timeouts,
+      ClientWaits waits,
       Values values,
       RequestPool pool,
       Sessions sessions,
@@ -94,6 +97,7 @@ public final class Deliverer implements DeliveryListener {
     this.window = window;
     this.voice = voice;
     this.timeouts = timeouts;
+    this.waits = waits;
     this.values = values;
     this.pool = pool;
     late = new LateClients(pool, out);
@@ -140,7 +144,7 @@ public final class Deliverer implements DeliveryListener {
       return false;
     }
     durable.persist(new Record.Decided(value, slot.consensus.decision(), pool.bodies(value)));
-    late.onDecided(slot, clock.now());
+    late.onDecided(slot, clock.now(), timeouts.reach());
     if (slot.acceptedSince >= 0) {
       noteWait(slot);
     }
@@ -148,12 +152,22 @@ public final class Deliverer implements DeliveryListener {
       timeouts.onRound(clock.now() - slot.acceptedSince);
     }
     deliveredAt = clock.now();
+    if (slot.view.limits().policy().deposesSlowLeader()) {
+      noteClientWaits(value);
+    }
     boolean progress = deliver(slot, value);
     if (progress) {
       timeouts.onProgress();
     }
     life.onInstance(slot.instance);
     return true;
+  }
+
+  private void noteClientWaits(Batch value) {
+    long expectedSince = clock.now() - timeouts.expected();
+    for (PooledRequest request : pool.named(value)) {
+      waits.add(request.requestOrNull().client(), request.isPendingSinceBefore(expectedSince));
+    }
   }
 
   private boolean waitsForService() {

@@ -31,15 +31,20 @@ final class LateClients {
     this.out = out;
   }
 
-  /** The instance is about to be delivered. */
-  void onDecided(Slot slot, long now) {
+  /**
+   * The instance is about to be delivered.
+   *
+   * @param reach 0 in a local network
+   */
+  void onDecided(Slot slot, long now, long reach) {
     if (slot.proposal == null || slot.acceptedSince < slot.proposal.since) {
       return;
     }
     long first = slot.acceptedSince - slot.proposal.since;
     quickest = first < quickest ? first : quickest + (first - quickest) / QUICKEST_MEMORY;
     // The quickest tells of long wires, the second votes of busy machines.
-    long heldUp = first - ROUNDS * Math.max(quickest, now - slot.acceptedSince);
+    long round = Math.max(quickest, now - slot.acceptedSince);
+    long heldUp = first - (reach > 0 ? round + reach : ROUNDS * round);
     if (heldUp <= 0) {
       return;
     }

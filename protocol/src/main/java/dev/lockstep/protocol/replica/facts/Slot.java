@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.facts;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.consensus.Consensus;
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import java.util.HashSet;
@@ -39,6 +40,12 @@ public final class Slot {
 
   /** When this replica's last ACCEPT was made, in microseconds, or -1. */
   public long acceptedSince = -1;
+
+  /** The last lock that this replica made here since its start, in Byzantine mode. */
+  public Testimony.Lock lock = Testimony.Lock.NONE;
+
+  /** Whether its record is as durable as the mode demands. */
+  public boolean isLockDurable;
 
   /** The requests of the decided value, once they were asked for. */
   private Set<Digest> decidedRequests;

@@ -26,6 +26,9 @@ public final class Timeouts {
   /** Nothing is on its way for longer than so many of the slowest rounds of late. */
   static final int ROUNDS_TO_LOSS = 2;
 
+  /** A timeout is at least so many times the reach: a request takes up to five message delays. */
+  static final int PER_REACH = 3;
+
   /** Slowness makes a timeout at most so many times as long. */
   static final int MOST_SLOWER = 8;
 
@@ -34,6 +37,9 @@ public final class Timeouts {
 
   /** Rounds over which the usual one is a mean, roughly. */
   private static final int USUAL_MEMORY = 8;
+
+  /** What a request may take beyond its message delays, before its leader counts as slow. */
+  private static final long EXPECTED_WORK_MICROS = 50_000;
 
   /** A round shorter than this part of the base timeout changes no timer. */
   private static final int NOTICEABLE = 16;
@@ -56,6 +62,7 @@ public final class Timeouts {
   private final RecentPeak roundTrip;
   private final RecentPeak disk;
   private final RecentPeak service;
+  private final Distances distances = new Distances();
   private long usual;
 
   /**
@@ -84,7 +91,34 @@ public final class Timeouts {
 
   /** How long to wait now, in microseconds. */
   public long current() {
-    return Math.min(Math.max(base(), PER_ROUND * slowness()) << doublings, longest());
+    long least = Math.max(base(), PER_REACH * reach());
+    return Math.min(Math.max(least, PER_ROUND * slowness()) << doublings, longest());
+  }
+
+  /**
+   * How long a request may take from its arrival to its delivery under a leader that is not slow
+   * (RULES 43), in microseconds. No leader can raise it.
+   */
+  public long expected() {
+    return PER_REACH * reach()
+        + EXPECTED_WORK_MICROS
+        + PER_ROUND * slowest.micros()
+        + 2 * (disk.micros() + service.micros());
+  }
+
+  /** Whether a request was executed in this regency. */
+  public boolean hasProgressed() {
+    return progressed;
+  }
+
+  /** What is known of the network. */
+  public Distances distances() {
+    return distances;
+  }
+
+  /** {@link Distances#reach}, as far as timeouts can follow it. */
+  public long reach() {
+    return Math.min(distances.reach(), Math.min(MOST_SLOWER * base(), longest()) / PER_REACH);
   }
 
   /**
@@ -94,7 +128,13 @@ public final class Timeouts {
    * @param leastMicros where rounds are fast
    */
   public long lossAfter(long leastMicros) {
-    return Math.max(leastMicros, ROUNDS_TO_LOSS * slowness());
+    return Math.max(leastMicros, ROUNDS_TO_LOSS * Math.max(slowness(), reach()));
+  }
+
+  /** The same for one peer, which may be farther away than most. */
+  public long lossAfter(int peer, long leastMicros) {
+    return Math.max(
+        lossAfter(leastMicros), Math.min(ROUNDS_TO_LOSS * distances.roundTrip(peer), current()));
   }
 
   private long slowness() {
@@ -156,6 +196,11 @@ public final class Timeouts {
   /** What such rounds took of late, in microseconds: a client that is late does not change it. */
   public long usualRound() {
     return usual;
+  }
+
+  /** A leader has served a whole term. Else each turn of a dead member would double the timeout. */
+  public void onTermEnded() {
+    doublings = Math.max(0, doublings - 1);
   }
 
   /** The next leader has its turn. */

@@ -32,6 +32,8 @@ public final class Membership implements SystemOperation, DeliveryListener, View
    */
   private static final int CHECKED = 4;
 
+  private static final String UNKNOWN = "it is no change of a view";
+
   private final Genesis genesis;
   private final ViewHistory views;
   private final Outbox out;
@@ -97,16 +99,17 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     }
     if (asked == null) {
       stopIfLater(ViewChange.Later.decodeOrNull(request.operation()), base, now);
-      return "it is no change of a view";
+      return UNKNOWN;
+    }
+    int approvals = approvals(asked.change().hash(), asked.approvals(), base, now);
+    if (!asked.change().isKnownToAllReleases() && !rule.isApproved(approvals, base.managers())) {
+      // Any client can send this, and the answer is replicated state: older replicas must agree.
+      return UNKNOWN;
     }
     return rule.refusalOrNull(
         asked.change(),
         new ViewChangeRule.Case(
-            base,
-            now,
-            approvals(asked.change().hash(), asked.approvals(), base, now),
-            replica -> isReady(asked, base, replica, now),
-            views::hasHad));
+            base, now, approvals, replica -> isReady(asked, base, replica, now), views::hasHad));
   }
 
   /** Others may know what it means: whoever refused it would have another view than they have. */

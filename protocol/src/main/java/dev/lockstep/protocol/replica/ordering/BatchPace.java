@@ -106,6 +106,26 @@ final class BatchPace {
   }
 
   /**
+   * Until when the next batch may fill where the members are far apart. The instances of a window
+   * are spread over the time that one takes: a burst of them would use up the window, and the next
+   * request would wait for a whole instance. Jitter is no sign of busy machines there.
+   */
+  long spacedUntil(int fresh, Limits limits, int window) {
+    if (fresh >= full(limits) || pause == 0) {
+      return proposedAt;
+    }
+    return proposedAt + Math.max(pause, quickest == Long.MAX_VALUE ? 0 : quickest / window);
+  }
+
+  private long fit(Limits limits) {
+    return Math.min(limits.batchCommands(), limits.batchBytes() / Math.max(1, bytesEach));
+  }
+
+  private long full(Limits limits) {
+    return Math.min(fit(limits), limits.batchRequests() * commandsEach);
+  }
+
+  /**
    * Until when the next batch may fill; a time that has passed if it need not.
    *
    * @param fresh commands that are there for it
@@ -113,16 +133,14 @@ final class BatchPace {
    * @param timeout after which a request is overdue
    */
   long fillsUntil(int fresh, boolean isUnderWay, Limits limits, long timeout) {
-    long fit = Math.min(limits.batchCommands(), limits.batchBytes() / Math.max(1, bytesEach));
-    long full = Math.min(fit, limits.batchRequests() * commandsEach);
-    if (fresh >= full || (!isUnderWay && fresh >= awaited)) {
+    if (fresh >= full(limits) || (!isUnderWay && fresh >= awaited)) {
       return proposedAt;
     }
     long most = Math.min(MOST_PAUSES * pause, timeout / OF_TIMEOUT);
     if (isUnderWay) {
       return proposedAt + Math.max(pause, Math.min(most, PER_DELAY * delay));
     }
-    boolean areMany = awaited > Math.min(fit, limits.batchRequests()) / MANY;
+    boolean areMany = awaited > Math.min(fit(limits), limits.batchRequests()) / MANY;
     long forMany = areSame ? RETURN_PAUSES * pause + PER_DELAY * delay : pause;
     long returning = Math.max(delay, areMany ? forMany : 0);
     return Math.max(proposedAt + pause, deliveredAt + Math.min(most, returning));

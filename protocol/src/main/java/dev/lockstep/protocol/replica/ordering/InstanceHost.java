@@ -7,6 +7,7 @@ import dev.lockstep.protocol.consensus.Consensus;
 import dev.lockstep.protocol.consensus.CrashConsensus;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.Signatures;
 import dev.lockstep.protocol.record.Record;
@@ -96,10 +97,13 @@ public final class InstanceHost implements Instances {
     public void persistLock(long instance, long inRegency, Digest digest, Runnable then) {
       long since = clock.now();
       slot.acceptedSince = since;
+      slot.lock = new Testimony.Lock(inRegency, digest);
+      slot.isLockDurable = false;
       durable.persist(
           new Record.Locked(instance, inRegency, digest),
           () -> {
             timeouts.onStored(clock.now() - since);
+            slot.isLockDurable = slot.lock.regency() == inRegency;
             then.run();
           });
     }

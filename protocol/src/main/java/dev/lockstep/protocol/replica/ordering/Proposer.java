@@ -177,7 +177,11 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   }
 
   private long fillsUntil(int fresh) {
-    return pace.fillsUntil(fresh, lastProposed > log.last(), limits(), timeouts.base());
+    boolean isUnderWay = lastProposed > log.last();
+    if (timeouts.distances().isLocal()) {
+      return pace.fillsUntil(fresh, isUnderWay, limits(), timeouts.base());
+    }
+    return isUnderWay ? pace.spacedUntil(fresh, limits(), genesis.window()) : Long.MIN_VALUE;
   }
 
   /** Empty batches bring a learner forward in an idle group, at a bounded rate (RULES 19, 27). */
@@ -312,8 +316,8 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     nextFirstVouches = clock.now() + fetchMicros / FIRST_QUESTIONS;
     ask(pool.takeUnasked());
     if (nextVouches <= clock.now()) {
-      nextVouches = clock.now() + fetchMicros;
-      ask(pool.lackingVouches(limits().batchRequests(), clock.now()));
+      nextVouches = clock.now() + fetchMicros + timeouts.reach();
+      ask(pool.lackingVouches(limits().batchRequests(), clock.now(), timeouts.reach()));
     }
   }
 

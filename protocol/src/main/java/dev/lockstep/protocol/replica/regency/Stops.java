@@ -88,6 +88,14 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     ask(regency.installed() + 1);
   }
 
+  /** The leader's term is over: asks for this regency, without accusing anybody. */
+  void rotateTo(long wanted) {
+    if (voice.maySuspect() && wanted > regency.asked()) {
+      timeouts.onTermEnded();
+      ask(wanted);
+    }
+  }
+
   private void ask(long wanted) {
     if (wanted <= regency.asked()) {
       return;

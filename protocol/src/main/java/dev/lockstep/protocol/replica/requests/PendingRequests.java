@@ -150,6 +150,7 @@ final class PendingRequests {
     if (!queue.add(entry, lane)) {
       return Admitted.EQUIVOCATION;
     }
+    entry.pendingSinceMicros = nowMicros;
     count++;
     if (greylist.contains(request.client(), nowMicros)
         && !greylist.isFlooding(request.client(), nowMicros)) {
@@ -419,7 +420,7 @@ final class PendingRequests {
   }
 
   /** See {@link RequestPool#lackingVouches}. */
-  List<Digest> lackingVouches(int atMost, long nowMicros) {
+  List<Digest> lackingVouches(int atMost, long nowMicros, long reachMicros) {
     List<ClientId> clients = new ArrayList<>(greylist.clients(nowMicros));
     if (clients.size() > atMost) {
       // There is no room for all, and the first may always lack something.
@@ -428,7 +429,8 @@ final class PendingRequests {
     }
     List<Digest> lacking = new ArrayList<>();
     for (ClientId client : clients) {
-      if (waitsLongForVouches(client, nowMicros)) {
+      // Vouches cannot be here sooner than the reach.
+      if (waitsLongForVouches(client, nowMicros - reachMicros)) {
         greylist.prolong(client, nowMicros);
       }
       int most = greylist.isFlooding(client, nowMicros) ? FLOODER_VOUCHES : atMost;

@@ -67,6 +67,9 @@ public final class PooledRequest {
   /** The queue of its client while it is pending, else null. */
   ClientQueue queue;
 
+  /** Since when it is pending, in microseconds. */
+  long pendingSinceMicros;
+
   /** Where it is pending in the queue: its session, or null for an OPEN. */
   SessionLane lane;
 
@@ -124,6 +127,11 @@ public final class PooledRequest {
   /** Replica from which the client wants the reply, {@link #ANYBODY} or {@link #NEVER_ASKED}. */
   public int replier() {
     return direct ? replier : NEVER_ASKED;
+  }
+
+  /** Whether it has waited here for its delivery since before this time, in microseconds. */
+  public boolean isPendingSinceBefore(long micros) {
+    return isPending() && pendingSinceMicros < micros;
   }
 
   boolean isPending() {

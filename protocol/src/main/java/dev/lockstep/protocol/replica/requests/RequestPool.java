@@ -493,7 +493,7 @@ public final class RequestPool implements ViewListener {
    * Pending requests of greylisted clients for which vouches are to be asked; a part of each. One
    * that floods gets few, and so is served slowly. One that lacks them for long stays greylisted.
    */
-  public List<Digest> lackingVouches(int atMost, long nowMicros) {
-    return pending.lackingVouches(atMost, nowMicros);
+  public List<Digest> lackingVouches(int atMost, long nowMicros, long reachMicros) {
+    return pending.lackingVouches(atMost, nowMicros, reachMicros);
   }
 }

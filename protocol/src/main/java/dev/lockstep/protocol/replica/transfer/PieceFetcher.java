@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.Message.FetchPiece;
 import dev.lockstep.protocol.port.CheckpointStorage;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
+import dev.lockstep.protocol.replica.facts.Distances;
 import dev.lockstep.protocol.replica.facts.Sources;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
@@ -23,6 +24,8 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Fetches one checkpoint: its table of contents, then the pieces of the protocol's state, which
@@ -54,7 +57,10 @@ final class PieceFetcher {
     void onNobody();
   }
 
-  private record Ask(int piece, int source, long deadline) {}
+  /** A distant source gets at most so many times the usual time for an answer. */
+  private static final int MOST_SLOWER = 8;
+
+  private record Ask(int piece, int source, long since, long deadline) {}
 
   private final Genesis genesis;
   private final ViewHistory views;
@@ -65,12 +71,17 @@ final class PieceFetcher {
   private final CertificateCheck certificateCheck;
   private final CheckpointStorage storage;
   private final Phases phases;
+  private final Distances distances;
   private final long patienceMicros;
   private final int pieceBytes;
   private final Host host;
 
   private final List<Ask> asks = new ArrayList<>();
   private final ArrayDeque<Ask> late = new ArrayDeque<>();
+
+  /** How long the last answer took, in microseconds. */
+  private long answerMicros;
+
   private Candidate candidate;
   private Manifest manifest;
   private List<Certificate> certificates;
@@ -97,6 +108,7 @@ final class PieceFetcher {
       CertificateCheck certificateCheck,
       CheckpointStorage storage,
       Phases phases,
+      Distances distances,
       long patienceMicros,
       int pieceBytes,
       Host host) {
@@ -109,6 +121,7 @@ final class PieceFetcher {
     this.certificateCheck = certificateCheck;
     this.storage = storage;
     this.phases = phases;
+    this.distances = distances;
     this.patienceMicros = patienceMicros;
     this.pieceBytes = pieceBytes;
     this.host = host;
@@ -171,10 +184,19 @@ final class PieceFetcher {
         }
         return;
       }
-      asks.add(new Ask(piece, source, clock.now() + patienceMicros));
+      asks.add(new Ask(piece, source, clock.now(), clock.now() + patience(source)));
       sources.onAsked(source);
       out.send(source, new FetchPiece(candidate.instance(), piece));
     }
+  }
+
+  /** A distant source gets its round trip more, and twice what a piece has taken. */
+  private long patience(int source) {
+    long roundTrip = distances.roundTrip(source);
+    return roundTrip == 0
+        ? patienceMicros
+        : Math.min(
+            MOST_SLOWER * patienceMicros, roundTrip + Math.max(patienceMicros, 2 * answerMicros));
   }
 
   /** The next piece to ask for, or less than -1 if there is none now. */
@@ -238,12 +260,16 @@ final class PieceFetcher {
     if (candidate == null || candidate.instance() != instance) {
       return false;
     }
-    if (late.removeIf(ask -> ask.source == from && ask.piece == piece)) {
+    Predicate<Ask> answered = ask -> ask.source == from && ask.piece == piece;
+    Stream.concat(late.stream(), asks.stream())
+        .filter(answered)
+        .findFirst()
+        .ifPresent(ask -> answerMicros = clock.now() - ask.since);
+    if (late.removeIf(answered)) {
       return true;
     }
     for (Iterator<Ask> each = asks.iterator(); each.hasNext(); ) {
-      Ask ask = each.next();
-      if (ask.source == from && ask.piece == piece) {
+      if (answered.test(each.next())) {
         each.remove();
         sources.onAnswered(from);
         return true;

@@ -13,6 +13,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.catchup.DecisionFetcher;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.Distances;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Sources;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -102,6 +103,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       TransferRule rule,
       DeliveryListener life,
       long periodMicros,
+      Distances distances,
       long patienceMicros,
       int pieceBytes) {
     this.genesis = genesis;
@@ -132,6 +134,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
             certificateCheck,
             storage,
             phases,
+            distances,
             patienceMicros,
             pieceBytes,
             new Fetched());

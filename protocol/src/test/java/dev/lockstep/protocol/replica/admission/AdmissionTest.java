@@ -12,6 +12,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.RequestCarrier;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
+import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Views;
@@ -59,6 +60,7 @@ class AdmissionTest {
                 held,
                 replies,
                 new RequestBudgets(2, 1 << 20, 1, 1),
+                TentativeRule.STANDARD,
                 facts));
     return admission;
   }

@@ -7,10 +7,12 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
+import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.Effects;
 import dev.lockstep.protocol.state.ReplyCache;
 import java.util.List;
@@ -31,6 +33,7 @@ class ReadBarrierTest {
           executed,
           new Replies(1, facts.views, facts.log, facts.voice, executed, facts),
           new RequestBudgets(BUDGET, 1 << 20, 1, 1),
+          TentativeRule.STANDARD,
           facts);
   private long sequence;
 
@@ -110,5 +113,56 @@ class ReadBarrierTest {
             Request.Kind.UNORDERED, new ClientId(0, 1), 0, ++sequence, Bytes.EMPTY, Bytes.EMPTY);
     barrier.onRead(read, -1);
     return read;
+  }
+
+  @Test
+  void readOfATentativeStateIsAnsweredWhenThatIsDelivered() {
+    lock(1);
+    Request read = read();
+    barrier.onSentAhead(2);
+    barrier.onRanAhead(2);
+    barrier.onDone(read, -1, ServiceResult.EMPTY);
+
+    deliverAndExecute();
+    assertThat(facts.replies).isEmpty();
+    deliverAndExecute();
+
+    assertThat(facts.reads).containsExactly(read);
+    assertThat(facts.replies).hasSize(1);
+  }
+
+  @Test
+  void readsAreExecutedAgainAfterARollback() {
+    lock(1);
+    Request held = read();
+    Request overtaken = read();
+    barrier.onSentAhead(1);
+    barrier.onRanAhead(1);
+    barrier.onDone(held, -1, ServiceResult.EMPTY);
+
+    barrier.onSentAhead(0);
+    barrier.onRolledBack(1);
+    barrier.onDone(overtaken, -1, ServiceResult.EMPTY);
+    assertThat(facts.reads).hasSize(2);
+    deliverAndExecute();
+
+    assertThat(facts.replies).isEmpty();
+    assertThat(facts.reads).containsExactlyInAnyOrder(held, held, overtaken, overtaken);
+  }
+
+  @Test
+  void readsBehindOverdueHeldOnesAreRefusedSoThatTheyAreOrdered() {
+    barrier.onSentAhead(1);
+    barrier.onRanAhead(1);
+    for (int i = 0; i < BUDGET; i++) {
+      barrier.onDone(read(), -1, ServiceResult.EMPTY);
+    }
+    facts.advance(PartFixture.TIMEOUT + 1);
+
+    read();
+
+    assertThat(facts.replies)
+        .extracting(reply -> ((Message.Reply) reply).outcome())
+        .containsExactly(Outcome.REFUSED);
   }
 }

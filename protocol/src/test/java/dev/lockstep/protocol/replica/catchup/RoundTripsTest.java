@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.catchup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.PartFixture;
 import org.junit.jupiter.api.Test;
@@ -13,14 +14,51 @@ class RoundTripsTest {
   private final PartFixture facts = new PartFixture(1);
   private final RoundTrips roundTrips =
       new RoundTrips(
-          1, facts.views, facts.clock, facts.out, facts.window, facts.timeouts, PartFixture.PERIOD);
+          1,
+          facts.views,
+          facts.clock,
+          facts.out,
+          facts.window,
+          facts.timeouts,
+          new Digest(1, 2, 3, 4),
+          PartFixture.PERIOD);
 
   @Test
-  void sendsNoProbeWhileInstancesAreFast() {
+  void probesRarelyWhileInstancesAreFast() {
     facts.timeouts.onWaited(1_000);
-    roundTrips.onTime();
 
-    assertThat(facts.sent).isEmpty();
+    for (int period = 0; period < 2 * RoundTrips.IDLE_PERIODS; period++) {
+      roundTrips.onTime();
+      facts.advance(PartFixture.PERIOD);
+    }
+
+    assertThat(facts.sent).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void timeoutFollowsTheReachInAnIdleGroup() {
+    roundTrips.onTime();
+    Message.Piece answer = answer();
+    facts.advance(300_000);
+
+    roundTrips.onPiece(0, answer);
+    roundTrips.onPiece(2, answer);
+
+    assertThat(facts.timeouts.current()).isEqualTo(900_000);
+  }
+
+  @Test
+  void guessedRepeatedAndDelayedAnswersAreNoSamples() {
+    roundTrips.onTime();
+    Message.Piece answer = answer();
+    roundTrips.onPiece(0, answer);
+    roundTrips.onReconnect(3);
+    facts.advance(300_000);
+
+    roundTrips.onPiece(2, new Message.Piece(answer.instance() + 1, 0, Bytes.EMPTY));
+    roundTrips.onPiece(3, answer);
+
+    assertThat(facts.timeouts.distances().isLocal()).isTrue();
   }
 
   @Test
@@ -49,6 +87,10 @@ class RoundTripsTest {
   private Message.Piece probe() {
     facts.timeouts.onWaited(SLOW);
     roundTrips.onTime();
+    return answer();
+  }
+
+  private Message.Piece answer() {
     Message.FetchPiece probe = (Message.FetchPiece) facts.sent.get(0).message();
     return new Message.Piece(probe.instance(), probe.piece(), Bytes.EMPTY);
   }

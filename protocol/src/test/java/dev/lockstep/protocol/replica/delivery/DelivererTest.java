@@ -8,6 +8,7 @@ import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.admission.LostRequests;
 import dev.lockstep.protocol.replica.admission.Replies;
+import dev.lockstep.protocol.replica.facts.ClientWaits;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.state.CheckpointSchedule;
@@ -38,6 +39,7 @@ class DelivererTest implements DeliveryListener {
           facts.window,
           facts.voice,
           facts.timeouts,
+          new ClientWaits(),
           facts.values,
           facts.pool,
           facts.sessions,

@@ -236,4 +236,14 @@ class MembershipTest implements ViewListener {
     membership.onProved();
     assertThat(told).containsExactly("known 1");
   }
+
+  /** Any client can submit one, and replicas of both releases must store the same answer. */
+  @Test
+  void unapprovedChangeOfTheNewestVersionIsRefusedAsOlderReplicasRefuseIt() {
+    ViewChange change = ViewChange.of(first).withLeaderOrder(List.of(3, 2, 1, 0));
+
+    assertThat(execute(10, new ViewChange.Request(change, List.of(), List.of())))
+        .isEqualTo(execute(10, Bytes.EMPTY));
+    assertThat(execute(10, approved(change)).isDone()).isTrue();
+  }
 }

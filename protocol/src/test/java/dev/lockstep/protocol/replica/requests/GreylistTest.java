@@ -30,15 +30,15 @@ class GreylistTest {
     fixture.offer(bob, 0);
     assertThat(pool.complain(one.reference(), 1)).isFalse();
     assertThat(pool.complain(one.reference(), 1)).isFalse();
-    assertThat(pool.lackingVouches(10, 0)).isEmpty();
+    assertThat(pool.lackingVouches(10, 0, 0)).isEmpty();
     assertThat(pool.complain(one.reference(), 2)).isTrue();
 
     assertThat(fixture.propose()).containsExactly(bob);
-    assertThat(pool.lackingVouches(10, 0)).containsExactly(one.digest());
-    assertThat(pool.lackingVouches(0, 0)).isEmpty();
+    assertThat(pool.lackingVouches(10, 0, 0)).containsExactly(one.digest());
+    assertThat(pool.lackingVouches(0, 0, 0)).isEmpty();
     pool.vouch(1, one, 0);
     pool.vouch(2, one, 0);
-    assertThat(pool.lackingVouches(10, 0)).isEmpty();
+    assertThat(pool.lackingVouches(10, 0, 0)).isEmpty();
     assertThat(fixture.propose()).containsExactly(one);
   }
 
@@ -107,8 +107,8 @@ class GreylistTest {
     for (int i = 0; i < Greylist.REFUSALS; i++) {
       assertThat(fixture.offer(more, 0)).isEqualTo(Admitted.BUSY);
     }
-    assertThat(pool.lackingVouches(most, 0)).hasSize(PendingRequests.FLOODER_VOUCHES);
-    assertThat(pool.lackingVouches(10, 0)).hasSize(10);
+    assertThat(pool.lackingVouches(most, 0, 0)).hasSize(PendingRequests.FLOODER_VOUCHES);
+    assertThat(pool.lackingVouches(10, 0, 0)).hasSize(10);
   }
 
   /** Each of its requests may have lost a race; that is no flood. */
@@ -131,7 +131,7 @@ class GreylistTest {
       pool.refused(fixture.open(ALICE, nonce).reference(), 0);
     }
     assertThat(fixture.propose()).isEmpty();
-    assertThat(pool.lackingVouches(10, 0)).containsExactly(waiting.digest());
+    assertThat(pool.lackingVouches(10, 0, 0)).containsExactly(waiting.digest());
   }
 
   @Test
@@ -203,7 +203,7 @@ class GreylistTest {
       pool.complain(each.reference(), 1);
       pool.complain(each.reference(), 2);
     }
-    assertThat(List.of(pool.lackingVouches(1, 0), pool.lackingVouches(1, 0)))
+    assertThat(List.of(pool.lackingVouches(1, 0, 0), pool.lackingVouches(1, 0, 0)))
         .containsExactlyInAnyOrder(List.of(alice.digest()), List.of(bob.digest()));
   }
 }

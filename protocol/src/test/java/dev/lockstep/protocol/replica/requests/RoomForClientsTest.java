@@ -118,7 +118,7 @@ class RoomForClientsTest {
     assertThat(fixture.propose()).isEmpty();
     int proposed = 0;
     for (int period = 0; period < 4; period++) {
-      List<Digest> asked = pool.lackingVouches(1000, 0);
+      List<Digest> asked = pool.lackingVouches(1000, 0, 0);
       assertThat(asked).doesNotHaveDuplicates().hasSize(1000);
       for (Digest digest : asked) {
         for (int member = 1; member < 4; member++) {

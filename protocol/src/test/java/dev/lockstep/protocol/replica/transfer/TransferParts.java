@@ -50,6 +50,7 @@ final class TransferParts implements PieceFetcher.Host {
             facts.certificates,
             facts,
             phases,
+            facts.timeouts.distances(),
             PATIENCE,
             PIECE,
             this);

@@ -101,6 +101,7 @@ class TransferTest {
           TransferRule.STANDARD,
           facts.life,
           PartFixture.PERIOD,
+          facts.timeouts.distances(),
           PartFixture.TIMEOUT,
           PIECE);
 

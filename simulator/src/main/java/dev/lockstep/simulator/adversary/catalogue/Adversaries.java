@@ -30,6 +30,7 @@ import dev.lockstep.simulator.adversary.follower.StopSpam;
 import dev.lockstep.simulator.adversary.leader.Censor;
 import dev.lockstep.simulator.adversary.leader.Equivocate;
 import dev.lockstep.simulator.adversary.leader.InvalidProposal;
+import dev.lockstep.simulator.adversary.leader.LoneLock;
 import dev.lockstep.simulator.adversary.leader.PartialAccept;
 import dev.lockstep.simulator.adversary.leader.ProposeToFew;
 import dev.lockstep.simulator.adversary.leader.Reorder;
@@ -104,6 +105,11 @@ public final class Adversaries {
         "leader works with just enough replicas and isolates the rest",
         Stage.DELIVERY,
         ProposeToFew::new);
+    add(
+        "lone-lock",
+        "leader lets one replica lock a value, and denies its own votes",
+        Stage.DELIVERY,
+        LoneLock::new);
     add(
         "partial-accept",
         "now and then lets few replicas lock and one decide, then falls silent",

@@ -1,0 +1,115 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands for groups over distant sites, with real sockets and files. */
+@Timeout(900)
+class WideAreaCommandsTest {
+  private TestGroup group;
+
+  @BeforeEach
+  void begin(@TempDir Path folder) throws IOException {
+    group = new TestGroup(folder);
+  }
+
+  @AfterEach
+  void end() {
+    group.close();
+  }
+
+  @Test
+  void planNamesTheBestSitesAndTheCommandsForThem() throws IOException {
+    JsonNode plan = group.json("plan --replies tentative");
+
+    assertThat(plan.at("/sites/0").asText()).isEqualTo("virginia");
+    assertThat(plan.path("mean_ms").asDouble()).isBetween(264.0, 266.0);
+    assertThat(group.ok("plan --replies early"))
+        .contains("--heavy 0,", "set-policy --replies early");
+    assertThat(group.ok("plan --replicas 4"))
+        .doesNotContain("--heavy")
+        .doesNotContainPattern("weight.*sydney");
+    assertThat(group.refused("plan --replicas 6")).contains("only 5 sites");
+  }
+
+  @Test
+  void heavyReplicasMustFitTheGroup() {
+    assertThat(group.refused("init @g --replicas 4 --heavy 0,1")).contains("more than 3f+1");
+    assertThat(group.refused("init @g --heavy 0")).contains("exactly 2");
+    assertThat(group.refused("init @g --heavy 0,7")).contains("replica 7");
+  }
+
+  @Test
+  @Tag("slow")
+  void weightsFollowTheMembersWhileTwoLightOnesAreDown() throws IOException {
+    group.init("--heavy 0,1");
+    group.ok("up @g --service kv");
+    assertThat(weights()).isEqualTo("[2, 2, 1, 1, 1]");
+    assertThat(group.refused("view @g set-weights --leader-order 1,0"))
+        .contains("each of the members");
+    group.ok("view @g set-weights --heavy 1,2 --leader-order 2,1,0,3,4");
+    group.ok("down @g --replica 3,4");
+
+    group.ok("view @g replace 4");
+    assertThat(weights()).isEqualTo("[1, 2, 2, 1, 1]");
+    group.ok("view @g remove 3");
+
+    assertThat(weights()).isEqualTo("[1, 1, 1, 1]");
+  }
+
+  private String weights() throws IOException {
+    return group.json("view @g show").path("replicas").findValuesAsText("weight").toString();
+  }
+
+  @Test
+  @Tag("slow")
+  void policySurvivesARollAndARestore() throws IOException {
+    group.init("");
+    group.ok("up @g --service kv");
+
+    assertThat(group.refused("view @g set-policy")).contains("at least one");
+    assertThat(group.refused("view @g set-policy --term 10ms")).contains("term");
+    group.ok("view @g set-policy --replies tentative --depose-slow-leader");
+    for (int i = 0; i < 3; i++) {
+      group.ok("kv @g put a " + i);
+    }
+    assertThat(metrics()).containsPattern("tentative_batch.* [1-9]");
+
+    group.ok("view @g set-policy --term 2s");
+    group.ok("roll @g");
+    group.ok("kv @g put b 1");
+    group.ok("down @g");
+    group.ok("backup @g/replica-0 @saved");
+    for (int id = 0; id < 4; id++) {
+      Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
+    }
+    group.ok("restore @saved @g --forget-later-decisions");
+    group.ok("up @g");
+
+    assertThat(group.ok("kv @g get a")).contains("2");
+    assertThat(group.json("view @g show").path("policy").toString())
+        .contains("tentative", "true", "2000000");
+  }
+
+  private String metrics() throws IOException {
+    try (InputStream in =
+        URI.create("http://127.0.0.1:" + (group.basePort() + 2) + "/metrics")
+            .toURL()
+            .openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}

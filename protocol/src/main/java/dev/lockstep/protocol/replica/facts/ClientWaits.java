@@ -1,0 +1,33 @@
+package dev.lockstep.protocol.replica.facts;
+
+import dev.lockstep.protocol.message.ClientId;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Which clients have recently waited longer than expected for their requests (RULES 43). */
+@NullMarked
+public final class ClientWaits {
+  /** By client: its late requests minus its timely ones. */
+  private final Map<ClientId, Integer> balances = new HashMap<>();
+
+  /** A request of the client was delivered. */
+  public void add(ClientId client, boolean isLate) {
+    balances.merge(client, isLate ? 1 : -1, Integer::sum);
+  }
+
+  /** Whether nothing was delivered since {@link #clear}. */
+  public boolean isEmpty() {
+    return balances.isEmpty();
+  }
+
+  /** Whether most clients had mostly late requests. A client counts once, however much it sends. */
+  public boolean areMostLate() {
+    return 2 * balances.values().stream().filter(balance -> balance > 0).count() > balances.size();
+  }
+
+  /** Starts the next period. */
+  public void clear() {
+    balances.clear();
+  }
+}

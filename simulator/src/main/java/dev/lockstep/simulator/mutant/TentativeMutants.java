@@ -1,0 +1,85 @@
+package dev.lockstep.simulator.mutant;
+
+import dev.lockstep.protocol.rules.TentativeRule;
+import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.QuorumSystem;
+import dev.lockstep.simulator.machine.Flaw;
+import dev.lockstep.simulator.plan.Restrictions;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Mutants of tentative execution (RULES 42). */
+@NullMarked
+final class TentativeMutants {
+  private static final Restrictions GEO = Mutants.BFT.withGeo();
+
+  private TentativeMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        Mutants.breaks(
+                "tentative-before-durable",
+                "a tentative reply does not wait for the record of its lock")
+            .in(
+                TentativeRule.class,
+                new TentativeRule() {
+                  @Override
+                  public boolean mayReply(boolean isLockDurable) {
+                    return true;
+                  }
+                })
+            .huntedIn(GEO),
+        Mutants.breaks(
+                "tentative-on-stale-lock", "tentative replies rest on locks of an older regency")
+            .in(
+                TentativeRule.class,
+                new TentativeRule() {
+                  @Override
+                  public boolean isCurrent(long lockRegency, long installed) {
+                    return true;
+                  }
+                })
+            .huntedIn(GEO),
+        Mutants.breaks("tentative-read-not-held", "a read is answered from a tentative state")
+            .in(
+                TentativeRule.class,
+                new TentativeRule() {
+                  @Override
+                  public boolean holdsRead(long seen, long delivered) {
+                    return false;
+                  }
+                })
+            .huntedIn(GEO.withAdversary("stale-reads")),
+        Mutants.breaks("tentative-from-few", "f+1 tentative replies complete a write")
+            .in(
+                QuorumRule.class,
+                new QuorumRule() {
+                  @Override
+                  public boolean isTentativeAnswer(QuorumSystem quorums, long members) {
+                    return quorums.hasOneCorrect(members);
+                  }
+                })
+            .huntedIn(GEO.withFault(Restrictions.NONE)),
+        Mutants.breaks(
+                "tentative-by-count",
+                "any 2f+1 tentative replies complete a write, whatever their weight")
+            .in(
+                QuorumRule.class,
+                new QuorumRule() {
+                  @Override
+                  public boolean isTentativeAnswer(QuorumSystem quorums, long members) {
+                    return quorums.isInstall(members);
+                  }
+                })
+            .huntedIn(GEO.withFault(Restrictions.NONE)),
+        Mutants.breaks("tentative-checkpoint", "a checkpoint holds batches that are not delivered")
+            .at(
+                new Flaw() {
+                  @Override
+                  public boolean checkpointsDeliveredState() {
+                    return false;
+                  }
+                })
+            .huntedIn(GEO.withFault("crash")));
+  }
+}

@@ -1,0 +1,39 @@
+package dev.lockstep.simulator.plan;
+
+import dev.lockstep.protocol.view.SiteMatrix;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Where the replicas and clients of a run are. Both lists are used round-robin.
+ *
+ * @param replicaSites positions in the matrix, by replica id
+ * @param clientSites positions in the matrix, by the client's place
+ * @param jitterPercent each message takes up to this much longer, uniformly distributed
+ */
+@NullMarked
+public record Geography(
+    SiteMatrix matrix, List<Integer> replicaSites, List<Integer> clientSites, int jitterPercent) {
+  public Geography {
+    replicaSites = List.copyOf(replicaSites);
+    clientSites = List.copyOf(clientSites);
+  }
+
+  /** Replica i and client i are both at site i of the matrix. */
+  public static Geography of(SiteMatrix matrix, int jitterPercent) {
+    List<Integer> all = IntStream.range(0, matrix.sites().size()).boxed().toList();
+    return new Geography(matrix, all, all, jitterPercent);
+  }
+
+  /** The time between two endpoints of a network whose first endpoints are so many replicas. */
+  public int oneWayMicros(int from, int to, int replicas) {
+    return (int) matrix.oneWayMicros(site(from, replicas), site(to, replicas));
+  }
+
+  private int site(int endpoint, int replicas) {
+    return endpoint < replicas
+        ? replicaSites.get(endpoint % replicaSites.size())
+        : clientSites.get((endpoint - replicas) % clientSites.size());
+  }
+}
