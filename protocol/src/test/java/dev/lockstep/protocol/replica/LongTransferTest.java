@@ -27,10 +27,15 @@ class LongTransferTest {
   private final ReplicaHarness laggard =
       new ReplicaHarness(0, view, ReplicaConfig.Budgets.defaults());
 
+  /** Probes of the round trip name an instance that cannot exist. */
+  private static boolean asksForAPiece(ReplicaHarness.Sent sent) {
+    return sent.message() instanceof Message.FetchPiece fetch && fetch.instance() < 1L << 62;
+  }
+
   /** Answers questions for decisions: they are gone. */
   private void answer() {
     List<ReplicaHarness.Sent> asked = List.copyOf(laggard.sent);
-    laggard.sent.removeIf(sent -> !(sent.message() instanceof Message.FetchPiece));
+    laggard.sent.removeIf(sent -> !asksForAPiece(sent));
     for (ReplicaHarness.Sent each : asked) {
       if (each.message() instanceof Message.FetchDecisions fetch) {
         laggard.receive(
@@ -50,7 +55,7 @@ class LongTransferTest {
 
   private long[] askedFor() {
     return laggard.sent.stream()
-        .filter(sent -> sent.message() instanceof Message.FetchPiece)
+        .filter(LongTransferTest::asksForAPiece)
         .mapToLong(sent -> ((Message.FetchPiece) sent.message()).instance())
         .toArray();
   }
@@ -68,7 +73,7 @@ class LongTransferTest {
     List<Message.FetchPiece> asked = new ArrayList<>();
     laggard.sent.removeIf(
         sent -> {
-          boolean taken = sent.to() == peer && sent.message() instanceof Message.FetchPiece;
+          boolean taken = sent.to() == peer && asksForAPiece(sent);
           if (taken) {
             asked.add((Message.FetchPiece) sent.message());
           }

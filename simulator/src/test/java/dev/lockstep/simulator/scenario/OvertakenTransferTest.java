@@ -58,7 +58,12 @@ class OvertakenTransferTest {
     Scenario.serve(cluster, alice, 50 - (int) Scenario.last(cluster));
     cut.stop();
 
-    pieces = cluster.hold(said -> said.is(Message.Piece.class) && said.isTo(R));
+    pieces =
+        cluster.hold(
+            said ->
+                said.message() instanceof Message.Piece piece
+                    && piece.bytes().length() > 0
+                    && said.isTo(R));
     MessageRule notYet = cluster.hold(said -> said.isFrom(Y) && said.isTo(R));
     cluster.runUntil(() -> !pieces.taken().isEmpty(), SECOND);
     notYet.release();
