@@ -70,7 +70,7 @@ class LeaderWatchTest {
 
   @Test
   void complaintsBecomeRarerUntilALeaderIsTimely() {
-    start(6, 0, 1, 1, 1, 1, 1, 1, 1);
+    start(9, 0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
 
     assertThat(
             List.of(
@@ -84,7 +84,7 @@ class LeaderWatchTest {
 
   private int secondsToComplain() {
     int seconds = 0;
-    for (; !facts.regency.isAsking(); seconds++) {
+    for (; seconds < 1_000 && !facts.regency.isAsking(); seconds++) {
       pass(1, true);
     }
     stops.install(facts.regency.asked());
