@@ -56,6 +56,7 @@ final class Dialer {
   private final Endpoint endpoint;
   private final Listener listener;
   private final WireVersions versions;
+  private long delayMicros;
   private int failures;
   private int attempts;
   private boolean closed;
@@ -75,6 +76,12 @@ final class Dialer {
     this.setup = setup;
     this.endpoint = endpoint;
     this.listener = listener;
+  }
+
+  /** Emulates a distance: both directions take so much longer. Before {@link #start}. */
+  Dialer delayedBy(long oneWayMicros) {
+    delayMicros = oneWayMicros;
+    return this;
   }
 
   Endpoint endpoint() {
@@ -162,6 +169,9 @@ final class Dialer {
               @Override
               protected void initChannel(Channel channel) {
                 Attempt attempt = new Attempt(channel);
+                if (delayMicros > 0) {
+                  channel.pipeline().addLast(new DelayLine(delayMicros));
+                }
                 if (attempt.ssl != null) {
                   channel.pipeline().addLast(attempt.ssl);
                 }

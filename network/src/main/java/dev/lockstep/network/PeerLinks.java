@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.function.IntToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -63,6 +64,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Doorman doorman;
   private final Dialer.Setup setup;
   private final Links links;
+  private final IntToLongFunction delays;
 
   /** Of those who dial, how often they may. */
   private final Map<Integer, ReconnectRate> rates = new ConcurrentHashMap<>();
@@ -93,6 +95,7 @@ public final class PeerLinks implements AutoCloseable {
     this.loop = loop;
     this.config = config;
     owner = "replica " + config.self;
+    delays = EmulatedWan.delaysOfReplica(config.self);
     Complaints complaints = new Complaints(LOG, owner, counters);
     AtomicLong held = new AtomicLong(); // of few connections, each with a budget
     Tls server = null;
@@ -134,7 +137,10 @@ public final class PeerLinks implements AutoCloseable {
   /** Of each pair of replicas the one with the higher number dials. */
   private Dialer dialer(Endpoint other) {
     int id = other.replica();
-    return config.self > id ? new Dialer(setup, other, connection -> adopt(connection, id)) : null;
+    return config.self > id
+        ? new Dialer(setup, other, connection -> adopt(connection, id))
+            .delayedBy(delays.applyAsLong(id))
+        : null;
   }
 
   /**

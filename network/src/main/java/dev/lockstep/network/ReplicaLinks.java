@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.function.IntToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -54,6 +55,7 @@ public final class ReplicaLinks implements AutoCloseable {
   private final EventLoop loop;
   private final Config config;
   private final Links links;
+  private final IntToLongFunction delays = EmulatedWan.delaysOfClient();
   private volatile boolean closed;
 
   public ReplicaLinks(
@@ -100,7 +102,8 @@ public final class ReplicaLinks implements AutoCloseable {
   }
 
   private Dialer dialer(Dialer.Setup setup, Endpoint endpoint) {
-    return new Dialer(setup, endpoint, connection -> links.adopt(endpoint.replica(), connection));
+    return new Dialer(setup, endpoint, connection -> links.adopt(endpoint.replica(), connection))
+        .delayedBy(delays.applyAsLong(endpoint.replica()));
   }
 
   /** Connects to the replicas. Any thread, once. */

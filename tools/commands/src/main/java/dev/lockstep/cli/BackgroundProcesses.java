@@ -38,6 +38,9 @@ public final class BackgroundProcesses {
     boolean all =
         printingTo(out, "lockstep " + application.name() + " up")
             .down(application.processes(folder), Duration.ofSeconds(timeoutSeconds));
+    if (all) {
+      WanOptions.end(folder);
+    }
     return all ? 0 : Main.FAILED;
   }
 

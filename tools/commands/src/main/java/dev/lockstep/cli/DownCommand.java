@@ -53,6 +53,9 @@ public final class DownCommand implements Callable<Integer> {
     boolean all =
         BackgroundProcesses.printingTo(spec.commandLine().getOut())
             .down(processes, Duration.ofSeconds(timeout));
+    if (all && only == null) {
+      WanOptions.end(folder.open().path());
+    }
     return all ? 0 : Main.FAILED;
   }
 

@@ -38,6 +38,8 @@ final class UpCommand implements Callable<Integer> {
       description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
+  @Mixin private WanOptions wan;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -60,6 +62,7 @@ final class UpCommand implements Callable<Integer> {
     List<ProcessSpec> processes =
         ReplicaProcesses.of(
             folder.open(), replica -> chosen.get(replica.settings().id()).command(replica));
+    wan.apply(spec, folder.open().path(), processes);
     boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
     if (all) {
       DefaultQuota.setIfNew(folder.open(), spec.commandLine().getOut());

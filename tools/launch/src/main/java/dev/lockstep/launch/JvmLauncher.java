@@ -1,5 +1,6 @@
 package dev.lockstep.launch;
 
+import dev.lockstep.network.EmulatedWan;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -7,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,6 +21,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class JvmLauncher implements Launcher {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
+  private static final Pattern REPLICA_FOLDER = Pattern.compile("replica-(\\d{1,9})");
 
   private final Class<?> main;
 
@@ -47,8 +52,10 @@ public final class JvmLauncher implements Launcher {
             ? JavaCommand.ofJar(options, Path.of(classPath))
             : JavaCommand.of(options, classPath, main));
     command.addAll(process.arguments());
+    ProcessBuilder builder = new ProcessBuilder(command);
+    place(process.folder().toAbsolutePath().normalize(), builder.environment());
     ProcessHandle handle =
-        new ProcessBuilder(command)
+        builder
             .redirectInput(ProcessBuilder.Redirect.from(nothing()))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(process.logFile().toFile()))
@@ -56,6 +63,21 @@ public final class JvmLauncher implements Launcher {
             .toHandle();
     new PidFile(process.pidFile()).write(handle);
     return handle;
+  }
+
+  /** A process emulates distances exactly if its cluster does. A replica's clients are with it. */
+  private static void place(Path folder, Map<String, String> environment) throws IOException {
+    Path cluster = folder.getParent();
+    EmulatedWan wan = cluster == null ? null : EmulatedWan.readOrNull(cluster);
+    if (wan == null) {
+      environment.remove(EmulatedWan.FOLDER);
+      return;
+    }
+    environment.put(EmulatedWan.FOLDER, String.valueOf(cluster));
+    Matcher replica = REPLICA_FOLDER.matcher(String.valueOf(folder.getFileName()));
+    if (replica.matches()) {
+      environment.put(EmulatedWan.SITE, wan.siteOf(Integer.parseInt(replica.group(1))));
+    }
   }
 
   private static File nothing() {

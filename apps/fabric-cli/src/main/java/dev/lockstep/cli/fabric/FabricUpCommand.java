@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.WanOptions;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -37,6 +39,8 @@ final class FabricUpCommand implements Callable<Integer> {
       description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
+  @Mixin private WanOptions wan;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -55,7 +59,8 @@ final class FabricUpCommand implements Callable<Integer> {
               + directory
               + "; unset them, or start each with 'lockstep fabric node' or 'frontend'");
     }
-    return BackgroundProcesses.up(
-        new FabricApplication(), directory, timeout, spec.commandLine().getOut());
+    FabricApplication application = new FabricApplication();
+    wan.apply(spec, directory, application.processes(directory));
+    return BackgroundProcesses.up(application, directory, timeout, spec.commandLine().getOut());
   }
 }

@@ -1,10 +1,12 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.cli.WanOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,6 +33,8 @@ public final class SqlUpCommand implements Callable<Integer> {
       description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
+  @Mixin private WanOptions wan;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -38,7 +42,8 @@ public final class SqlUpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return BackgroundProcesses.up(
-        new SqlApplication(), directory, timeout, spec.commandLine().getOut());
+    SqlApplication application = new SqlApplication();
+    wan.apply(spec, directory, application.processes(directory));
+    return BackgroundProcesses.up(application, directory, timeout, spec.commandLine().getOut());
   }
 }
