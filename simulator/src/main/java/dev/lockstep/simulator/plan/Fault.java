@@ -77,7 +77,9 @@ public enum Fault {
   /** A leader loses power right after its first proposal in a view, which few hear. */
   CHANGE_POWER("change-power"),
   /** A member dies when a change of the group is proposed, and needs a state when it returns. */
-  CHANGE_ABSENCE("change-absence");
+  CHANGE_ABSENCE("change-absence"),
+  /** One replica alone locks values and executes them tentatively, and the next SYNC frees them. */
+  LOST_LOCK("lost-lock");
 
   private final String label;
 

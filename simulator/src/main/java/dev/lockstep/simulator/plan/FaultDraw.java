@@ -41,6 +41,9 @@ final class FaultDraw {
   }
 
   private int percent(Fault fault, Restrictions restrictions) {
+    if (fault == Fault.LOST_LOCK) {
+      return restrictions.geo() ? 70 : 0;
+    }
     if (fault.isAimedAtChanges()) {
       return !restrictions.changes() ? 0 : fault == Fault.CHANGE_ABSENCE ? 20 : 50;
     }
@@ -78,7 +81,7 @@ final class FaultDraw {
       // A stream per class: switching one off does not change the others.
       SplittableRandom dice = stream(seed, "fault " + fault.label());
       int number =
-          LONG.contains(fault) || fault.isAimedAtChanges()
+          LONG.contains(fault) || fault.isAimedAtChanges() || fault == Fault.LOST_LOCK
               ? 1
               : small ? between(dice, 1, 3) : between(dice, 1, 6);
       for (int i = 0; i < number; i++) {
@@ -193,7 +196,7 @@ final class FaultDraw {
         at = dice.nextLong(healAt / 3);
         until = healAt - dice.nextLong(healAt / 8);
       }
-      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE -> {
+      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE, LOST_LOCK -> {
         // It lies in wait, and draws the rest when it strikes.
         targets = correct;
         at = dice.nextLong(healAt / 4);

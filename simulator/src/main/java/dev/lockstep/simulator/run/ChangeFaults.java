@@ -61,11 +61,13 @@ final class ChangeFaults implements SimNetwork.Interceptor {
   /** The fault may strike from now on, until the network heals. */
   void arm(FaultEvent event) {
     armed.put(event.fault(), event.targets());
-    cluster.network().intercept(this);
   }
 
   @Override
   public SimNetwork.Fate onSend(int from, int to, Message message) {
+    if (armed.isEmpty() && lastChange == 0) {
+      return SimNetwork.Fate.PASS;
+    }
     if (message instanceof Message.ClientRequest sent
         && sent.request().kind() == Request.Kind.RECONFIGURE) {
       requests.put(sent.request().digest(), sent.request());

@@ -18,6 +18,7 @@ import dev.lockstep.simulator.client.ClientNode;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.EventQueue;
 import dev.lockstep.simulator.machine.ReplicaNode;
+import dev.lockstep.simulator.machine.SimNetwork;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.FaultEvent;
@@ -43,6 +44,7 @@ public final class Simulation {
   private final World world;
   private final List<ClientNode> clients = new ArrayList<>();
   private final ChangeFaults changeFaults;
+  private final LostLocks lostLocks;
   private Violation violation;
 
   /** Set when all calls of correct clients are done: what all correct replicas must deliver. */
@@ -62,6 +64,14 @@ public final class Simulation {
     cluster = new Cluster(config, variant, observers, tracer);
     world = cluster.world();
     changeFaults = new ChangeFaults(cluster, RunConfigDraw.stream(config.seed(), "change faults"));
+    lostLocks = new LostLocks(world, RunConfigDraw.stream(config.seed(), "lost locks"));
+    cluster
+        .network()
+        .intercept(
+            (from, to, message) ->
+                changeFaults.onSend(from, to, message) == SimNetwork.Fate.PASS
+                    ? lostLocks.onSend(from, to, message)
+                    : SimNetwork.Fate.DROP);
   }
 
   /** A run with the standard rules and all checkers. */
@@ -195,6 +205,7 @@ public final class Simulation {
       case CLIENT_LINK -> cutClients(event);
       case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE ->
           world.schedule(event.at(), () -> changeFaults.arm(event));
+      case LOST_LOCK -> world.schedule(event.at(), () -> lostLocks.arm(event));
       default -> {
         if (event.at() >= config.healAt()) {
           return;
