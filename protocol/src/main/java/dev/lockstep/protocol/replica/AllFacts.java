@@ -8,7 +8,6 @@ import dev.lockstep.protocol.ledger.CertificateCheck;
 import dev.lockstep.protocol.ledger.ClaimCheck;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.checkpoint.ReplicatedState;
-import dev.lockstep.protocol.replica.facts.ClientWaits;
 import dev.lockstep.protocol.replica.facts.Clocks;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Early;
@@ -28,6 +27,7 @@ import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Timers;
 import dev.lockstep.protocol.replica.kernel.Work;
 import dev.lockstep.protocol.replica.ordering.InstanceHost;
+import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.rules.Rules;
 import dev.lockstep.protocol.state.CheckpointSchedule;
@@ -66,13 +66,13 @@ abstract class AllFacts {
   final PeerCosts costs;
   final RequestCarrier carrier;
   final Timeouts timeouts;
-  final ClientWaits waits = new ClientWaits();
   final Clocks clocks;
   final Sessions sessions;
   final ReplyCache held;
   final CheckpointSchedule schedule;
   final ReplicatedState protocolState;
   final RequestPool pool;
+  final LeaderTrial trial;
   final Values values;
   final Window window;
   final Early early;
@@ -116,6 +116,7 @@ abstract class AllFacts {
         views.isChangeable() ? List.of(sessions, schedule, views) : List.of(sessions, schedule);
     protocolState = new ReplicatedState(genesis.window(), log, views, delivered, List.of(held));
     pool = new RequestPool(views, self, work, rules.requests(), sessions, config.requestBudgets());
+    trial = new LeaderTrial(pool);
     values = new Values(pool, work);
     InstanceHost host =
         new InstanceHost(

@@ -105,7 +105,7 @@ final class Assembly extends AllFacts {
 
     // A change of leader.
     stops = new Stops(self, views, clock, out, log, regency, voice, timeouts, life);
-    leaderWatch = new LeaderWatch(clock, regency, timeouts, waits, pool, stops);
+    leaderWatch = new LeaderWatch(clock, regency, timeouts, trial, pool, stops);
     entries = entries();
     syncFollower = syncFollower();
     syncLeader = syncLeader();
@@ -370,6 +370,7 @@ final class Assembly extends AllFacts {
         carrier,
         timeouts,
         pool,
+        trial,
         sessions,
         replies,
         stops,
@@ -439,7 +440,7 @@ final class Assembly extends AllFacts {
         window,
         voice,
         timeouts,
-        waits,
+        trial,
         values,
         pool,
         sessions,

@@ -9,6 +9,9 @@ import dev.lockstep.protocol.view.SiteMatrix;
 import dev.lockstep.simulator.adversary.AdversaryContext;
 import dev.lockstep.simulator.adversary.Behaviour;
 import dev.lockstep.simulator.plan.Geography;
+import dev.lockstep.simulator.script.Call;
+import dev.lockstep.simulator.script.Envelope;
+import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
@@ -83,6 +86,57 @@ class SlowLeaderTest {
             secondsInOffice(
                 start(Geography.of(SiteMatrix.ec2(), 10), Policy.DEFAULT.withLeaders(true, 0), 0)))
         .isGreaterThanOrEqualTo(30);
+  }
+
+  private static SimCluster correct() {
+    return start(REGION, Policy.DEFAULT.withLeaders(true, 0), 0);
+  }
+
+  @Test
+  void clientThatAvoidsTheLeaderDoesNotDeposeIt() {
+    SimCluster cluster = correct();
+    Scenario.client(cluster, "alice").cannotReach(0);
+
+    assertThat(secondsInOffice(cluster)).isGreaterThanOrEqualTo(30);
+  }
+
+  @Test
+  void clientThatWithholdsPredecessorsDoesNotDeposeTheLeader() {
+    SimCluster cluster = correct();
+    ScriptedClient alice = Scenario.client(cluster, "alice");
+    while (cluster.now() < 10 * Scenario.SECOND) {
+      MessageRule withheld = cluster.hold(said -> said.isFrom(alice.endpoint()));
+      alice.submit(KvOperation.put(1, 1));
+      cluster.runFor(1_000);
+      alice.submit(KvOperation.put(1, 2));
+      Call last = alice.submit(KvOperation.put(1, 3));
+      cluster.runFor(1_000);
+      long first =
+          withheld.taken().stream().mapToLong(SlowLeaderTest::sequence).min().orElseThrow();
+      withheld.release(said -> sequence(said) > first);
+      cluster.runFor(200_000);
+      withheld.release();
+      withheld.stop();
+      cluster.runUntil(last::hasResult);
+    }
+
+    assertThat(cluster.replica(1).regency()).isZero();
+  }
+
+  private static long sequence(Envelope said) {
+    return ((Message.ClientRequest) said.message()).request().sequence();
+  }
+
+  @Test
+  void pipeliningClientsDoNotHideASlowLeader() {
+    SimCluster cluster = start(REGION, Policy.DEFAULT.withLeaders(true, 0), 350_000);
+    ScriptedClient alice = Scenario.client(cluster, "alice");
+    long start = cluster.now();
+    while (cluster.replica(1).regency() == 0) {
+      assertThat(cluster.now() - start).isLessThan(5 * Scenario.SECOND);
+      alice.submit(KvOperation.put(1, 1));
+      cluster.runFor(100_000);
+    }
   }
 
   @Test

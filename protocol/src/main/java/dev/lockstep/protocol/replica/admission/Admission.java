@@ -21,6 +21,7 @@ import dev.lockstep.protocol.replica.kernel.BodyIntake;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Suspicion;
+import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.Overdue;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.state.Sessions;
@@ -51,6 +52,7 @@ public final class Admission implements BodyIntake {
   private final RequestCarrier carrier;
   private final Timeouts timeouts;
   private final RequestPool pool;
+  private final LeaderTrial trial;
   private final Sessions sessions;
   private final Replies replies;
   private final Suspicion suspicion;
@@ -69,6 +71,7 @@ public final class Admission implements BodyIntake {
       RequestCarrier carrier,
       Timeouts timeouts,
       RequestPool pool,
+      LeaderTrial trial,
       Sessions sessions,
       Replies replies,
       Suspicion suspicion,
@@ -85,6 +88,7 @@ public final class Admission implements BodyIntake {
     this.carrier = carrier;
     this.timeouts = timeouts;
     this.pool = pool;
+    this.trial = trial;
     this.sessions = sessions;
     this.replies = replies;
     this.suspicion = suspicion;
@@ -187,6 +191,7 @@ public final class Admission implements BodyIntake {
     } else if (pool.vouch(from, request, clock.now())) {
       becameAuthentic(request);
     } else {
+      trial.onVouch(request, clock.now());
       answerIfOver(from, request);
     }
   }
@@ -329,6 +334,9 @@ public final class Admission implements BodyIntake {
   }
 
   private void becameAuthentic(Request request) {
+    if (trial.forwards(request, clock.now())) {
+      carrier.vouchToAll(List.of(request));
+    }
     for (int asker : pool.takeAskers(request.digest())) {
       out.send(asker, new Message.Vouched(List.of(request.reference())));
     }

@@ -7,7 +7,6 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Execution;
 import dev.lockstep.protocol.record.Record;
-import dev.lockstep.protocol.replica.facts.ClientWaits;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Lacking;
 import dev.lockstep.protocol.replica.facts.Slot;
@@ -21,6 +20,7 @@ import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Durable;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.Lost;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
@@ -45,7 +45,7 @@ public final class Deliverer implements DeliveryListener {
   private final Window window;
   private final Voice voice;
   private final Timeouts timeouts;
-  private final ClientWaits waits;
+  private final LeaderTrial trial;
   private final Values values;
   private final RequestPool pool;
   private final LateClients late;
@@ -77,7 +77,7 @@ public final class Deliverer implements DeliveryListener {
       Window window,
       Voice voice,
       Timeouts timeouts,
-      ClientWaits waits,
+      LeaderTrial trial,
       Values values,
       RequestPool pool,
       Sessions sessions,
@@ -97,7 +97,7 @@ public final class Deliverer implements DeliveryListener {
     this.window = window;
     this.voice = voice;
     this.timeouts = timeouts;
-    this.waits = waits;
+    this.trial = trial;
     this.values = values;
     this.pool = pool;
     late = new LateClients(pool, out);
@@ -164,9 +164,9 @@ public final class Deliverer implements DeliveryListener {
   }
 
   private void noteClientWaits(Batch value) {
-    long expectedSince = clock.now() - timeouts.expected();
+    long expected = timeouts.expected();
     for (PooledRequest request : pool.named(value)) {
-      waits.add(request.requestOrNull().client(), request.isPendingSinceBefore(expectedSince));
+      trial.onDelivery(request, clock.now(), expected);
     }
   }
 

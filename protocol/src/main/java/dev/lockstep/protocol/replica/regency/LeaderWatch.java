@@ -5,6 +5,7 @@ import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
+import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
@@ -36,7 +37,7 @@ public final class LeaderWatch implements RegencyListener {
   private final Clock clock;
   private final Regency regency;
   private final Timeouts timeouts;
-  private final ClientWaits waits;
+  private final LeaderTrial trial;
   private final RequestPool pool;
   private final Stops stops;
 
@@ -53,13 +54,13 @@ public final class LeaderWatch implements RegencyListener {
       Clock clock,
       Regency regency,
       Timeouts timeouts,
-      ClientWaits waits,
+      LeaderTrial trial,
       RequestPool pool,
       Stops stops) {
     this.clock = clock;
     this.regency = regency;
     this.timeouts = timeouts;
-    this.waits = waits;
+    this.trial = trial;
     this.pool = pool;
     this.stops = stops;
   }
@@ -69,19 +70,20 @@ public final class LeaderWatch implements RegencyListener {
     if (clock.now() - judgedAt >= PERIOD_MICROS) {
       judgedAt = clock.now();
       judge();
-      waits.clear();
+      trial.nextPeriod(score > 0 && mayComplain());
     }
     watchTerm(regency.view());
   }
 
   private void judge() {
+    ClientWaits waits = trial.all();
     if (waits.isEmpty()) {
       // A leader may hold each batch for longer than a period.
       score = score > 0 && pool.pendingCount() > 0 ? Math.min(SLOW_SCORE, score + 2) : 0;
     } else if (waits.areMostLate()) {
       timelyPeriods = 0;
       score = Math.min(SLOW_SCORE, score + 2);
-      if (score == SLOW_SCORE) {
+      if (score == SLOW_SCORE && trial.proven().areMostLate()) {
         complain();
       }
     } else {
@@ -92,9 +94,13 @@ public final class LeaderWatch implements RegencyListener {
     }
   }
 
+  /** A leader's own STOP would be an abdication, which needs no second opinion. */
+  private boolean mayComplain() {
+    return !regency.isLeader() && clock.now() - complainedAt >= Math.max(PAUSE_MICROS, pause);
+  }
+
   private void complain() {
-    // A leader's own STOP would be an abdication, which needs no second opinion.
-    if (!regency.isLeader() && clock.now() - complainedAt >= Math.max(PAUSE_MICROS, pause)) {
+    if (mayComplain()) {
       complainedAt = clock.now();
       pause = Math.min(2 * pause, MAX_PAUSE_MICROS);
       stops.suspect("most clients wait longer than expected");
@@ -130,6 +136,6 @@ public final class LeaderWatch implements RegencyListener {
   public void onInstalled(long installed) {
     termSince = Long.MAX_VALUE;
     score = 0;
-    waits.clear();
+    trial.nextPeriod(false);
   }
 }

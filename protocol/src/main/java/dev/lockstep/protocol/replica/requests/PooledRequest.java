@@ -129,11 +129,6 @@ public final class PooledRequest {
     return direct ? replier : NEVER_ASKED;
   }
 
-  /** Whether it has waited here for its delivery since before this time, in microseconds. */
-  public boolean isPendingSinceBefore(long micros) {
-    return isPending() && pendingSinceMicros < micros;
-  }
-
   boolean isPending() {
     return queue != null;
   }

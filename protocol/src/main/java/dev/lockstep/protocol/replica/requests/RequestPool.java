@@ -28,9 +28,9 @@ public final class RequestPool implements ViewListener {
   private final Work work;
   private final boolean signed;
   private final Sessions sessions;
-  private final RequestIndex index = new RequestIndex();
+  final RequestIndex index = new RequestIndex();
   private final Pins pins = new Pins(index);
-  private final Vouches vouches;
+  final Vouches vouches;
   private final Sponsors sponsors;
   private final Greylist greylist;
   private final BatchChooser chooser;

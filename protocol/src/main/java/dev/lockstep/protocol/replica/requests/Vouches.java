@@ -84,6 +84,13 @@ final class Vouches {
     return !needsVouchesToStop || quorums.isInstall(request.vouchers | self);
   }
 
+  /**
+   * Whether the request, which this replica has forwarded, is authentic wherever all that arrives.
+   */
+  boolean reachedLeader(PooledRequest request) {
+    return !needsVouchesToStop || quorums.hasOneCorrect(request.vouchers | self);
+  }
+
   /** The request cannot be proposed without vouches. */
   void want(PooledRequest request) {
     if (!mayStop(request) && unasked.size() < view.limits().batchRequests()) {

@@ -11,6 +11,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.RequestCarrier;
+import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.ReplyCache;
@@ -47,6 +48,7 @@ class AdmissionTest {
             new RequestCarrier(facts.out, facts.costs),
             facts.timeouts,
             facts.pool,
+            new LeaderTrial(facts.pool),
             facts.sessions,
             replies,
             facts.suspicions::add,

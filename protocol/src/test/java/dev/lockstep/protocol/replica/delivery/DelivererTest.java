@@ -8,9 +8,9 @@ import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.admission.LostRequests;
 import dev.lockstep.protocol.replica.admission.Replies;
-import dev.lockstep.protocol.replica.facts.ClientWaits;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
+import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.state.CheckpointSchedule;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.Views;
@@ -39,7 +39,7 @@ class DelivererTest implements DeliveryListener {
           facts.window,
           facts.voice,
           facts.timeouts,
-          new ClientWaits(),
+          new LeaderTrial(facts.pool),
           facts.values,
           facts.pool,
           facts.sessions,

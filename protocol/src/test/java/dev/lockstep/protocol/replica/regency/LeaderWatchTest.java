@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.replica.PartFixture;
-import dev.lockstep.protocol.replica.facts.ClientWaits;
+import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LeaderWatchTest {
-  private final ClientWaits waits = new ClientWaits();
+  private LeaderTrial trial;
   private PartFixture facts;
   private Stops stops;
   private LeaderWatch watch;
@@ -39,7 +39,8 @@ class LeaderWatchTest {
             facts.voice,
             facts.timeouts,
             facts.life);
-    watch = new LeaderWatch(facts.clock, facts.regency, facts.timeouts, waits, facts.pool, stops);
+    trial = new LeaderTrial(facts.pool);
+    watch = new LeaderWatch(facts.clock, facts.regency, facts.timeouts, trial, facts.pool, stops);
     facts.life.add(watch);
   }
 
@@ -47,7 +48,8 @@ class LeaderWatchTest {
   private void pass(int periods, boolean... late) {
     for (int period = 0; period < periods; period++) {
       for (int client = 0; client < late.length; client++) {
-        waits.add(new ClientId(0, client), late[client]);
+        trial.all().add(new ClientId(0, client), late[client]);
+        trial.proven().add(new ClientId(0, client), late[client]);
       }
       facts.advance(LeaderWatch.PERIOD_MICROS);
       watch.onTime();
