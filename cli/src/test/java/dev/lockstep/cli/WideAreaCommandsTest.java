@@ -79,16 +79,21 @@ class WideAreaCommandsTest {
   void policySurvivesARollAndARestore() throws IOException {
     group.init("");
     group.ok("up @g --service kv");
-
+    assertThat(group.refused("view @g tune")).contains("--tuning");
     assertThat(group.refused("view @g set-policy")).contains("at least one");
     assertThat(group.refused("view @g set-policy --term 10ms")).contains("term");
-    group.ok("view @g set-policy --replies tentative --depose-slow-leader");
+    assertThat(group.refused("view @g set-policy --tuning --no-depose-slow-leader"))
+        .contains("deposed");
+    assertThat(group.refused("view @g set-policy --tuning --term 10s")).contains("term");
+    group.ok("view @g set-policy --replies tentative --depose-slow-leader --tuning");
     for (int i = 0; i < 3; i++) {
       group.ok("kv @g put a " + i);
     }
     assertThat(metrics()).containsPattern("tentative_batch.* [1-9]");
+    assertThat(group.ok("view @g plan")).contains("as the leader");
+    assertThat(group.ok("view @g tune")).containsAnyOf("Unchanged", "Tuned");
 
-    group.ok("view @g set-policy --term 2s");
+    group.ok("view @g set-policy --no-tuning --term 2s");
     group.ok("roll @g");
     group.ok("kv @g put b 1");
     group.ok("down @g");

@@ -7,6 +7,7 @@ import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.Client;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Signed;
@@ -32,6 +33,7 @@ final class KnownGroup {
   private final Set<Integer> answered = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Ready> ready = new ConcurrentHashMap<>();
   private final Map<Integer, NoteKey> noteKeys = new HashMap<>();
+  private final Map<Integer, LatencyReport> reports = new ConcurrentHashMap<>();
   private volatile View view;
   private volatile List<CertifiedView> chain = List.of();
 
@@ -67,6 +69,11 @@ final class KnownGroup {
   /** The replicas that have said since {@link #forgetAnswers} which views they know. */
   Set<Integer> answered() {
     return Set.copyOf(answered);
+  }
+
+  /** The last report of each member. The caller may clear it. */
+  Map<Integer, LatencyReport> reports() {
+    return reports;
   }
 
   void forgetAnswers() {
@@ -133,5 +140,12 @@ final class KnownGroup {
     View now = client.view();
     Message.FetchViews fetch = new Message.FetchViews(now.id());
     now.everybody().forEach(each -> through.fetchViews(each.replica(), fetch));
+  }
+
+  static void askForReports(Client client, ProxyLoop through) {
+    client
+        .view()
+        .members()
+        .forEach(each -> through.fetchViews(each.replica(), LatencyReport.QUESTION));
   }
 }

@@ -16,6 +16,7 @@ import dev.lockstep.protocol.client.ClientResult;
 import dev.lockstep.protocol.client.Invocation;
 import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Outcome;
@@ -211,12 +212,21 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   /** Asks around for newer views, and learners whether they are ready. Any thread. */
   void look() {
+    withCore(() -> KnownGroup.look(client, this));
+  }
+
+  /** Asks the members for their round trips. Any thread. */
+  void askForReports() {
+    withCore(() -> KnownGroup.askForReports(client, this));
+  }
+
+  private void withCore(Runnable event) {
     executes(
         () ->
             guarded(
                 () -> {
                   enter();
-                  KnownGroup.look(client, this);
+                  event.run();
                 }));
   }
 
@@ -337,6 +347,11 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   @Override
   public void ready(int replica, int view, Bytes word) {
     group.ready(replica, view, word);
+  }
+
+  @Override
+  public void reported(LatencyReport report) {
+    group.reports().put(report.replica(), report);
   }
 
   @Override

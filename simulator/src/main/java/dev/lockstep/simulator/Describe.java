@@ -1,6 +1,7 @@
 package dev.lockstep.simulator;
 
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
@@ -64,6 +65,8 @@ public final class Describe {
           + m.index()
           + " "
           + Digest.hash(m.payload().array());
+    } else if (message instanceof LatencyReport m) {
+      return "LATENCIES " + m.roundTripMicros();
     } else if (message instanceof TentativeReply m) {
       return "TENTATIVE g" + m.regency() + " " + message(m.reply());
     } else if (message instanceof Message.Reply m) {

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
@@ -340,6 +341,8 @@ public final class Client {
       } else if (pushes.add(replica, push)) {
         actions.pushed(push);
       }
+    } else if (message instanceof LatencyReport report) {
+      follower.onReport(replica, report);
     } else if (message instanceof Message.Views views) {
       installView(follower.onViews(replica, views));
       if (views.readyIn() >= 0) {

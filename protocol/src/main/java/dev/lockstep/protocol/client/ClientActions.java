@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.client;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Outcome;
@@ -92,6 +93,11 @@ public interface ClientActions {
    * @param word its signature for that: {@link dev.lockstep.protocol.view.ViewChange.Request#ready}
    */
   default void ready(int replica, int view, Bytes word) {}
+
+  /**
+   * A member of the view in use has answered {@link LatencyReport#QUESTION}, with its signature.
+   */
+  default void reported(LatencyReport report) {}
 
   /** A reply was not counted; for statistics. */
   default void ignored(int replica, Ignored reason) {}

@@ -1,7 +1,9 @@
 package dev.lockstep.protocol.client;
 
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.ledger.ViewChain;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Domains;
@@ -27,6 +29,7 @@ final class ViewFollower {
   private final RequestSender sender;
   private final QuorumRule rule;
   private final Verifier verifier;
+  private final Digest cluster;
   private final long patienceMicros;
   private final ClientActions actions;
 
@@ -53,6 +56,7 @@ final class ViewFollower {
     this.sender = sender;
     this.rule = rule;
     this.verifier = verifier;
+    cluster = config.cluster();
     chain = new ViewChain(Domains.only(config.cluster()), verifier);
     patienceMicros = config.timing().retransmitMicros();
     this.actions = actions;
@@ -114,6 +118,21 @@ final class ViewFollower {
     Message.FetchViews fetch = new Message.FetchViews(sender.view().id());
     for (View.Member member : sender.view().members()) {
       actions.fetchViews(member.replica(), fetch);
+    }
+  }
+
+  /** A report with a wrong signature would void every request that it is part of. */
+  void onReport(int replica, LatencyReport report) {
+    View view = sender.view();
+    if (report.replica() == replica
+        && report.isOf(view)
+        && (!view.byzantine()
+            || verifier.replica(replica, report.statement(cluster), report.signature()))) {
+      actions.reported(report);
+    } else if (report.view() == view.id()) {
+      actions.ignored(replica, ClientActions.Ignored.MALFORMED);
+    } else {
+      onHint(report.view());
     }
   }
 

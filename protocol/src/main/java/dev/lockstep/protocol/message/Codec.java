@@ -76,6 +76,7 @@ public final class Codec {
   private static final int RESULTS = 30;
   private static final int VOUCHED = 31;
   private static final int TENTATIVE_REPLY = 32;
+  private static final int LATENCY_REPORT = 33;
 
   private Codec() {}
 
@@ -136,6 +137,8 @@ public final class Codec {
       ClientCodec.encode(out.u8(REPLY), reply);
     } else if (message instanceof TentativeReply tentative) {
       ClientCodec.encode(out.u8(TENTATIVE_REPLY).i64(tentative.regency()), tentative.reply());
+    } else if (message instanceof LatencyReport report) {
+      report.encodeTo(out.u8(LATENCY_REPORT));
     } else if (message instanceof Push push) {
       ClientCodec.encode(out.u8(PUSH), push);
     } else if (message instanceof Certify certify) {
@@ -184,6 +187,7 @@ public final class Codec {
           case CLIENT_REQUEST -> ClientCodec.clientRequest(in);
           case REPLY -> ClientCodec.reply(in);
           case TENTATIVE_REPLY -> new TentativeReply(in.i64(), ClientCodec.reply(in));
+          case LATENCY_REPORT -> LatencyReport.decode(in);
           case PUSH -> ClientCodec.push(in);
           case FETCHED -> fetched(in);
           case FETCH_OFFERS -> new FetchOffers();

@@ -20,7 +20,8 @@ public sealed interface Message {
   sealed interface FromClient extends Message {}
 
   /** Messages from a replica to a client. */
-  sealed interface ToClient extends Message permits Reply, TentativeReply, Push, Views {}
+  sealed interface ToClient extends Message
+      permits Reply, TentativeReply, LatencyReport, Push, Views {}
 
   // ---- normal phase -------------------------------------------------------------------------
 

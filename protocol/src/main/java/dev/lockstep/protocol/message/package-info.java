@@ -91,9 +91,11 @@
  * 30 RESULTS          i64 instance, i64 checksum
  * 31 VOUCHED          reference*
  * 32 TENTATIVE_REPLY  i64 regency, the fields of a REPLY
+ * 33 LATENCY_REPORT   i32 replica, i32 view, i64 timeMicros, i64 regency, i32* roundTripMicros,
+ *                     i64 objections, bytes signature
  * </pre>
  *
- * Type 32 goes only to clients of a view whose policy has tentative replies.
+ * Types 32 and 33 go only to clients that know a view with a policy, or that asked for them.
  *
  * <p>Types from 64 on are records of the vote file: {@link
  * dev.lockstep.protocol.record.RecordCodec}.

@@ -22,6 +22,7 @@ import dev.lockstep.protocol.replica.delivery.Deliverer;
 import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
 import dev.lockstep.protocol.replica.delivery.ResultComparison;
 import dev.lockstep.protocol.replica.delivery.RunAhead;
+import dev.lockstep.protocol.replica.membership.LatencyReporter;
 import dev.lockstep.protocol.replica.membership.Membership;
 import dev.lockstep.protocol.replica.membership.Retirement;
 import dev.lockstep.protocol.replica.membership.ViewCertifier;
@@ -68,6 +69,7 @@ final class Assembly extends AllFacts {
   final Membership membership;
   final ViewCertifier certifier;
   final Retirement retirement;
+  final LatencyReporter reporter;
   final DecisionServer server;
   final DecisionFetcher fetcher;
   final StatusExchange status;
@@ -112,10 +114,21 @@ final class Assembly extends AllFacts {
     testimony = testimony();
 
     // Another membership.
-    membership = new Membership(genesis, views, out, voice, verifier, rules.views(), life);
+    membership =
+        new Membership(genesis, views, out, voice, verifier, rules.views(), rules.tuning(), life);
     sessions.on(Request.Kind.RECONFIGURE, membership);
     certifier = certifier();
     retirement = new Retirement(self, views, peers, ports);
+    reporter =
+        new LatencyReporter(
+            genesis,
+            clock,
+            regency,
+            voice,
+            timeouts.distances(),
+            stops::suspectedAt,
+            signer,
+            ports);
 
     // Catching up, with others and with an earlier life.
     server = new DecisionServer(views, out, log, costs, ports);

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
@@ -186,9 +187,14 @@ public final class Replica {
     }
   }
 
-  /** A client asks on its authenticated channel who the members are now. */
+  /** A client asks on its authenticated channel who the members are now, or how far apart. */
   public void onFetchViews(ClientId client, Message.FetchViews fetch) {
-    if (!voice.isHalted()) {
+    if (voice.isHalted()) {
+      return;
+    }
+    if (fetch.equals(LatencyReport.QUESTION)) {
+      parts.reporter.onQuestion(client);
+    } else {
       parts.certifier.onFetchViews(client, fetch);
     }
   }

@@ -17,7 +17,8 @@ public record Rules(
     RestartRule restart,
     TransferRule transfer,
     ViewChangeRule views,
-    TentativeRule tentative) {
+    TentativeRule tentative,
+    TuningRule tuning) {
 
   private static final Rules STANDARD =
       new Rules(
@@ -31,7 +32,8 @@ public record Rules(
           RestartRule.STANDARD,
           TransferRule.STANDARD,
           ViewChangeRule.STANDARD,
-          TentativeRule.STANDARD);
+          TentativeRule.STANDARD,
+          TuningRule.STANDARD);
 
   public static Rules standard() {
     return STANDARD;
@@ -50,6 +52,7 @@ public record Rules(
         restart,
         transfer,
         views,
-        tentative);
+        tentative,
+        tuning);
   }
 }

@@ -145,7 +145,8 @@ class GoldenBytesTest {
           new Message.Results(1024, 7),
           new Message.Vouched(List.of(ORDERED.reference())),
           new TentativeReply(
-              9, new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)));
+              9, new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)),
+          new LatencyReport(2, 1, 1000, 9, List.of(70_000, -1), 1, SIGNATURE));
 
   private static final List<Record> RECORDS =
       List.of(

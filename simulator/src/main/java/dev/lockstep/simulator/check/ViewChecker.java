@@ -6,7 +6,9 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Member;
@@ -27,12 +29,16 @@ import java.util.Set;
  * <ul>
  *   <li>All correct replicas know the same views, and clients follow no other ones.
  *   <li>Each comes of a request that enough managers of the view before signed, was ordered while
- *       that view was in force, and begins a window later.
+ *       that view was in force, and begins a window later. Tuning needs no signatures, and only
+ *       permutes.
  *   <li>Whoever becomes a member has followed before, and, unless it lies, has the state of the
  *       view that it enters.
  * </ul>
  */
 public final class ViewChecker implements Observer {
+  private static final long HOUR = 3_600_000_000L;
+  private static final int TUNINGS = 3;
+
   private final CheckContext context;
 
   /** By number, from the first on. */
@@ -44,6 +50,9 @@ public final class ViewChecker implements Observer {
   private final Map<Long, Set<Digest>> ordered = new HashMap<>();
 
   private final long[] delivered = new long[Groups.REPLICAS];
+
+  /** The time of the first delivery, in microseconds. */
+  private long startedAt;
 
   public ViewChecker(CheckContext context) {
     this.context = context;
@@ -63,6 +72,7 @@ public final class ViewChecker implements Observer {
         note(decided.batch());
       }
     } else if (sighting instanceof Sighting.Delivered seen) {
+      startedAt = startedAt == 0 ? seen.delivery().timestampMicros() : startedAt;
       delivered(seen.replica(), seen.delivery().instance());
     } else if (sighting instanceof Sighting.Proved seen) {
       delivered(seen.replica(), seen.instance());
@@ -101,6 +111,11 @@ public final class ViewChecker implements Observer {
     List<String> faults = new ArrayList<>();
     for (Digest digest : ordered.getOrDefault(decidedAt, Set.of())) {
       ViewChange.Request asked = ViewChange.Request.decodeOrNull(requests.get(digest).operation());
+      TuningRequest tuning = TuningRequest.decodeOrNull(requests.get(digest).operation());
+      if (tuning != null) {
+        faults.add(tuningFaultOrNull(view, base, decidedAt, tuning));
+        continue;
+      }
       faults.add(asked == null ? "no change" : faultOrNull(view, base, decidedAt, asked));
     }
     if (!faults.contains(null)) {
@@ -141,6 +156,43 @@ public final class ViewChecker implements Observer {
       }
     }
     return null;
+  }
+
+  /** A run is much shorter than an hour, so no budget refills and no report ages that long. */
+  private String tuningFaultOrNull(View view, View base, long decidedAt, TuningRequest tuning) {
+    if (!isTuned(view, base, tuning) || decidedAt < base.firstInstance()) {
+      return "more than tuning";
+    }
+    if (tuning.reports().stream().anyMatch(report -> report.timeMicros() < startedAt - HOUR)) {
+      return "tuning from stale reports";
+    }
+    long changes =
+        views.stream().map(each -> each.limits().policy().tunedUntilMicros()).distinct().count();
+    return changes > TUNINGS ? "tuning beyond the budget" : null;
+  }
+
+  /** Whether the base allows tuning, and only the order of its weights and leaders has changed. */
+  private static boolean isTuned(View view, View base, TuningRequest tuning) {
+    List<Integer> weights = view.members().stream().map(Member::weight).toList();
+    Policy policy = base.limits().policy();
+    return policy.tuning()
+        && view.id() == base.id() + 1
+        && weights.equals(tuning.weights())
+        && view.leader(view.regencyBase()) == tuning.leader()
+        && weights.stream()
+            .sorted()
+            .toList()
+            .equals(base.members().stream().map(Member::weight).sorted().toList())
+        && view.everybody()
+            .map(each -> each.withWeight(1))
+            .toList()
+            .equals(base.everybody().map(each -> each.withWeight(1)).toList())
+        && view.faults() == base.faults()
+        && view.managers().equals(base.managers())
+        && view.revoked().equals(base.revoked())
+        && view.limits()
+            .equals(
+                base.limits().with(policy.tunedUntil(view.limits().policy().tunedUntilMicros())));
   }
 
   private boolean isApproved(ViewChange.Request asked, View base) {

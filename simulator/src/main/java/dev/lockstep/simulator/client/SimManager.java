@@ -5,10 +5,13 @@ import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientActions;
 import dev.lockstep.protocol.client.ClientConfig;
 import dev.lockstep.protocol.client.ClientResult;
+import dev.lockstep.protocol.ledger.Tuning;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -47,6 +51,8 @@ public final class SimManager implements SimClient, ClientActions {
 
   /** Words of learners that they have the state, by view and replica. */
   private final Map<Integer, Map<Integer, Signed>> ready = new TreeMap<>();
+
+  private final Map<Integer, LatencyReport> reports = new TreeMap<>();
 
   private long calls;
   private long pending;
@@ -112,18 +118,40 @@ public final class SimManager implements SimClient, ClientActions {
     return new ViewChange.Request(change, approvals(change, managers), words(change));
   }
 
+  /** Asks for new reports, and submits what the earlier ones justify. Returns whether they do. */
+  public boolean tune() {
+    view().members().forEach(member -> fetchViews(member.replica(), LatencyReport.QUESTION));
+    TuningRequest request = Tuning.proposalOrNull(view(), reports.values(), EPOCH + world.now());
+    if (request != null) {
+      submit(request.encode(), request);
+    }
+    return request != null;
+  }
+
+  /** Submits a tuning request that may break any of the conditions. */
+  public void tuneBadly(Random random) {
+    long time = EPOCH + world.now();
+    TuningRequest request =
+        RogueTuner.request(view(), Tuning.usable(view(), reports.values(), time), time, random);
+    submit(request.encode(), request);
+  }
+
   public void ask(ViewChange.Request request) {
+    submit(request.encode(), request.change());
+  }
+
+  private void submit(Bytes operation, Object what) {
     answer = null;
     pending = ++calls;
     if (world.isTracing()) {
-      world.trace(world.name(world.clientEndpoint(place)), "asks for " + request.change());
+      world.trace(world.name(world.clientEndpoint(place)), "asks for " + what);
     }
     event(
         () ->
             client.reconfigure(
                 HANDLE,
                 pending,
-                request.encode(),
+                operation,
                 world.config().timing().requestTimeout() * CALL_TIMEOUTS));
   }
 
@@ -228,6 +256,11 @@ public final class SimManager implements SimClient, ClientActions {
   @Override
   public void ready(int replica, int view, Bytes word) {
     ready.computeIfAbsent(view, any -> new TreeMap<>()).put(replica, new Signed(replica, word));
+  }
+
+  @Override
+  public void reported(LatencyReport report) {
+    reports.put(report.replica(), report);
   }
 
   @Override

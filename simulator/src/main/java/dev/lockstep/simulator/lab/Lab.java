@@ -7,6 +7,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
+import dev.lockstep.simulator.SimCrypto;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.machine.World;
@@ -17,10 +18,12 @@ import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +66,7 @@ public final class Lab {
     RunConfig config =
         new RunConfigBuilder()
             .seed(seed)
-            .view(view)
+            .view(view.limits().policy().tuning() ? view.managedBy(SimCrypto.MANAGERS) : view)
             .durable(fsyncMicros > 0)
             .timing(ReplicaConfig.Timing.defaults())
             .network(
@@ -105,10 +108,16 @@ public final class Lab {
    */
   public static LabResult run(
       View view, Geography geography, Load load, int fsyncMicros, long seed) {
-    return new Lab(view, geography, load, fsyncMicros, seed).run();
+    return run(view, geography, load, fsyncMicros, Slowdown.NONE, seed);
   }
 
-  private LabResult run() {
+  /** The same while a site slows down. If the view allows tuning, the first client tunes it. */
+  public static LabResult run(
+      View view, Geography geography, Load load, int fsyncMicros, Slowdown slowdown, long seed) {
+    return new Lab(view, geography, load, fsyncMicros, seed).run(slowdown);
+  }
+
+  private LabResult run(Slowdown slowdown) {
     cluster.start();
     runFor(SECOND);
     clients.forEach(LabClient::open);
@@ -122,6 +131,13 @@ public final class Lab {
     Arrays.fill(sentBytes, 0);
     long[] workedBefore =
         IntStream.range(0, sentBytes.length).mapToLong(world.figures()::workedNanos).toArray();
+    long start = world.now();
+    world.schedule(
+        start + load.seconds() * SECOND / 3,
+        () -> cluster.network().slowDown(slowdown.site(), slowdown.roundTripMicros() / 2));
+    if (world.config().view().limits().policy().tuning()) {
+      clients.get(0).tune();
+    }
     int calls = Math.max(1, work(load.seconds()));
     return new LabResult(
         clients.stream().map(client -> Latencies.of(client.writeMicros)).toList(),
@@ -135,7 +151,22 @@ public final class Lab {
             .toList(),
         clients.stream().mapToInt(client -> client.failed).sum(),
         clients.stream().mapToInt(client -> client.orderedReads.size()).sum(),
+        timeline(start),
+        clients.get(0).view(),
         events);
+  }
+
+  private List<Latencies> timeline(long start) {
+    Map<Long, List<Long>> periods = new HashMap<>();
+    for (LabClient client : clients) {
+      for (int call = 0; call < client.writtenAt.size(); call++) {
+        long period = (client.writtenAt.get(call) - start) / (LabResult.PERIOD_SECONDS * SECOND);
+        periods.computeIfAbsent(period, any -> new ArrayList<>()).add(client.writeMicros.get(call));
+      }
+    }
+    return LongStream.range(0, load.seconds() / LabResult.PERIOD_SECONDS)
+        .mapToObj(period -> Latencies.of(periods.getOrDefault(period, List.of())))
+        .toList();
   }
 
   /** Makes calls for so long, waits for their results, and returns how many they were. */

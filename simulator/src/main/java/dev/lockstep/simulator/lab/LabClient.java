@@ -6,10 +6,13 @@ import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientActions;
 import dev.lockstep.protocol.client.ClientConfig;
 import dev.lockstep.protocol.client.ClientResult;
+import dev.lockstep.protocol.ledger.Tuning;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.SimClient;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,6 +33,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LabClient implements SimClient, ClientActions {
   private static final long EPOCH = 1_000_000_000_000L;
+
+  private static final long TUNE_MICROS = 10_000_000;
+  private static final long REPORT_MICROS = 1_000_000;
+  private static final long TUNING_CALL = Long.MAX_VALUE;
 
   private record Started(long micros, boolean isRead) {}
 
@@ -38,11 +46,16 @@ final class LabClient implements SimClient, ClientActions {
   private final int sessions;
   private final Client client;
   private final Map<Long, Started> pending = new HashMap<>();
+  private final Map<Integer, LatencyReport> reports = new TreeMap<>();
   private long calls;
   private int opened;
   private long wakeAt = Long.MAX_VALUE;
 
   final List<Long> writeMicros = new ArrayList<>();
+
+  /** When each of those writes was made. */
+  final List<Long> writtenAt = new ArrayList<>();
+
   final List<Long> readMicros = new ArrayList<>();
   final Set<Digest> orderedReads = new HashSet<>();
   int failed;
@@ -89,9 +102,33 @@ final class LabClient implements SimClient, ClientActions {
         });
   }
 
+  View view() {
+    return client.view();
+  }
+
+  /** Does what {@code view tune --watch} does, from now on. */
+  void tune() {
+    view().members().forEach(member -> fetchViews(member.replica(), LatencyReport.QUESTION));
+    world.schedule(world.now() + REPORT_MICROS, this::submitTuning);
+    world.schedule(world.now() + TUNE_MICROS, this::tune);
+  }
+
+  private void submitTuning() {
+    TuningRequest request = Tuning.proposalOrNull(view(), reports.values(), EPOCH + world.now());
+    if (request != null) {
+      event(() -> client.reconfigure(0, TUNING_CALL, request.encode(), TUNE_MICROS));
+    }
+  }
+
+  @Override
+  public void reported(LatencyReport report) {
+    reports.put(report.replica(), report);
+  }
+
   /** Forgets the calls of the warm-up. */
   void reset() {
     writeMicros.clear();
+    writtenAt.clear();
     readMicros.clear();
     orderedReads.clear();
     failed = 0;
@@ -145,9 +182,15 @@ final class LabClient implements SimClient, ClientActions {
 
   @Override
   public void completed(long call, ClientResult result) {
+    if (call == TUNING_CALL) {
+      return;
+    }
     Started started = Objects.requireNonNull(pending.remove(call));
     if (result.status() == ClientResult.Status.EXECUTED) {
       (started.isRead() ? readMicros : writeMicros).add(world.now() - started.micros());
+      if (!started.isRead()) {
+        writtenAt.add(started.micros());
+      }
     } else {
       failed++;
     }

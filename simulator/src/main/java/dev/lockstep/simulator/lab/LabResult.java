@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.lab;
 
 import dev.lockstep.protocol.port.Event;
+import dev.lockstep.protocol.view.View;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
  * @param replicas by id
  * @param failed calls that got no result
  * @param orderedReads unordered reads that their clients had to order
+ * @param timeline the writes of all clients, by the {@link #PERIOD_SECONDS} in which they were made
+ * @param lastView the newest one that the first client knows
  * @param events what the replicas counted during the measurement
  */
 @NullMarked
@@ -22,7 +25,12 @@ public record LabResult(
     List<Cost> replicas,
     int failed,
     int orderedReads,
+    List<Latencies> timeline,
+    View lastView,
     Map<Event, Long> events) {
+  /** The resolution of the timeline. */
+  public static final int PERIOD_SECONDS = 5;
+
   /**
    * What one replica spent per call, heartbeats included.
    *

@@ -30,7 +30,7 @@ public final class SimNetwork {
   private static final class Link {
     final int from;
     final int to;
-    final int base;
+    int base;
 
     /** When everything that was sent so far has left. */
     long sentBy;
@@ -385,6 +385,14 @@ public final class SimNetwork {
   void losePending(int endpoint) {
     for (int from = 0; from < endpoints; from++) {
       forget(link(from, endpoint));
+    }
+  }
+
+  /** From now on every message between this site and another takes so much longer. */
+  public void slowDown(int site, int micros) {
+    for (Link link : links) {
+      boolean leaves = sites.site(link.from, world.replicas()) == site;
+      link.base += leaves != (sites.site(link.to, world.replicas()) == site) ? micros : 0;
     }
   }
 

@@ -31,7 +31,8 @@ public final class Mutants {
             ClientMutants.all(),
             ViewMutants.all(),
             ViewBoundaryMutants.all(),
-            TentativeMutants.all())
+            TentativeMutants.all(),
+            TuningMutants.all())
         .flatMap(List::stream)
         .toList();
   }

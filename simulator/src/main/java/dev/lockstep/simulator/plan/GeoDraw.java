@@ -30,14 +30,16 @@ final class GeoDraw {
   /** Mostly with the options on. */
   static Policy policy(long seed) {
     SplittableRandom random = RunConfigDraw.stream(seed, "policy");
-    return Policy.DEFAULT
-        .withReplies(
-            RunConfigDraw.chance(random, 75)
-                ? Policy.Replies.TENTATIVE
-                : RunConfigDraw.any(random, List.of(Policy.Replies.values())))
-        .withLeaders(
-            random.nextBoolean(),
-            RunConfigDraw.chance(random, 25) ? random.nextLong(3_000_000, 10_000_000) : 0);
+    Policy policy =
+        Policy.DEFAULT
+            .withReplies(
+                RunConfigDraw.chance(random, 75)
+                    ? Policy.Replies.TENTATIVE
+                    : RunConfigDraw.any(random, List.of(Policy.Replies.values())))
+            .withLeaders(
+                random.nextBoolean(),
+                RunConfigDraw.chance(random, 25) ? random.nextLong(3_000_000, 10_000_000) : 0);
+    return policy.withTuning(policy.termMicros() == 0 && random.nextBoolean());
   }
 
   /** A detour may be quicker than the direct link. */

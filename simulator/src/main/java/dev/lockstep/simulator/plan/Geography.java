@@ -31,7 +31,8 @@ public record Geography(
     return (int) matrix.oneWayMicros(site(from, replicas), site(to, replicas));
   }
 
-  private int site(int endpoint, int replicas) {
+  /** The site of such an endpoint. */
+  public int site(int endpoint, int replicas) {
     return endpoint < replicas
         ? replicaSites.get(endpoint % replicaSites.size())
         : clientSites.get((endpoint - replicas) % clientSites.size());

@@ -63,6 +63,14 @@ final class Changes {
   }
 
   private void change(View view) {
+    if (view.limits().policy().tuning() && manager.tune()) {
+      world.figures().happened("tuning-asked");
+      return;
+    }
+    if (view.limits().policy().tuning() && random.nextBoolean()) {
+      manager.tuneBadly(new Random(random.nextLong()));
+      return;
+    }
     int dice = random.nextInt(100);
     ViewChange wanted = wanted(view);
     if (dice < 8 && last != null) {

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.lab.Lab;
 import dev.lockstep.simulator.lab.LabResult;
 import dev.lockstep.simulator.lab.Load;
+import dev.lockstep.simulator.lab.Slowdown;
 import dev.lockstep.simulator.plan.Geography;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,7 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +123,18 @@ final class LabCommand implements Callable<Integer> {
   private int fsyncMicros;
 
   @Option(
+      names = "--tune",
+      description =
+          "Let the weights and the leader follow the round trips, as 'view tune --watch' does.")
+  private boolean tune;
+
+  @Option(
+      names = "--slow-down",
+      paramLabel = "SITE=MS",
+      description = "After a third of the time, the round trips of this site grow by so much.")
+  private Map<String, Integer> slowdowns = new LinkedHashMap<>();
+
+  @Option(
       names = "--seed",
       paramLabel = "N",
       description = "Seed of the random times (default: 0).")
@@ -128,7 +143,8 @@ final class LabCommand implements Callable<Integer> {
   @Option(
       names = "--svg",
       paramLabel = "FILE",
-      description = "Also draw the latencies, into a new file.")
+      description =
+          "Also draw the latencies into a new file: by site, or over time with --tune or --slow-down.")
   private @Nullable Path svg;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -149,7 +165,14 @@ final class LabCommand implements Callable<Integer> {
     }
     LabResult result;
     try {
-      result = Lab.run(view, geography, load, within("--fsync", fsyncMicros, 0, 1_000_000), seed);
+      result =
+          Lab.run(
+              view,
+              geography,
+              load,
+              within("--fsync", fsyncMicros, 0, 1_000_000),
+              slowdown(geography),
+              seed);
     } catch (IllegalStateException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()));
     }
@@ -160,9 +183,26 @@ final class LabCommand implements Callable<Integer> {
       report.print(spec.commandLine().getOut());
     }
     if (svg != null) {
-      Files.writeString(svg, report.toSvg(), StandardOpenOption.CREATE_NEW);
+      Files.writeString(
+          svg,
+          tune || !slowdowns.isEmpty() ? report.timelineToSvg() : report.toSvg(),
+          StandardOpenOption.CREATE_NEW);
     }
     return result.failed() == 0 ? 0 : Main.FAILED;
+  }
+
+  private Slowdown slowdown(Geography geography) {
+    if (slowdowns.size() > 1) {
+      throw bad("--slow-down names one site");
+    }
+    return slowdowns.entrySet().stream()
+        .map(
+            each ->
+                new Slowdown(
+                    SiteOptions.positions(spec, geography.matrix(), List.of(each.getKey())).get(0),
+                    1_000 * within("--slow-down", each.getValue(), 0, 5_000)))
+        .findAny()
+        .orElse(Slowdown.NONE);
   }
 
   private Load load() {
@@ -189,7 +229,15 @@ final class LabCommand implements Callable<Integer> {
       List<Integer> order = new ArrayList<>(first.leaderOrder());
       Collections.rotate(order, leader == null ? 0 : -replicaAt(leader, geography, first.size()));
       return new View(
-          0, 1, first.mode(), window, first.members(), first.faults(), order, 0, first.limits());
+          0,
+          1,
+          first.mode(),
+          window,
+          first.members(),
+          first.faults(),
+          order,
+          0,
+          first.limits().with(first.limits().policy().withTuning(tune)));
     } catch (IllegalArgumentException e) {
       throw bad(String.valueOf(e.getMessage()));
     }

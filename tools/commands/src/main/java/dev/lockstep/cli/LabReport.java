@@ -2,7 +2,10 @@ package dev.lockstep.cli;
 
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.Weights;
+import dev.lockstep.report.Axis;
 import dev.lockstep.report.BarChart;
+import dev.lockstep.report.LinePlot;
 import dev.lockstep.simulator.lab.LabResult;
 import dev.lockstep.simulator.lab.Latencies;
 import dev.lockstep.simulator.plan.Geography;
@@ -58,6 +61,14 @@ record LabReport(View view, Geography geography, LabResult result) {
     out.printf(
         "%nFailed calls: %d. Reads that were ordered: %d. Leader changes, summed over replicas: %d.%n",
         result.failed(), result.orderedReads(), result.count(Event.INSTALLED_REGENCY));
+    View last = result.lastView();
+    if (last.id() > 0) {
+      out.printf(
+          "Tuning changes: %d. Then the leader was in %s, and the heavy replicas in %s.%n",
+          last.id(),
+          siteOf(last.leaderOrder().get(0)),
+          Weights.heavy(last).stream().map(this::siteOf).toList());
+    }
     out.flush();
   }
 
@@ -77,6 +88,10 @@ record LabReport(View view, Geography geography, LabResult result) {
     all.put("replicas", view.members().stream().map(this::toMap).toList());
     all.put("failed", result.failed());
     all.put("ordered_reads", result.orderedReads());
+    all.put("tuning_changes", result.lastView().id());
+    all.put(
+        "mean_write_ms_per_5_s",
+        result.timeline().stream().map(each -> Math.round(each.mean())).toList());
     Map<String, Long> events = new TreeMap<>();
     result
         .events()
@@ -115,6 +130,27 @@ record LabReport(View view, Geography geography, LabResult result) {
               chart.add(kind + ", p90", latencies.stream().map(Latencies::p90).toList());
             });
     return chart.toSvg();
+  }
+
+  String timelineToSvg() {
+    LinePlot plot =
+        new LinePlot(
+            title() + " at first",
+            new Axis("seconds", false),
+            new Axis("latency of writes, ms", false));
+    List<Latencies> periods = result.timeline();
+    plot.add(
+        "mean",
+        0,
+        false,
+        IntStream.range(0, periods.size())
+            .filter(period -> periods.get(period).calls() > 0)
+            .mapToObj(
+                period ->
+                    new LinePlot.Point(
+                        (period + 0.5) * LabResult.PERIOD_SECONDS, periods.get(period).mean(), ""))
+            .toList());
+    return plot.toSvg();
   }
 
   /** Writes and reads, as far as there were any. */

@@ -46,6 +46,13 @@ final class PolicyCommand implements Callable<Integer> {
       description = "Replace each leader after this time, like 10s; 0s for never.")
   private @Nullable String term;
 
+  @Option(
+      names = "--tuning",
+      negatable = true,
+      description =
+          "Let 'view tune' move the weights and the leader without a manager's key. Implies --depose-slow-leader and excludes a term. In crash mode, any client can invent the measurements.")
+  private @Nullable Boolean tuning;
+
   @ParentCommand private ViewCommand parent;
   @Spec private CommandSpec spec;
 
@@ -76,9 +83,16 @@ final class PolicyCommand implements Callable<Integer> {
                             spec.commandLine(),
                             "--term is '" + term + "' but must be " + Units.DURATION.rule()));
     try {
-      return old.withReplies(Objects.requireNonNullElse(replies, old.replies()))
-          .withLeaders(
-              Objects.requireNonNullElse(deposesSlowLeader, old.deposesSlowLeader()), termMicros);
+      Policy changed =
+          (Boolean.FALSE.equals(tuning) ? old.withTuning(false) : old)
+              .withReplies(Objects.requireNonNullElse(replies, old.replies()))
+              .withLeaders(
+                  Objects.requireNonNullElse(deposesSlowLeader, old.deposesSlowLeader()),
+                  termMicros);
+      // The last step refuses --tuning with --no-depose-slow-leader.
+      Policy tuned = Boolean.TRUE.equals(tuning) ? changed.withTuning(true) : changed;
+      return tuned.withLeaders(
+          Objects.requireNonNullElse(deposesSlowLeader, tuned.deposesSlowLeader()), termMicros);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
     }

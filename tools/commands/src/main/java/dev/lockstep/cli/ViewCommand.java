@@ -35,7 +35,9 @@ import picocli.CommandLine.Spec;
       ViewApproveCommand.class,
       ViewSubmitCommand.class,
       WeightsCommand.class,
-      PolicyCommand.class
+      PolicyCommand.class,
+      ViewPlanCommand.class,
+      TuneCommand.class
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -100,6 +102,10 @@ final class ViewCommand implements Runnable {
       group.proposeTo(proposal);
     }
     return group;
+  }
+
+  int timeoutSeconds() {
+    return timeout;
   }
 
   private PrintWriter out() {

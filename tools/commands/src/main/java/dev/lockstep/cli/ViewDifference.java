@@ -141,7 +141,13 @@ final class ViewDifference {
                         limits.batchBytes(),
                         limits.clockBoundMicros(),
                         limits.requestTimeoutMicros()))
-            .withPolicy(limits.policy());
+            .withPolicy(
+                limits
+                    .policy()
+                    .tunedUntil(
+                        limits.policy().tunedUntilMicros() == 0
+                            ? 0
+                            : before.limits().policy().tunedUntilMicros()));
     if (!shown.equals(after)) {
       lines.add("- " + before);
       lines.add("+ " + after);

@@ -107,6 +107,7 @@ final class ViewReport {
     options.put("replies", policy.replies().name().toLowerCase(Locale.ROOT));
     options.put("depose_slow_leader", policy.deposesSlowLeader());
     options.put("term_us", policy.termMicros());
+    options.put("tuning", policy.tuning());
     return options;
   }
 }

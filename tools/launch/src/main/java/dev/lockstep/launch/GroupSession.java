@@ -1,6 +1,7 @@
 package dev.lockstep.launch;
 
 import dev.lockstep.client.GroupManager;
+import dev.lockstep.client.GroupTuner;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClientSettings;
@@ -109,6 +110,11 @@ public final class GroupSession implements AutoCloseable {
   /** Reads views and submits changes without the checks of this class. */
   public GroupManager manager() {
     return manager;
+  }
+
+  /** Measures and tunes the group through this connection. */
+  public GroupTuner tuner() {
+    return new GroupTuner(proxy);
   }
 
   /** Where the replica is, as far as anybody said. */

@@ -35,6 +35,7 @@ public final class Distances {
   private final Map<Integer, Link> links = new HashMap<>();
   private boolean local = true;
   private long reach;
+  private long reachableSince;
 
   /** The peer has answered a probe. */
   public void onSample(int peer, long micros, long now) {
@@ -60,6 +61,7 @@ public final class Distances {
    * @param since peers that have not answered since then are unreachable
    */
   public void review(View view, int self, long since) {
+    reachableSince = since;
     links.keySet().removeIf(peer -> view.anyOrNull(peer) == null);
     List<Link> reachable =
         view.members().stream()
@@ -84,6 +86,12 @@ public final class Distances {
   /** The reach, or 0 in a local network. */
   public long reach() {
     return reach;
+  }
+
+  /** Whether the peer had answered recently at the last {@link #review}. */
+  public boolean isReachable(int peer) {
+    Link link = links.get(peer);
+    return link != null && link.answeredAt >= reachableSince;
   }
 
   /** The round trip to the peer; 0 if it is local or unknown. The peer can make it longer. */

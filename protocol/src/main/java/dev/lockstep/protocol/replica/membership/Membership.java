@@ -3,13 +3,16 @@ package dev.lockstep.protocol.replica.membership;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.ledger.Tuning;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.ViewListener;
+import dev.lockstep.protocol.rules.TuningRule;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.state.SystemOperation;
 import dev.lockstep.protocol.view.Genesis;
@@ -40,6 +43,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   private final Voice voice;
   private final Verifier verifier;
   private final ViewChangeRule rule;
+  private final TuningRule tuningRule;
   private final ViewListener life;
 
   /** The instance that {@link #checked} counts for. */
@@ -60,6 +64,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
       Voice voice,
       Verifier verifier,
       ViewChangeRule rule,
+      TuningRule tuningRule,
       ViewListener life) {
     this.genesis = genesis;
     this.views = views;
@@ -67,6 +72,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     this.voice = voice;
     this.verifier = verifier;
     this.rule = rule;
+    this.tuningRule = tuningRule;
     this.life = life;
     current = views.newest();
     known = current.id();
@@ -76,12 +82,60 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   public Bytes execute(Request request, Batch.Header header, long timeMicros) {
     long instance = header.instance();
     View base = views.newestDecided();
+    if (checkedAt != instance) {
+      checkedAt = instance;
+      checked = 0;
+    }
+    if (++checked > CHECKED) {
+      return refused("too many ask for another view at once: try again", base);
+    }
+    // Without that policy the answer must be the one of older replicas.
+    TuningRequest tuning =
+        base.limits().policy().tuning() ? TuningRequest.decodeOrNull(request.operation()) : null;
+    if (tuning != null) {
+      return tune(tuning, base, header, timeMicros);
+    }
     ViewChange.Request asked = ViewChange.Request.decodeOrNull(request.operation());
     String refusal = refusalOrNull(request, asked, base, instance);
+    return refusal == null ? decide(asked.change(), base, header) : refused(refusal, base);
+  }
+
+  private Bytes tune(TuningRequest tuning, View base, Batch.Header header, long timeMicros) {
+    Digest cluster = genesis.domains().at(header.instance());
+    String refusal =
+        Tuning.refusalOrNull(
+            base,
+            tuning,
+            base.leader(header.proposedInRegency()),
+            timeMicros,
+            report ->
+                !genesis.byzantine()
+                    || verifier.replica(
+                        report.replica(), report.statement(cluster), report.signature()),
+            tuningRule);
     if (refusal != null) {
-      return new ViewChange.Result(refusal, base.id(), base.firstInstance()).encode();
+      return refused(refusal, base);
     }
-    View next = rule.next(asked.change(), base, instance, header.proposedInRegency());
+    ViewChange change = new Tuning(base, tuning.reports(), tuningRule).change(tuning, timeMicros);
+    // The managers approved it when they turned tuning on. All other conditions still apply.
+    refusal =
+        rule.refusalOrNull(
+            change,
+            new ViewChangeRule.Case(
+                base,
+                header.instance(),
+                base.managers().needed(),
+                replica -> false,
+                views::hasHad));
+    return refusal == null ? decide(change, base, header) : refused(refusal, base);
+  }
+
+  private static Bytes refused(String refusal, View base) {
+    return new ViewChange.Result(refusal, base.id(), base.firstInstance()).encode();
+  }
+
+  private Bytes decide(ViewChange change, View base, Batch.Header header) {
+    View next = rule.next(change, base, header.instance(), header.proposedInRegency());
     if (!views.decide(next)) {
       voice.contradict("view " + next.id() + " is certified as another one than was decided here");
     }
@@ -90,13 +144,6 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   }
 
   private String refusalOrNull(Request request, ViewChange.Request asked, View base, long now) {
-    if (checkedAt != now) {
-      checkedAt = now;
-      checked = 0;
-    }
-    if (++checked > CHECKED) {
-      return "too many ask for another view at once: try again";
-    }
     if (asked == null) {
       stopIfLater(ViewChange.Later.decodeOrNull(request.operation()), base, now);
       return UNKNOWN;

@@ -15,6 +15,8 @@ import dev.lockstep.protocol.replica.kernel.Suspicion;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.Quorums;
 import dev.lockstep.protocol.view.ViewHistory;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Who asks for which regency, when this replica joins in, and when the next one is installed; and
@@ -43,6 +45,9 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   private final Timeouts timeouts;
   private final RegencyListener life;
   private final PeerTable<Wanted> stops;
+
+  /** By replica: when this one last suspected it as a leader, in microseconds. */
+  private final Map<Integer, Long> suspectedAt = new HashMap<>();
 
   /** When the installed regency must have got going, in microseconds. */
   private long deadline = Long.MAX_VALUE;
@@ -80,6 +85,21 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   /** This replica has a reason of its own to replace the leader of the installed regency. */
   @Override
   public void suspect(String reason) {
+    if (!regency.isAsking() && voice.maySuspect() && !regency.isLeader()) {
+      suspectedAt.keySet().retainAll(out.others());
+      suspectedAt.put(regency.leader(), clock.now());
+    }
+    replaceLeader(reason);
+  }
+
+  /**
+   * When this replica last suspected another, which had not abdicated; long ago if it never did.
+   */
+  public long suspectedAt(int replica) {
+    return suspectedAt.getOrDefault(replica, Long.MIN_VALUE / 2);
+  }
+
+  private void replaceLeader(String reason) {
     if (regency.isAsking() || !voice.maySuspect()) {
       return;
     }
@@ -119,7 +139,7 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     countStops();
     // A leader that asks for its own replacement needs no second opinion.
     if (wanted > regency.installed() && from == regency.leader()) {
-      suspect("the leader abdicates");
+      replaceLeader("the leader abdicates");
     }
   }
 

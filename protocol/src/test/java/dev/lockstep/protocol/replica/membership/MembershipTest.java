@@ -12,6 +12,7 @@ import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.TestCrypto;
 import dev.lockstep.protocol.replica.kernel.ViewListener;
+import dev.lockstep.protocol.rules.TuningRule;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Genesis;
@@ -43,6 +44,7 @@ class MembershipTest implements ViewListener {
           facts.voice,
           facts.crypto,
           ViewChangeRule.STANDARD,
+          TuningRule.STANDARD,
           this);
   private final ViewChange addFour = ViewChange.of(first).withLearner(new Member(4, 1));
   private final List<String> told = new ArrayList<>();
@@ -120,6 +122,7 @@ class MembershipTest implements ViewListener {
             facts.voice,
             facts.crypto,
             ViewChangeRule.STANDARD,
+            TuningRule.STANDARD,
             this);
 
     assertThat(execute(10, approved(addFour)).isDone()).isTrue();
