@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands for groups over distant sites, with real sockets and files. */
 @Timeout(900)
@@ -76,7 +78,7 @@ class WideAreaCommandsTest {
 
   @Test
   @Tag("slow")
-  void policySurvivesARollAndARestore() throws IOException {
+  void policyIsCheckedAndTakesEffect() throws IOException {
     group.init("");
     group.ok("up @g --service kv");
     assertThat(group.refused("view @g tune")).contains("--tuning");
@@ -85,28 +87,67 @@ class WideAreaCommandsTest {
     assertThat(group.refused("view @g set-policy --tuning --no-depose-slow-leader"))
         .contains("deposed");
     assertThat(group.refused("view @g set-policy --tuning --term 10s")).contains("term");
-    group.ok("view @g set-policy --replies tentative --depose-slow-leader --tuning");
+    group.ok("view @g set-policy --replies tentative --tuning");
     for (int i = 0; i < 3; i++) {
       group.ok("kv @g put a " + i);
     }
+
     assertThat(metrics()).containsPattern("tentative_batch.* [1-9]");
     assertThat(group.ok("view @g plan")).contains("as the leader");
     assertThat(group.ok("view @g tune")).containsAnyOf("Unchanged", "Tuned");
+    assertThat(group.ok("view @g set-policy --no-tuning --term 2s")).isNotEmpty();
+    assertThat(group.json("view @g show").path("policy").toString())
+        .contains("tentative", "true", "2000000");
+  }
 
-    group.ok("view @g set-policy --no-tuning --term 2s");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"--replies tentative --tuning", "--replies early --depose-slow-leader --term 2s"})
+  @Tag("slow")
+  void optionsSurviveAReplacementARollAndARestore(String options) throws IOException {
+    group.init("--heavy 0,1");
+    group.ok("up @g --service kv");
+    group.ok("view @g set-policy " + options);
+    JsonNode policy = group.json("view @g show").path("policy");
+    group.ok("kv @g put a one");
+
+    group.ok("view @g replace 0");
     group.ok("roll @g");
-    group.ok("kv @g put b 1");
+    group.ok("kv @g put b two");
     group.ok("down @g");
-    group.ok("backup @g/replica-0 @saved");
-    for (int id = 0; id < 4; id++) {
+    group.ok("backup @g/replica-1 @saved");
+    for (int id = 1; id <= 5; id++) {
       Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
     }
     group.ok("restore @saved @g --forget-later-decisions");
     group.ok("up @g");
 
-    assertThat(group.ok("kv @g get a")).contains("2");
-    assertThat(group.json("view @g show").path("policy").toString())
-        .contains("tentative", "true", "2000000");
+    assertThat(group.ok("kv @g get a")).contains("one");
+    assertThat(group.json("view @g show").path("policy")).isEqualTo(policy);
+    assertThat(weights()).isEqualTo("[2, 1, 1, 1, 2]");
+  }
+
+  @Test
+  @Tag("slow")
+  void ledgerNeverRunsAhead() throws IOException {
+    group.init("--ledger");
+    group.ok("up @g --service kv");
+    group.ok("view @g set-policy --replies tentative");
+    for (int i = 0; i < 3; i++) {
+      group.ok("kv @g put a " + i);
+    }
+
+    assertThat(metrics()).contains("lockstep_").doesNotContainPattern("tentative_batch.* [1-9]");
+  }
+
+  @Test
+  void distancesAreCheckedBeforeAnythingStarts() {
+    group.init("");
+
+    assertThat(group.refused("up @g --service kv --sites oregon")).contains("needs --wan");
+    assertThat(group.refused("up @g --service kv --wan @none.csv")).contains("none.csv");
+    assertThat(group.refused("up @g --service kv --wan ec2 --sites mars")).contains("mars");
+    assertThat(group.path("g/wan.properties")).doesNotExist();
   }
 
   private String metrics() throws IOException {

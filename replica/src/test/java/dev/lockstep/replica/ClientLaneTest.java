@@ -151,4 +151,18 @@ class ClientLaneTest {
     loop.advanceMillis(2);
     assertThat(alice.isRead).isTrue();
   }
+
+  @Test
+  void fourQuestionsPerSecondAreFreeAndAFloodIsHeld() {
+    for (int i = 0; i < 400; i++) {
+      now += 250_000_000;
+      lane.onQuestion(alice);
+    }
+    for (int i = 0; i < 400; i++) {
+      lane.onQuestion(bob);
+    }
+
+    assertThat(alice.isRead).isTrue();
+    assertThat(bob.isRead).isFalse();
+  }
 }

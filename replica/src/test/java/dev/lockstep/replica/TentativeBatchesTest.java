@@ -2,13 +2,18 @@ package dev.lockstep.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.api.Attesting;
+import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
+import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.Snapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -87,5 +92,25 @@ class TentativeBatchesTest implements Recoverable {
 
     assertThat(content.toByteArray()).containsExactly(1);
     assertThat(open).isZero();
+  }
+
+  @Override
+  public boolean allowsTentativeExecution() {
+    return true;
+  }
+
+  private static Executable serviceThatIs(Class<?> also) {
+    return (Executable)
+        Proxy.newProxyInstance(
+            also.getClassLoader(),
+            new Class<?>[] {SingleExecutable.class, also},
+            (a, b, c) -> null);
+  }
+
+  @Test
+  void servicesWithDirectQueriesOrAttestationsNeverRunAhead() {
+    assertThat(TentativeBatches.areAllowed(serviceThatIs(Recoverable.class), this)).isTrue();
+    assertThat(TentativeBatches.areAllowed(serviceThatIs(DirectQueries.class), this)).isFalse();
+    assertThat(TentativeBatches.areAllowed(serviceThatIs(Attesting.class), this)).isFalse();
   }
 }

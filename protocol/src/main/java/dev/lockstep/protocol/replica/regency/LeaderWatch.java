@@ -1,10 +1,10 @@
 package dev.lockstep.protocol.replica.regency;
 
-import dev.lockstep.protocol.replica.facts.ClientWaits;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
+import dev.lockstep.protocol.replica.requests.ClientWaits;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.view.View;

@@ -2,7 +2,6 @@ package dev.lockstep.protocol.replica.requests;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.replica.facts.ClientWaits;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -22,7 +22,9 @@ class PooledRequestTest {
           "Vouches", Set.of("vouchers"),
           "Sponsors", Set.of("sponsor", "sponsoredSinceMicros"),
           "Pins", Set.of("pins", "pinnedAt", "votedAt"),
-          "queues", Set.of("queue", "lane", "variant", "inFlight", "readySinceMicros"),
+          "queues",
+              Set.of(
+                  "queue", "lane", "variant", "inFlight", "pendingSinceMicros", "readySinceMicros"),
           "Deadlines", Set.of("timedSinceMicros", "forwardedAtMicros"));
 
   @Test

@@ -173,4 +173,17 @@ class PieceFetcherTest {
     assertThat(parts.told).isEqualTo(List.of("nobody"));
     assertThat(parts.facts.counted).containsOnly(Event.SOURCE_REPLACED);
   }
+
+  @Test
+  void distantSourceGetsItsRoundTripMoreUpToALimit() {
+    for (long roundTrip : new long[] {300_000, 100 * TransferParts.PATIENCE}) {
+      TransferParts far = new TransferParts(Views.byzantine(4, 1, PartFixture.W));
+      List.of(0, 1, 2, 3).forEach(id -> far.facts.timeouts.distances().onSample(id, roundTrip, 0));
+
+      far.begin();
+
+      assertThat(far.pieces.nextDeadline())
+          .isEqualTo(Math.min(8 * TransferParts.PATIENCE, TransferParts.PATIENCE + roundTrip));
+    }
+  }
 }

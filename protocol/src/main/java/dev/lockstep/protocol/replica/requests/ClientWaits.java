@@ -1,4 +1,4 @@
-package dev.lockstep.protocol.replica.facts;
+package dev.lockstep.protocol.replica.requests;
 
 import dev.lockstep.protocol.message.ClientId;
 import java.util.HashMap;
