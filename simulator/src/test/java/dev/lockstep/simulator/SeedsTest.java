@@ -39,6 +39,7 @@ class SeedsTest {
   }
 
   @Test
+  @Tag("slow")
   void soAreRunsOverDistantSites() {
     assertThat(run(1, 10, Restrictions.smallRuns().withGeo()).failures()).isEmpty();
     assertThat(run(1, 5, Restrictions.smallRuns().withGeo().withChanges()).failures()).isEmpty();

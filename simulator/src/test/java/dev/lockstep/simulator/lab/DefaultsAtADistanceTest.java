@@ -58,6 +58,7 @@ class DefaultsAtADistanceTest {
   }
 
   @Test
+  @Tag("slow")
   void nothingIsRepeatedOrSuspectedWithJitter() {
     for (Load load : List.of(Load.writes(0, 60), Load.writes(50, 10))) {
       // With jitter a proposal may overtake a request.
@@ -66,6 +67,7 @@ class DefaultsAtADistanceTest {
   }
 
   @Test
+  @Tag("slow")
   void firstRequestAfterIdleMinutesIsNotForwarded() {
     SimCluster cluster = start();
     ScriptedClient sydney = sydney(cluster);

@@ -42,6 +42,7 @@ class LabTest {
   }
 
   @Test
+  @Tag("slow")
   void fsyncIsOnThePathTwice() {
     Expected row = rows().get(0);
 

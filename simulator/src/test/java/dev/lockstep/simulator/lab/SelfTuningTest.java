@@ -72,6 +72,7 @@ class SelfTuningTest {
   }
 
   @Test
+  @Tag("slow")
   void movesAwayFromASiteThatSlowsDown() {
     View best =
         Groups.view(View.Mode.BYZANTINE, 8, List.of(2, 1, 1, 1, 2), 4, Policy.Replies.TENTATIVE);

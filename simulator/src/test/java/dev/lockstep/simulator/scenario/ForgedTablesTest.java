@@ -84,7 +84,7 @@ class ForgedTablesTest {
         }
         return false;
       } else if (message instanceof Message.Piece m && from == HONEST) {
-        if (m.instance() == honest.instance() && m.bytes().length() > 0) {
+        if (m.bytes().length() > 0 && m.instance() == honest.instance()) {
           pieces.put(m.piece(), m.bytes());
         }
         return false;
