@@ -43,7 +43,8 @@ class WideAreaCommandsTest {
         .contains("--heavy 0,", "set-policy --replies early");
     assertThat(group.ok("plan --replicas 4"))
         .doesNotContain("--heavy")
-        .doesNotContainPattern("weight.*sydney");
+        .contains("354 ms on average")
+        .doesNotContainPattern("weight.*sao-paulo");
     assertThat(group.refused("plan --replicas 6")).contains("only 5 sites");
   }
 

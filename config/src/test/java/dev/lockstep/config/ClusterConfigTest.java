@@ -10,6 +10,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import java.lang.reflect.RecordComponent;
 import java.security.cert.X509Certificate;
@@ -90,7 +91,12 @@ class ClusterConfigTest {
     List<Object> variants = new ArrayList<>();
     variants.addAll(
         varied(last, Map.of("tlsPin", other.tlsPin(), "signingKey", other.signingKey())));
-    variants.addAll(varied(cluster.limits(), Map.of("requestTimeoutMicros", 300_000L)));
+    Map<String, Object> otherLimits = new HashMap<>(Map.of("requestTimeoutMicros", 300_000L));
+    otherLimits.put("policy", null);
+    variants.addAll(varied(cluster.limits(), otherLimits));
+    Limits withPolicy = cluster.limits().with(Policy.DEFAULT.withReplies(Policy.Replies.EARLY));
+    assertThatThrownBy(() -> with(cluster, withPolicy, cluster.members()))
+        .hasMessageContaining("default policy");
     Map<String, Object> replacements = new HashMap<>();
     replacements.put("name", "other");
     replacements.put("id", "f".repeat(32));

@@ -43,6 +43,7 @@ final class LoopPorts implements Actions {
   private final GroupContacts contacts;
   private final ClientRoutes clients;
   private final ServiceExecutor executor;
+  private final boolean canRunAhead;
   private final Signer signer;
   private final Verifier verifier;
   private final SignatureWorker signatures;
@@ -72,6 +73,7 @@ final class LoopPorts implements Actions {
       GroupContacts contacts,
       ClientRoutes clients,
       ServiceExecutor executor,
+      boolean canRunAhead,
       Signer signer,
       Verifier verifier,
       SignatureWorker signatures,
@@ -85,6 +87,7 @@ final class LoopPorts implements Actions {
     this.contacts = contacts;
     this.clients = clients;
     this.executor = executor;
+    this.canRunAhead = canRunAhead;
     this.signer = signer;
     this.verifier = verifier;
     this.signatures = signatures;
@@ -250,7 +253,7 @@ final class LoopPorts implements Actions {
 
   @Override
   public boolean canRunAhead() {
-    return executor.canRunAhead();
+    return canRunAhead;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.StateSize;
@@ -136,10 +137,16 @@ final class ReplicaAssembly {
               protocol,
               new ReadBack(given.another),
               failStop::stop);
+      Executable decorated = given.decorator.apply(given.service);
+      // No rollback undoes what a decorator or a replier has seen.
+      boolean canRunAhead =
+          decorated == given.service
+              && given.replier == null
+              && TentativeBatches.areAllowed(given.service, given.state);
       executor =
           new ServiceExecutor(
               self,
-              given.decorator.apply(given.service),
+              decorated,
               given.state,
               given.replier,
               view.limits().replyCacheBytes(),
@@ -192,6 +199,7 @@ final class ReplicaAssembly {
               contacts,
               routes,
               executor,
+              canRunAhead,
               signer,
               verifier,
               signatures,

@@ -108,7 +108,6 @@ final class ServiceExecutor {
   private final Recoverable state;
   private final Replier replier;
   private final boolean quick;
-  private final boolean canRunAhead;
   private final int resultBytes;
   private final ServiceFailures failures;
   private final ThrownCommands thrown = new ThrownCommands();
@@ -189,7 +188,6 @@ final class ServiceExecutor {
     this.state = state;
     this.replier = replier;
     quick = replier == null && service instanceof SingleExecutable single && single.isQuick();
-    canRunAhead = replier == null && TentativeBatches.areAllowed(service, state);
     tentative = new TentativeBatches(state);
     this.resultBytes = resultBytes;
     failures = new ServiceFailures(self, counters, clock);
@@ -197,10 +195,6 @@ final class ServiceExecutor {
     this.onFatal = onFatal;
     this.clock = clock;
     thread = threads.newThread(this::run);
-  }
-
-  boolean canRunAhead() {
-    return canRunAhead;
   }
 
   void start() {

@@ -172,7 +172,8 @@ public final class ServiceReplica implements AutoCloseable {
 
     /**
      * Puts something between the replica and the service's commands: for tests that check or trace
-     * them. Snapshots and the service's other interfaces are used directly.
+     * them. Snapshots and the service's other interfaces are used directly. A decorated service is
+     * never executed tentatively.
      */
     public Builder decorator(UnaryOperator<Executable> around) {
       decorator = Objects.requireNonNull(around, "around");

@@ -211,6 +211,7 @@ class ProtocolLoopTest {
             null,
             routes,
             executor,
+            false,
             Bytes::new,
             CREDULOUS,
             signatures,
