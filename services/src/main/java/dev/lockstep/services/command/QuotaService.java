@@ -45,6 +45,8 @@ public abstract class QuotaService extends CommandService implements StateSize, 
   private volatile long quota;
   private volatile long size;
 
+  private long reserved;
+
   /**
    * For subclasses.
    *
@@ -91,18 +93,26 @@ public abstract class QuotaService extends CommandService implements StateSize, 
    * @throws RefusedException if the state would grow and end above the quota
    */
   protected final void resize(long bytes) throws RefusedException {
-    if (bytes > 0 && quota > 0 && size + bytes > quota) {
+    if (bytes > 0 && quota > 0 && size + bytes > quota - reserved) {
       throw new RefusedException(
           Status.QUOTA_EXCEEDED,
           "The state quota is exceeded: this write needs "
               + bytes
               + " bytes, and "
-              + size
+              + (size + reserved)
               + " of "
               + quota
               + " are in use. Delete data or raise the quota.");
     }
     size += bytes;
+  }
+
+  /**
+   * Counts this many bytes as used when a write is checked against the quota. Snapshots do not hold
+   * the number: the wrapper that sets it keeps it in its own state, and sets it after a restore.
+   */
+  public final void setReservedBytes(long bytes) {
+    reserved = bytes;
   }
 
   /** Executes an operation that is not one of the subclass. */

@@ -12,6 +12,8 @@ import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 
 /**
  * A sorted map from byte strings to byte strings. Keys are ordered byte by byte, unsigned. Each
@@ -90,7 +92,8 @@ public final class KeyValueService extends QuotaService {
     reply.i64(write(key, value));
   }
 
-  private static long cost(byte[] key, byte[] value) {
+  /** What an entry counts towards the quota. */
+  public static long cost(byte[] key, byte[] value) {
     return ENTRY_HEAP_BYTES + key.length + value.length;
   }
 
@@ -141,6 +144,48 @@ public final class KeyValueService extends QuotaService {
       version = 0;
     }
     reply.flag(met).i64(version);
+  }
+
+  /** The number of entries. This and the following methods are for services that wrap this one. */
+  public long size() {
+    return entries.size();
+  }
+
+  /** How many keys are less than this one. */
+  public long rank(byte[] key) {
+    return entries.rank(key);
+  }
+
+  /** The entry with this many keys before it. Its arrays must not be changed. */
+  public KeyValueStore.Entry entryAt(long rank) {
+    Map.Entry<byte[], Stored> found = entries.entryAt(rank);
+    return new KeyValueStore.Entry(
+        found.getKey(), found.getValue().value, found.getValue().version);
+  }
+
+  /** The version of the latest write. */
+  public long lastVersion() {
+    return lastVersion;
+  }
+
+  /**
+   * Stores the entries of another store with their versions, even above the quota.
+   *
+   * @param theirLastVersion at least the version of each entry; later writes get higher ones
+   */
+  public void adopt(List<KeyValueStore.Entry> adopted, long theirLastVersion) {
+    lastVersion = Math.max(lastVersion, theirLastVersion);
+    for (KeyValueStore.Entry entry : adopted) {
+      discard(entry.key());
+      entries.put(entry.key(), new Stored(entry.value(), entry.version()));
+      restored(cost(entry.key(), entry.value()));
+    }
+  }
+
+  /** Removes the entry of a key, if there is one. */
+  public void discard(byte[] key) {
+    Stored removed = entries.remove(key);
+    restored(removed == null ? 0 : -cost(key, removed.value));
   }
 
   private static byte[] bound(ByteReader command) throws RefusedException {
