@@ -10,10 +10,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Writes small files so that a crash leaves either the old content or the new one. */
 @NullMarked
-final class DurableFile {
+public final class DurableFile {
   private DurableFile() {}
 
-  static void write(Path file, String text) throws IOException {
+  /** Creates or replaces the file. */
+  public static void write(Path file, String text) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     Files.writeString(
         temporary,

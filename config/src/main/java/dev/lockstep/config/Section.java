@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * A mapping in a YAML file, read key by key. Whoever reads one asks for all the keys that there may
  * be, and then calls {@link #end}, which refuses all others.
  */
-final class Section {
+public final class Section {
 
   private final Path file;
   private final String prefix;
@@ -30,7 +30,7 @@ final class Section {
   }
 
   /** Reads a file of format version 1. */
-  static Section read(Path file) throws IOException {
+  public static Section read(Path file) throws IOException {
     return read(file, 1);
   }
 
@@ -55,7 +55,7 @@ final class Section {
   }
 
   /** All keys, for a section whose keys are the user's choice. */
-  List<String> keys() {
+  public List<String> keys() {
     List<String> keys = new ArrayList<>();
     node.fieldNames().forEachRemaining(keys::add);
     return keys;
@@ -96,7 +96,7 @@ final class Section {
   }
 
   /** A path, relative to the folder that the file is in. */
-  Path path(String key) throws ConfigException {
+  public Path path(String key) throws ConfigException {
     return file.resolveSibling(string(key)).normalize();
   }
 
@@ -177,7 +177,7 @@ final class Section {
     T parse(String text);
   }
 
-  Section section(String key) throws ConfigException {
+  public Section section(String key) throws ConfigException {
     JsonNode value = required(key);
     if (!value.isObject()) {
       throw wrong(key, "a section: lines of 'key: value', indented");
@@ -211,7 +211,7 @@ final class Section {
   }
 
   /** Refuses keys that nobody asked for. */
-  void end() throws ConfigException {
+  public void end() throws ConfigException {
     for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!known.contains(name) && !(prefix + name).equals(YamlDocument.VERSION)) {

@@ -10,10 +10,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Removes folders that the testkit made. */
 @NullMarked
-final class FileTrees {
+public final class FileTrees {
   private FileTrees() {}
 
-  static void delete(Path folder) {
+  /** Deletes a folder with all that is in it. */
+  public static void delete(Path folder) {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);

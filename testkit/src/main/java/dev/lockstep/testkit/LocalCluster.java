@@ -336,6 +336,11 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     return config;
   }
 
+  /** The keys that approve commands of a managed service; empty unless the group is managed. */
+  public List<ManagerKey> managerKeys() {
+    return managers;
+  }
+
   /** Changes the group, if it is managed. */
   public GroupManager manager() {
     if (manager == null) {
