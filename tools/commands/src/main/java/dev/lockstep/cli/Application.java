@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,14 @@ public interface Application {
    * @throws IllegalArgumentException with one sentence if its parameters are wrong
    */
   default Optional<GroupExtension> extension(Map<String, String> parameters) {
+    return Optional.empty();
+  }
+
+  /**
+   * The client through which a core command such as {@code kv} calls a folder that stands for
+   * several groups; empty for any other folder.
+   */
+  default Optional<RoutingClient> connect(Path folder, Duration timeout) throws IOException {
     return Optional.empty();
   }
 

@@ -44,8 +44,15 @@ public final class Applications {
   }
 
   static GroupExtension extension(Map<String, String> parameters) {
+    List<Application> asked =
+        ALL.stream().filter(each -> each.extension(parameters).isPresent()).toList();
+    if (asked.size() > 1) {
+      throw new IllegalArgumentException(
+          "a group cannot run both '%s' and '%s'"
+              .formatted(asked.get(0).name(), asked.get(1).name()));
+    }
     GroupExtension found =
-        ALL.stream().flatMap(each -> each.extension(parameters).stream()).findFirst().orElse(null);
+        asked.isEmpty() ? null : asked.get(0).extension(parameters).orElseThrow();
     if (found == null && parameters.containsKey(GroupExtension.LEDGER)) {
       throw new IllegalArgumentException("a ledger needs lockstep-ledger-cli on the class path");
     }

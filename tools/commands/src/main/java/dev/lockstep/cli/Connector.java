@@ -28,6 +28,12 @@ interface Connector {
 
   /** Over the network, with the keys that are in the folder. */
   static Connection overNetwork(Path directory, Duration patience) throws IOException {
+    for (Application application : Applications.all()) {
+      RoutingClient routing = application.connect(directory, patience).orElse(null);
+      if (routing != null) {
+        return of(routing, routing.closer());
+      }
+    }
     Applications.checkUse(Application.CoreCommand.CLIENT, directory);
     ServiceProxy proxy = ClientFolders.connect(ClientFolders.open(directory), patience);
     return of(proxy, proxy::close);

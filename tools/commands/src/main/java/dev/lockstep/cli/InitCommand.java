@@ -176,8 +176,12 @@ public class InitCommand implements Callable<Integer> {
           if (managers == Managers.MEMBERS) {
             builder.managers(Owner.asManagers(owners, builder.build().faults()));
           }
+          check(builder.build(), options.durability());
         });
   }
+
+  /** Lets an application refuse a cluster before it is written, by IllegalArgumentException. */
+  protected void check(ClusterConfig cluster, Durability durability) {}
 
   private View.Mode mode() {
     return crashOnly ? View.Mode.CRASH : View.Mode.BYZANTINE;

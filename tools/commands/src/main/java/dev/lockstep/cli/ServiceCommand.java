@@ -205,7 +205,9 @@ abstract class ServiceCommand implements Callable<Integer> {
   }
 
   static int maxCommandBytes(Invoker invoker) {
-    return ((ServiceProxy) invoker).maxOperationBytes();
+    return invoker instanceof RoutingClient routing
+        ? routing.maxCommandBytes()
+        : ((ServiceProxy) invoker).maxOperationBytes();
   }
 
   /** Writes the records of a service. */
@@ -248,7 +250,9 @@ abstract class ServiceCommand implements Callable<Integer> {
     }
     return calling(
         invoker -> {
-          if (options.isChange()) {
+          if (invoker instanceof RoutingClient) {
+            throw new IOException("Each group has its own quota; give the folder of a group");
+          } else if (options.isChange()) {
             new QuotaChange(
                     ClusterDirectory.open(directory), (ServiceProxy) invoker, this::quotaClient)
                 .set(wanted, options.allUpgraded(), Duration.ofSeconds(timeoutSeconds));

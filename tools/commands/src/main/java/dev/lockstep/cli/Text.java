@@ -6,15 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /** Byte strings as people write and read them. */
-final class Text {
+public final class Text {
   private Text() {}
 
-  static byte[] bytes(String text) {
+  public static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /** The text, or if the bytes are not UTF-8, 0x and their hexadecimal digits. */
-  static String of(byte[] bytes) {
+  public static String of(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
@@ -23,7 +23,7 @@ final class Text {
   }
 
   /** On one line, and without what a terminal would obey: control characters become escapes. */
-  static String printable(String text) {
+  public static String printable(String text) {
     return harmless(text).replace("\n", "\\n").replace("\t", "\\t");
   }
 
