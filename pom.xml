@@ -57,6 +57,8 @@
     <module>apps/fabric-cli</module>
     <module>apps/ledger</module>
     <module>apps/ledger-cli</module>
+    <module>apps/shards</module>
+    <module>apps/shards-cli</module>
     <module>apps/sql/messages</module>
     <module>apps/sql/client</module>
     <module>apps/sql/server</module>
@@ -212,6 +214,16 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-ledger-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-shards</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-shards-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

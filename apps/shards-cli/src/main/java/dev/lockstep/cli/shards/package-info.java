@@ -1,0 +1,2 @@
+/** The {@code lockstep shards} command. */
+package dev.lockstep.cli.shards;

@@ -1,0 +1,162 @@
+package dev.lockstep.apps.shards;
+
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.ManagedService;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.ServiceWrapper;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.services.command.ByteReader;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.services.kv.KeyValueService;
+import dev.lockstep.services.kv.KeyValueStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the {@code kv} service {@link Partitionable}. A slice is i64 the store's last version and a
+ * list of entries. The target raises its version to that one, so that a compare-and-set cannot meet
+ * an old version again.
+ */
+@NullMarked
+public final class KeyValuePartitions implements Partitionable, ServiceWrapper, ManagedService {
+  /** The size of a range with more entries is estimated from this many. */
+  private static final int SIZE_SAMPLES = 2048;
+
+  private static final int ENTRY_OVERHEAD_BYTES = 16;
+  private static final long MAX_VERSION = 1L << 62;
+
+  private final KeyValueService store;
+
+  /** Wraps a store. {@link Shard#around} does this by itself. */
+  public KeyValuePartitions(KeyValueService store) {
+    this.store = store;
+  }
+
+  @Override
+  public @Nullable KeyRange keysOf(byte[] command) {
+    KeyValueCommand parsed = KeyValueCommand.parse(command);
+    return parsed == null ? null : parsed.keys();
+  }
+
+  private long endRank(KeyRange range) {
+    byte[] to = range.to();
+    return to == null ? store.size() : store.rank(to);
+  }
+
+  @Override
+  public Export exportRange(KeyRange range, int maxBytes) {
+    ByteWriter out = new ByteWriter().i64(store.lastVersion()).i32(0);
+    long first = store.rank(range.from());
+    long end = endRank(range);
+    KeyRange covered = range;
+    int count = 0;
+    for (; first + count < end; count++) {
+      KeyValueStore.Entry entry = store.entryAt(first + count);
+      int size = entry.key().length + entry.value().length + ENTRY_OVERHEAD_BYTES;
+      if (count > 0 && out.size() + size > maxBytes) {
+        covered = KeyRange.of(range.from(), entry.key());
+        break;
+      }
+      out.bytes(entry.key()).bytes(entry.value()).i64(entry.version());
+    }
+    out.putI32(Long.BYTES, count);
+    return new Export(covered, new Bytes(out.toByteArray()));
+  }
+
+  static KeyValueStore.Entry readEntry(ByteReader in) throws RefusedException {
+    return new KeyValueStore.Entry(
+        in.bytes(KeyValueService.KEY_BYTES_MAX),
+        in.bytes(KeyValueService.VALUE_BYTES_MAX),
+        in.i64());
+  }
+
+  @Override
+  public void importRange(KeyRange range, byte[] data) {
+    try {
+      ByteReader in = new ByteReader(data);
+      long lastVersion = in.i64();
+      List<KeyValueStore.Entry> entries = Wire.list(in, KeyValuePartitions::readEntry);
+      in.end();
+      Wire.require(lastVersion < MAX_VERSION, "the version is too high");
+      for (KeyValueStore.Entry entry : entries) {
+        Wire.require(
+            range.contains(entry.key()) && entry.version() >= 1 && entry.version() <= lastVersion,
+            "an entry is outside the range or has a wrong version");
+      }
+      store.adopt(entries, lastVersion);
+    } catch (RefusedException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void removeRange(KeyRange range) {
+    long first = store.rank(range.from());
+    for (long rank = endRank(range) - 1; rank >= first; rank--) {
+      store.discard(store.entryAt(rank).key());
+    }
+  }
+
+  @Override
+  public long bytesIn(KeyRange range) {
+    long first = store.rank(range.from());
+    long count = endRank(range) - first;
+    if (count == store.size()) {
+      return store.stateBytes();
+    }
+    long samples = Math.min(count, SIZE_SAMPLES);
+    long bytes = 0;
+    for (long i = 0; i < samples; i++) {
+      KeyValueStore.Entry entry = store.entryAt(first + i * count / samples);
+      bytes += KeyValueService.cost(entry.key(), entry.value());
+    }
+    return samples == 0
+        ? 0
+        : Math.min(store.stateBytes(), Math.round((double) bytes * count / samples));
+  }
+
+  @Override
+  public long freeBytes() {
+    return store.quotaBytes().orElse(Long.MAX_VALUE) - store.stateBytes();
+  }
+
+  @Override
+  public void setReservedBytes(long bytes) {
+    store.setReservedBytes(bytes);
+  }
+
+  @Override
+  public byte[] executeOrdered(byte[] command, MessageContext context) {
+    return store.executeOrdered(command, context);
+  }
+
+  @Override
+  public byte[] executeUnordered(byte[] command, MessageContext context) {
+    return store.executeUnordered(command, context);
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return store.snapshot();
+  }
+
+  @Override
+  public void restore(InputStream in) throws IOException {
+    store.restore(in);
+  }
+
+  @Override
+  public void setApprovals(Approvals approvals) {
+    store.setApprovals(approvals);
+  }
+
+  @Override
+  public Executable inner() {
+    return store;
+  }
+}

@@ -1,0 +1,73 @@
+package dev.lockstep.apps.shards;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The ranges of a store, in the order of their keys.
+ *
+ * @param unfinished moves that are running or were interrupted
+ * @param problems groups that cannot be used, and keys that are not served
+ */
+@NullMarked
+public record Overview(
+    List<Range> ranges,
+    List<String> emptyGroups,
+    List<Unfinished> unfinished,
+    List<String> problems) {
+  /**
+   * A range that a group serves.
+   *
+   * @param bytes as the quota counts them; an estimate for a large range
+   */
+  public record Range(KeyRange keys, String group, long bytes, double callsPerSecond) {}
+
+  /**
+   * A move that has not ended.
+   *
+   * @param paused slices that are sealed and not adopted, so that nobody serves their keys
+   */
+  public record Unfinished(Move move, int paused) {}
+
+  /** Asks all groups. Any client may. */
+  public static Overview of(Groups groups) {
+    Groups.Survey survey = groups.survey();
+    Load load = groups.load(survey.statuses().keySet());
+    List<Range> ranges = new ArrayList<>();
+    List<String> empty = new ArrayList<>();
+    List<Unfinished> unfinished = new ArrayList<>();
+    for (GroupStatus status : survey.statuses().values()) {
+      List<KeyRange> owned = status.owned(KeyRange.ALL);
+      for (KeyRange keys : owned) {
+        long bytes = groups.get(status.name()).bytesIn(keys);
+        ranges.add(new Range(keys, status.name(), bytes, load.rate(List.of(keys))));
+      }
+      if (owned.isEmpty()) {
+        empty.add(status.name());
+      }
+      Move plan = status.outgoing();
+      if (plan != null) {
+        long paused =
+            status.sealed().stream()
+                .filter(slice -> !survey.unserved(slice.range()).isEmpty())
+                .count();
+        unfinished.add(new Unfinished(plan, (int) paused));
+      }
+    }
+    ranges.sort(Comparator.comparing(range -> range.keys().from(), Arrays::compareUnsigned));
+    List<String> problems = new ArrayList<>();
+    survey
+        .problems()
+        .values()
+        .forEach(problem -> problems.add(String.valueOf(problem.getMessage())));
+    for (KeyRange keys : survey.unserved(KeyRange.ALL)) {
+      if (unfinished.stream().noneMatch(each -> each.move().range().contains(keys))) {
+        problems.add("no group that answers serves " + keys);
+      }
+    }
+    return new Overview(ranges, empty, unfinished, problems);
+  }
+}
