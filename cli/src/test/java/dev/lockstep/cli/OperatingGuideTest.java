@@ -47,7 +47,7 @@ class OperatingGuideTest {
         #!/bin/sh
         case "$1 $*" in
           *--join*|*--base-port*) ;;
-          init*|"notary notary init"*) set -- "$@" --base-port %d ;;
+          init*|"notary notary init"*|"shards shards init-group"*) set -- "$@" --base-port %d ;;
         esac
         exec "%s" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m -cp "%s" %s "$@"
         """
@@ -62,7 +62,8 @@ class OperatingGuideTest {
         split(README).filter(text -> text.contains("./lockstep init ")).toList();
     assertThat(walkThrough).isNotEmpty().allMatch(text -> BLOCK.matcher(text).find());
     List<String> consortium = new ArrayList<>();
-    for (String page : List.of("attestations.md", "membership.md", "ledger.md", "notary.md")) {
+    for (String page :
+        List.of("attestations.md", "membership.md", "ledger.md", "notary.md", "shards.md")) {
       split(GUIDE.resolveSibling(page)).map(text -> page + ": " + text).forEach(consortium::add);
     }
     return Stream.of(
