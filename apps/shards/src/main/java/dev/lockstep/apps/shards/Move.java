@@ -20,6 +20,9 @@ public record Move(String source, String target, long epoch, KeyRange range) {
   /** The topic on which a source attests a sealed slice. */
   static final String SEALED = "shards.sealed";
 
+  /** The topic on which a source attests that it will never hold a slice again. Proves no step. */
+  static final String GONE = "shards.gone";
+
   /** The topic on which a target attests that it has had the keys in this epoch or a later one. */
   static final String ADOPTED = "shards.adopted";
 

@@ -211,7 +211,9 @@ public final class Mover {
     }
     requireTrust(atSource, target);
     requireTrust(atTarget, source);
-    Move plan = new Move(from, to, 1 + Math.max(atSource.lastEpoch(), atTarget.lastEpoch()), range);
+    // Only after a restore can the target know a higher epoch for these keys than their owner does.
+    long last = Math.max(atSource.lastEpoch(), atTarget.map().epochs(range).getMax());
+    Move plan = new Move(from, to, last + 1, range);
     long bytes = source.bytesIn(range);
     expect(target, plan, bytes);
     try {
@@ -356,15 +358,16 @@ public final class Mover {
     }
 
     private void deliver(Move slice) {
-      Optional<byte[]> data =
-          source.call(
+      CompletableFuture<Optional<byte[]>> fetched =
+          source.callAsync(
               Operation.FETCH,
               slice::writeTo,
               in -> in.flag() ? Optional.of(in.bytes(Shard.MAX_SLICE_BYTES)) : Optional.empty());
+      String sealed = source.attest(Operation.ATTEST_SEALED, slice::writeTo);
+      Optional<byte[]> data = source.await(fetched);
       if (data.isEmpty()) {
         return; // another mover has delivered it
       }
-      String sealed = source.attest(Operation.ATTEST_SEALED, slice::writeTo);
       boolean isOverQuota =
           target.call(
               Operation.ADOPT,

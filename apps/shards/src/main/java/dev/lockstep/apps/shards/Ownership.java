@@ -160,11 +160,15 @@ final class Ownership {
     return found == null ? null : found.data();
   }
 
+  /** A slice that is gone gets a statement too, so that a second mover does not wait for one. */
   Attesting.@Nullable Statement attestSealed(Move slice) {
     Sealed found = sealed.get(slice);
-    return found == null
-        ? null
-        : new Attesting.Statement(Move.SEALED, slice.lines(store(), found.digest()));
+    if (found != null) {
+      return new Attesting.Statement(Move.SEALED, slice.lines(store(), found.digest()));
+    }
+    return map.epochs(slice.range()).getMin() >= slice.epoch()
+        ? new Attesting.Statement(Move.GONE, slice.lines(store()))
+        : null;
   }
 
   void drop(Move slice, String note) throws RefusedException {

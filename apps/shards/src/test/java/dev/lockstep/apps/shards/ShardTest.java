@@ -134,8 +134,11 @@ class ShardTest {
         b.sign(new Attesting.Statement(Move.ADOPTED, slice.lines(DirectGroup.STORE)), 3);
     assertRefused(a, () -> a.drop(slice, forged), "signatures of 2");
     b.adopt(parcel);
+    String otherTopic = b.attest(Operation.ATTEST_SEALED, slice, 0, 1);
+    assertRefused(a, () -> a.drop(slice, otherTopic), "topic");
     b.move(a, range("m", null));
     a.drop(slice, b.attest(Operation.ATTEST_ADOPTED, slice, 0, 1));
+    assertThat(a.attest(Operation.ATTEST_SEALED, slice, 0, 1)).contains(Move.GONE);
     assertThat(a.status().outgoing()).isNull();
     assertThat(a.store().get(bytes("m"))).isPresent();
   }
