@@ -53,6 +53,9 @@
     <module>testkit</module>
     <module>benchmarks</module>
     <module>tools/commands</module>
+    <module>apps/etcd/proto</module>
+    <module>apps/etcd/server</module>
+    <module>apps/etcd/cli</module>
     <module>apps/fabric</module>
     <module>apps/fabric-cli</module>
     <module>apps/ledger</module>
@@ -204,6 +207,21 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-fabric-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-etcd-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-etcd-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -27,7 +27,8 @@ public final class BackgroundProcesses {
     return up(application.processes(folder), timeoutSeconds, out) ? 0 : Main.FAILED;
   }
 
-  static boolean up(List<ProcessSpec> processes, int timeoutSeconds, PrintWriter out)
+  /** Starts these processes, and returns whether all of them are ready. */
+  public static boolean up(List<ProcessSpec> processes, int timeoutSeconds, PrintWriter out)
       throws IOException, InterruptedException {
     return printingTo(out).up(processes, Duration.ofSeconds(timeoutSeconds));
   }

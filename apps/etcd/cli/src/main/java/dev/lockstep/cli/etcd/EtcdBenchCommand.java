@@ -1,0 +1,114 @@
+package dev.lockstep.cli.etcd;
+
+import dev.lockstep.cli.Main;
+import dev.lockstep.report.MarkdownTable;
+import dev.lockstep.report.Spread;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep etcd bench} command. */
+@Command(
+    name = "bench",
+    description = {
+      "Measure servers of the etcd API, interleaved, with the same load generator.",
+      "It writes keys under a new prefix in /lockstep-bench/ and deletes them at the end. Their"
+          + " history stays until a compaction, so use servers that are made for the test."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+@NullMarked
+final class EtcdBenchCommand implements Callable<Integer> {
+  @Parameters(
+      paramLabel = "ENDPOINT",
+      arity = "1..*",
+      description = "A gateway or an etcd member, such as 127.0.0.1:2379.")
+  private List<String> endpoints;
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Measurements of each load on each endpoint (default: ${DEFAULT-VALUE}).")
+  private int rounds;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "SECONDS",
+      defaultValue = "2",
+      description = "The length of one measurement (default: ${DEFAULT-VALUE}).")
+  private int seconds;
+
+  @Option(
+      names = "--warmup",
+      paramLabel = "SECONDS",
+      defaultValue = "10",
+      description = "How long each load runs on each endpoint first (default: ${DEFAULT-VALUE}).")
+  private int warmup;
+
+  @Mixin private EndpointOptions tls;
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  EtcdBenchCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (rounds < 1 || seconds < 1 || warmup < 0) {
+      throw new IOException("--rounds and --seconds must be at least 1, and --warmup at least 0");
+    }
+    List<LoadGenerator> targets = new ArrayList<>();
+    try {
+      for (String endpoint : endpoints) {
+        targets.add(new LoadGenerator(endpoint, tls.connect(endpoint)));
+      }
+      measure(targets);
+    } finally {
+      targets.forEach(LoadGenerator::close);
+    }
+    return 0;
+  }
+
+  private void measure(List<LoadGenerator> targets) throws InterruptedException {
+    Map<String, List<Double>> results = new HashMap<>();
+    for (int round = warmup > 0 ? 0 : 1; round <= rounds; round++) {
+      for (LoadGenerator.Load load : LoadGenerator.Load.values()) {
+        for (int i = 0; i < targets.size(); i++) {
+          double result = targets.get(i).run(load, round == 0 ? warmup : seconds);
+          String name = round == 0 ? "warm-up" : "round " + round;
+          EtcdCommand.say(spec, "%s, %s, %s: %.2f", name, endpoints.get(i), load.title, result);
+          if (round > 0) {
+            results.computeIfAbsent(load.name() + i, key -> new ArrayList<>()).add(result);
+          }
+        }
+      }
+    }
+    MarkdownTable table =
+        new MarkdownTable(
+            Stream.concat(Stream.of("median (range)"), endpoints.stream()).toArray(String[]::new));
+    for (LoadGenerator.Load load : LoadGenerator.Load.values()) {
+      List<Object> cells = new ArrayList<>(List.of(load.title));
+      for (int i = 0; i < targets.size(); i++) {
+        Spread spread = Spread.of(results.getOrDefault(load.name() + i, List.of()));
+        String format = spread.median() < 100 ? "%.2f (%.2f to %.2f)" : "%,.0f (%,.0f to %,.0f)";
+        cells.add(
+            String.format(Locale.ROOT, format, spread.median(), spread.least(), spread.most()));
+      }
+      table.row(cells.toArray());
+    }
+    EtcdCommand.say(spec, "%n%s", table);
+  }
+}

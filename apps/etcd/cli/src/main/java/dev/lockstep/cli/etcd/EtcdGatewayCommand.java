@@ -1,0 +1,52 @@
+package dev.lockstep.cli.etcd;
+
+import dev.lockstep.apps.etcd.gateway.Gateway;
+import dev.lockstep.cli.Main;
+import dev.lockstep.client.ServiceProxy;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep etcd gateway} command. */
+@Command(
+    name = "gateway",
+    description = {
+      "Run a gateway, until it is stopped (Ctrl-C, SIGTERM).",
+      "It keeps no data. Every program that connects has the rights of the client in DIR, and"
+          + " trusts the gateway, so give each application its own."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+@NullMarked
+final class EtcdGatewayCommand implements Callable<Integer> {
+  /** Starts the line that is printed when the group has answered. */
+  static final String READY = "ready at ";
+
+  @Mixin private StoreArgument store;
+  @Mixin private GatewayOptions options;
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  EtcdGatewayCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    long clusterId = store.open().cluster().clusterDigest().a();
+    Gateway.Options resolved = options.resolve();
+    try (ServiceProxy proxy = store.connect();
+        Gateway gateway = Gateway.start(proxy, clusterId, resolved)) {
+      EtcdCommand.say(spec, "waiting for the replicas");
+      gateway.whenConnected().thenRun(() -> EtcdCommand.say(spec, "%s%s", READY, gateway.url()));
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return 0;
+  }
+}

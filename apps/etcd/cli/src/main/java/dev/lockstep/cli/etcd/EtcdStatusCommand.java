@@ -1,0 +1,90 @@
+package dev.lockstep.cli.etcd;
+
+import dev.lockstep.apps.etcd.gateway.StoreClient;
+import dev.lockstep.apps.etcd.proto.Policy;
+import dev.lockstep.apps.etcd.proto.Reply;
+import dev.lockstep.apps.etcd.proto.StoreStatus;
+import dev.lockstep.cli.Json;
+import dev.lockstep.cli.Main;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.Units;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep etcd status} command. */
+@Command(
+    name = "status",
+    description = {
+      "Show the store's revision, size and access rules, as a quorum of replicas reports them.",
+      "'lockstep status' shows each replica."
+    },
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+@NullMarked
+final class EtcdStatusCommand implements Callable<Integer> {
+  private static final double MIB = 1 << 20;
+
+  @Mixin private StoreArgument store;
+
+  @Option(names = "--json", description = "Print one JSON object.")
+  private boolean json;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  EtcdStatusCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    try (ServiceProxy proxy = store.connect()) {
+      StoreClient client = new StoreClient(proxy);
+      Reply reply = StoreArgument.await(client.status());
+      Policy policy = StoreArgument.policy(client);
+      if (json) {
+        Json.print(spec.commandLine().getOut(), summary(reply, policy));
+      } else {
+        print(reply, policy);
+      }
+    }
+    return 0;
+  }
+
+  private static Map<String, Object> summary(Reply reply, Policy policy) {
+    StoreStatus status = reply.getStatus();
+    Map<String, Object> summary = new LinkedHashMap<>();
+    summary.put("revision", reply.getRevision());
+    summary.put("compactRevision", Math.max(0, status.getCompactRevision()));
+    summary.put("keys", status.getKeys());
+    summary.put("leases", status.getLeases());
+    summary.put("usedBytes", status.getUsedBytes());
+    summary.put("quotaBytes", status.getQuotaBytes());
+    summary.put("importing", status.getImporting());
+    summary.put("rules", policy.getRulesList().stream().map(RuleText::fields).toList());
+    return summary;
+  }
+
+  private void print(Reply reply, Policy policy) {
+    StoreStatus status = reply.getStatus();
+    EtcdCommand.say(
+        spec,
+        "Revision %d, compacted up to %d; %d keys, %d leases.%nUses %.1f MiB of its quota of %s.",
+        reply.getRevision(),
+        Math.max(0, status.getCompactRevision()),
+        status.getKeys(),
+        status.getLeases(),
+        status.getUsedBytes() / MIB,
+        Units.SIZE.format(status.getQuotaBytes()));
+    if (status.getImporting()) {
+      EtcdCommand.say(spec, "It serves nothing until 'lockstep etcd import' has finished.");
+    }
+    EtcdCommand.say(spec, "%s", RuleText.describe(policy));
+  }
+}

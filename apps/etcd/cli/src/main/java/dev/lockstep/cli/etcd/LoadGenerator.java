@@ -1,0 +1,207 @@
+package dev.lockstep.cli.etcd;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
+import dev.lockstep.apps.etcd.proto.KVGrpc;
+import dev.lockstep.apps.etcd.proto.PutRequest;
+import dev.lockstep.apps.etcd.proto.RangeRequest;
+import dev.lockstep.apps.etcd.proto.WatchCreateRequest;
+import dev.lockstep.apps.etcd.proto.WatchGrpc;
+import dev.lockstep.apps.etcd.proto.WatchRequest;
+import dev.lockstep.apps.etcd.store.KeyRange;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.report.Spread;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The loads of {@code lockstep etcd bench}, for one endpoint. */
+@NullMarked
+final class LoadGenerator implements AutoCloseable {
+  private static final int IN_FLIGHT = 200;
+  private static final int KEYS = 10_000;
+  private static final int WATCHERS = 100;
+  private static final long TIMEOUT_SECONDS = 30;
+  private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(256));
+
+  enum Load {
+    PUTS("puts of 256 B, 200 in flight (1/s)"),
+    GETS("gets with 10% puts, 200 in flight (1/s)"),
+    PUT_LATENCY("put, one client (ms)"),
+    WATCH_LATENCY("put until 100 watchers have the event (ms)");
+
+    final String title;
+
+    Load(String title) {
+      this.title = title;
+    }
+  }
+
+  private final String endpoint;
+  private final ManagedChannel channel;
+  private final String prefix = "/lockstep-bench/" + UUID.randomUUID().toString().substring(24);
+  private boolean hasFailed;
+
+  LoadGenerator(String endpoint, ManagedChannel channel) {
+    this.endpoint = endpoint;
+    this.channel = channel;
+  }
+
+  /** Returns calls per second, or the median latency in milliseconds. */
+  double run(Load load, int seconds) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    try {
+      return switch (load) {
+        case PUTS -> throughput(end, 100);
+        case GETS -> throughput(end, 10);
+        case PUT_LATENCY -> latency(end, 0);
+        case WATCH_LATENCY -> latency(end, WATCHERS);
+      };
+    } catch (StatusRuntimeException | ExecutionException e) {
+      hasFailed = true;
+      throw EndpointOptions.failure(endpoint, e);
+    } catch (TimeoutException e) {
+      hasFailed = true;
+      throw new CommandFailure(endpoint + " did not answer for " + TIMEOUT_SECONDS + " s");
+    }
+  }
+
+  private ByteString key(int number) {
+    return ByteString.copyFromUtf8(prefix + "/" + number);
+  }
+
+  private KVGrpc.KVBlockingStub blocking() {
+    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private double throughput(long end, int percentPuts)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    long start = System.nanoTime();
+    List<Caller> callers =
+        Stream.generate(() -> new Caller(end, percentPuts)).limit(IN_FLIGHT).toList();
+    callers.forEach(Caller::next);
+    long calls = 0;
+    for (Caller caller : callers) {
+      long wait = end - System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+      calls += caller.done.get(wait, TimeUnit.NANOSECONDS);
+    }
+    return calls * 1e9 / (System.nanoTime() - start);
+  }
+
+  /** Makes one call after the other. */
+  private final class Caller {
+    private final KVGrpc.KVStub kv = KVGrpc.newStub(channel);
+    private final CompletableFuture<Long> done = new CompletableFuture<>();
+    private final long end;
+    private final int percentPuts;
+    private long calls;
+
+    Caller(long end, int percentPuts) {
+      this.end = end;
+      this.percentPuts = percentPuts;
+    }
+
+    void next() {
+      if (System.nanoTime() - end >= 0) {
+        done.complete(calls);
+        return;
+      }
+      calls++;
+      Random random = ThreadLocalRandom.current();
+      ByteString key = key(random.nextInt(KEYS));
+      if (random.nextInt(100) < percentPuts) {
+        kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build(), observer());
+      } else {
+        kv.range(RangeRequest.newBuilder().setKey(key).build(), observer());
+      }
+    }
+
+    private <T> StreamObserver<T> observer() {
+      return observing(response -> {}, done::completeExceptionally, this::next);
+    }
+  }
+
+  private double latency(long end, int watchers) throws InterruptedException, TimeoutException {
+    Semaphore responses = new Semaphore(0);
+    StreamObserver<WatchRequest> watch =
+        WatchGrpc.newStub(channel)
+            .watch(observing(response -> responses.release(), failure -> {}, () -> {}));
+    try {
+      WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setKey(key(0));
+      for (int i = 0; i < watchers; i++) {
+        watch.onNext(WatchRequest.newBuilder().setCreate(create).build());
+      }
+      await(responses, watchers);
+      List<Double> millis = new ArrayList<>();
+      do {
+        long start = System.nanoTime();
+        blocking().put(PutRequest.newBuilder().setKey(key(0)).setValue(VALUE).build());
+        await(responses, watchers);
+        millis.add((System.nanoTime() - start) / 1e6);
+      } while (System.nanoTime() - end < 0);
+      return Spread.of(millis).median();
+    } finally {
+      watch.onError(Status.CANCELLED.asException());
+    }
+  }
+
+  private static void await(Semaphore responses, int count)
+      throws InterruptedException, TimeoutException {
+    if (!responses.tryAcquire(count, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new TimeoutException();
+    }
+  }
+
+  private static <T> StreamObserver<T> observing(
+      Consumer<T> next, Consumer<Throwable> error, Runnable completed) {
+    return new StreamObserver<>() {
+      @Override
+      public void onNext(T response) {
+        next.accept(response);
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        error.accept(failure);
+      }
+
+      @Override
+      public void onCompleted() {
+        completed.run();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    ByteString from = ByteString.copyFromUtf8(prefix);
+    try {
+      if (!hasFailed) {
+        blocking()
+            .deleteRange(
+                DeleteRangeRequest.newBuilder()
+                    .setKey(from)
+                    .setRangeEnd(KeyRange.prefixEnd(from))
+                    .build());
+      }
+    } catch (StatusRuntimeException e) {
+      throw EndpointOptions.failure(endpoint, e);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The {@code lockstep etcd} command. */
+package dev.lockstep.cli.etcd;

@@ -1,0 +1,188 @@
+package dev.lockstep.apps.etcd.gateway;
+
+import dev.lockstep.api.Invoker;
+import dev.lockstep.apps.etcd.proto.WatchGrpc;
+import dev.lockstep.apps.etcd.proto.WatchRequest;
+import dev.lockstep.apps.etcd.proto.WatchResponse;
+import dev.lockstep.apps.etcd.store.RequestChecks;
+import dev.lockstep.client.ServiceProxy;
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the etcd v3 API on one address, until it is closed. */
+@NullMarked
+public final class Gateway implements AutoCloseable {
+  /** As in etcd: a message a little over the limit still gets etcd's error, and not gRPC's. */
+  private static final int MAX_MESSAGE_BYTES = RequestChecks.MAX_REQUEST_BYTES + (512 << 10);
+
+  private static final long PING_SECONDS = 5;
+  private static final long GUARD_MILLIS = 250;
+
+  /**
+   * How a gateway listens.
+   *
+   * @param tls null for plain text, which is allowed only on a loopback address
+   * @param advertisedUrl what MemberList names; null for the address on which it listens
+   * @param memoryBytes the most that requests and assembled replies may occupy together
+   */
+  public record Options(
+      InetSocketAddress address,
+      @Nullable TlsFiles tls,
+      @Nullable String advertisedUrl,
+      long memoryBytes) {
+    /** Options that let requests and replies have a quarter of the heap. */
+    public Options(InetSocketAddress address, @Nullable TlsFiles tls, @Nullable String url) {
+      this(address, tls, url, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 4));
+    }
+
+    /** Throws if a gateway would refuse these options, with one sentence. */
+    public void check() throws IOException {
+      if (tls != null) {
+        tls.forServer();
+      } else if (!address.getAddress().isLoopbackAddress()) {
+        throw new IOException(
+            address.getHostString()
+                + " is not a loopback address, so the gateway needs a certificate, its key and a"
+                + " client CA");
+      }
+    }
+  }
+
+  private final Options options;
+  private final ScheduledThreadPoolExecutor loop;
+  private final WatchHub hub;
+  private final Server server;
+  private final CompletableFuture<Void> connected;
+
+  private Gateway(Invoker invoker, Identity identity, Options options) throws IOException {
+    options.check();
+    this.options = options;
+    loop =
+        new ScheduledThreadPoolExecutor(
+            1, task -> new Thread(task, "etcd-gateway"), new ThreadPoolExecutor.DiscardPolicy());
+    loop.setRemoveOnCancelPolicy(true);
+    MemoryBudget memory = new MemoryBudget(options.memoryBytes());
+    StoreClient store = new StoreClient(invoker, memory);
+    WatchHub watches = new WatchHub(store, memory, loop);
+    hub = watches;
+    Heartbeat heartbeat = new Heartbeat(store, loop, watches);
+    store.onNewRevision(watches::wake);
+    watches.onFirstWatcher(heartbeat::subscribeIfDue);
+    LeaderGuard guard = new LeaderGuard(store);
+    KvEndpoint kv = new KvEndpoint(store, identity, memory, heartbeat);
+    LeaseEndpoint leases = new LeaseEndpoint(store, identity);
+    WaitQueue queue = new WaitQueue(kv, leases);
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(options.address())
+            .directExecutor() // no handler blocks
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+            .permitKeepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+            .permitKeepAliveWithoutCalls(true)
+            .intercept(guard)
+            .addService(kv)
+            .addService(leases)
+            .addService(watchEndpoint(store, identity, watches, loop))
+            .addService(new LockEndpoint(kv, queue, watches))
+            .addService(new ElectionEndpoint(kv, queue, watches, identity))
+            .addService(new MaintenanceEndpoint(store, identity))
+            .addService(new ClusterEndpoint(store, identity, this::url));
+    TlsFiles tls = options.tls();
+    if (tls != null) {
+      builder.sslContext(tls.forServer());
+    }
+    server = builder.build();
+    try {
+      server.start();
+    } catch (IOException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw new IOException(
+          "cannot listen on %s:%d: %s"
+              .formatted(
+                  options.address().getHostString(),
+                  options.address().getPort(),
+                  cause.getMessage()),
+          e);
+    }
+    loop.scheduleWithFixedDelay(guard::check, GUARD_MILLIS, GUARD_MILLIS, TimeUnit.MILLISECONDS);
+    connected = heartbeat.start();
+  }
+
+  private static WatchGrpc.WatchImplBase watchEndpoint(
+      StoreClient store, Identity identity, WatchHub hub, ScheduledExecutorService loop) {
+    return new WatchGrpc.WatchImplBase() {
+      @Override
+      public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> call) {
+        return new WatchStream(store, identity, hub, loop, call);
+      }
+    };
+  }
+
+  /**
+   * Starts a gateway, and makes it the proxy's push listener. The caller closes the proxy later.
+   *
+   * @param clusterId what replies name as the cluster's id
+   */
+  public static Gateway start(ServiceProxy proxy, long clusterId, Options options)
+      throws IOException {
+    Gateway gateway = start(proxy, clusterId, proxy.id().getMostSignificantBits(), options);
+    proxy.onPush((instance, position, index, message) -> gateway.hint(message));
+    return gateway;
+  }
+
+  /** Starts a gateway that polls for events once a second, unless it gets {@link #hint}s. */
+  public static Gateway start(Invoker invoker, long clusterId, long memberId, Options options)
+      throws IOException {
+    return new Gateway(invoker, new Identity(clusterId, memberId), options);
+  }
+
+  /** Takes a push of the store. */
+  public void hint(byte[] push) {
+    hub.hint(ByteBuffer.wrap(push).getLong());
+  }
+
+  /** Completes when the group has answered for the first time. */
+  public CompletableFuture<Void> whenConnected() {
+    return connected.copy();
+  }
+
+  public int port() {
+    return server.getPort();
+  }
+
+  /** The URL that clients are told. */
+  public String url() {
+    String advertised = options.advertisedUrl();
+    if (advertised != null) {
+      return advertised;
+    }
+    String host = options.address().getHostString();
+    return "%s://%s:%d"
+        .formatted(
+            options.tls() == null ? "http" : "https",
+            host.contains(":") ? "[" + host + "]" : host,
+            port());
+  }
+
+  /** Ends all calls. Clients resume their watches by revision, and leases live on. */
+  @Override
+  public void close() {
+    server.shutdownNow();
+    try {
+      server.awaitTermination(PING_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    loop.shutdownNow();
+  }
+}

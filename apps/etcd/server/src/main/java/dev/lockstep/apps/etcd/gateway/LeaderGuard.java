@@ -1,0 +1,104 @@
+package dev.lockstep.apps.etcd.gateway;
+
+import dev.lockstep.apps.etcd.store.EtcdError;
+import io.grpc.ForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Fails the calls that ask for a leader while the group does not answer, so that their clients can
+ * try elsewhere. Other calls wait.
+ */
+@NullMarked
+final class LeaderGuard implements ServerInterceptor {
+  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Metadata.Key<String> HAS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final StoreClient store;
+  private final Set<GuardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+
+  LeaderGuard(StoreClient store) {
+    this.store = store;
+  }
+
+  /** Called periodically. */
+  void check() {
+    if (isSilent()) {
+      streams.forEach(stream -> stream.close(EtcdError.NO_LEADER.status(), new Metadata()));
+    }
+  }
+
+  private boolean isSilent() {
+    return store.nanosSinceAnswer() > SILENCE_NANOS;
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    if (!"true".equals(headers.get(HAS_LEADER))) {
+      return next.startCall(call, headers);
+    } else if (isSilent()) {
+      call.close(EtcdError.NO_LEADER.status(), new Metadata());
+      return new ServerCall.Listener<>() {};
+    } else if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+      return next.startCall(call, headers);
+    }
+    GuardedCall<Q, R> stream = new GuardedCall<>(call);
+    ServerCall.Listener<Q> listener = next.startCall(stream, headers);
+    streams.add(stream);
+    return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(listener) {
+      @Override
+      public void onCancel() {
+        streams.remove(stream);
+        super.onCancel();
+      }
+
+      @Override
+      public void onComplete() {
+        streams.remove(stream);
+        super.onComplete();
+      }
+    };
+  }
+
+  /** A call that the guard may close while its service still sends. */
+  private static final class GuardedCall<Q, R>
+      extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
+    private boolean isClosed;
+
+    GuardedCall(ServerCall<Q, R> call) {
+      super(call);
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+      if (!isClosed) {
+        super.sendHeaders(headers);
+      }
+    }
+
+    @Override
+    public synchronized void sendMessage(R message) {
+      if (!isClosed) {
+        super.sendMessage(message);
+      }
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+      if (!isClosed) {
+        isClosed = true;
+        super.close(status, trailers);
+      }
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package dev.lockstep.apps.etcd.gateway;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.api.Invoker;
+import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.Reply;
+import dev.lockstep.apps.etcd.proto.Tick;
+import dev.lockstep.apps.etcd.store.EtcdError;
+import dev.lockstep.apps.etcd.store.EtcdException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Sends commands to the store. Futures fail with an {@link EtcdException}. A write is sent again
+ * only if the store has answered that it did not execute it. Thread-safe.
+ */
+@NullMarked
+public final class StoreClient {
+  /** After somebody else's write, reads are ordered for this long: replies would differ anyway. */
+  private static final long MOVING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private static final int MAX_ATTEMPTS = 20;
+  private static final int RETRY_MILLIS = 10;
+
+  private final Invoker invoker;
+  private final MemoryBudget memory;
+  private final AtomicLong revision = new AtomicLong();
+  private final AtomicInteger writes = new AtomicInteger();
+  private volatile long movedAt = System.nanoTime() - MOVING_NANOS;
+  private volatile long answeredAt = System.nanoTime();
+  private volatile Runnable revisionListener = () -> {};
+
+  /** A client that does not limit the size of the requests in flight. */
+  public StoreClient(Invoker invoker) {
+    this(invoker, new MemoryBudget(Long.MAX_VALUE));
+  }
+
+  StoreClient(Invoker invoker, MemoryBudget memory) {
+    this.invoker = invoker;
+    this.memory = memory;
+  }
+
+  /** The newest revision that a quorum has confirmed to this client. */
+  long revision() {
+    return revision.get();
+  }
+
+  void onNewRevision(Runnable listener) {
+    revisionListener = listener;
+  }
+
+  void confirm(long confirmed) {
+    if (revision.get() < confirmed && revision.getAndAccumulate(confirmed, Math::max) < confirmed) {
+      revisionListener.run();
+    }
+  }
+
+  /** Takes the revision back, after a restore or a repeated import. */
+  void rewind(long older) {
+    revision.set(older);
+  }
+
+  long nanosSinceAnswer() {
+    return System.nanoTime() - answeredAt;
+  }
+
+  /** Orders a command. */
+  public CompletableFuture<Reply> write(Command.Builder command) {
+    writes.incrementAndGet();
+    return new Call(command.build(), true, true).start();
+  }
+
+  /** A linearizable read, without consensus unless the revision is moving. */
+  public CompletableFuture<Reply> read(Command.Builder command) {
+    boolean moving = writes.get() > 0 || System.nanoTime() - movedAt < MOVING_NANOS;
+    return new Call(command.build(), moving, false).start();
+  }
+
+  /** A read whose reply does not depend on the current revision. */
+  CompletableFuture<Reply> readFixed(Command.Builder command) {
+    return new Call(command.build(), false, false).start();
+  }
+
+  /** Reads the store's status. */
+  public CompletableFuture<Reply> status() {
+    return read(Command.newBuilder().setTick(Tick.getDefaultInstance()));
+  }
+
+  /** Waits for a reply, and throws the cause of a failure itself. */
+  public static Reply await(CompletableFuture<Reply> call) {
+    try {
+      return call.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  private final class Call {
+    private final byte[] command;
+    private final boolean isOrdered;
+    private final boolean isWrite;
+    private final CompletableFuture<Reply> result = new CompletableFuture<>();
+    private final MemoryBudget.Reservation reserved = memory.reservation();
+    private int attempts;
+
+    Call(Command command, boolean isOrdered, boolean isWrite) {
+      this.command = command.toByteArray();
+      this.isOrdered = isOrdered;
+      this.isWrite = isWrite;
+    }
+
+    CompletableFuture<Reply> start() {
+      try {
+        // The request is held as a message, as these bytes, and in the proxy's buffers.
+        reserved.add(3L * command.length);
+        send();
+      } catch (RuntimeException e) {
+        fail(e);
+      }
+      return result;
+    }
+
+    private void send() {
+      attempts++;
+      (isOrdered ? invoker.invokeOrderedAsync(command) : invoker.invokeUnorderedAsync(command))
+          .whenComplete(
+              (bytes, failure) -> {
+                try {
+                  if (failure == null) {
+                    answered(Reply.parseFrom(bytes));
+                  } else {
+                    unanswered(Calls.cause(failure));
+                  }
+                } catch (InvalidProtocolBufferException | RuntimeException e) {
+                  fail(e);
+                }
+              });
+    }
+
+    private void answered(Reply reply) {
+      answeredAt = System.nanoTime();
+      if (reply.getError() != 0) {
+        EtcdError error = EtcdError.of(reply.getError());
+        retryOrFail(error == EtcdError.TOO_MANY_REQUESTS, error);
+      } else if (reply.getSerializedSize() == 0) {
+        fail(new IllegalStateException("the command failed in the store; see the replicas' logs"));
+      } else {
+        if (!isWrite && reply.getRevision() > revision()) {
+          movedAt = System.nanoTime();
+        }
+        confirm(reply.getRevision());
+        release();
+        result.complete(reply);
+      }
+    }
+
+    private void unanswered(Throwable failure) {
+      if (!(failure instanceof InvocationException known)) {
+        fail(failure);
+        return;
+      }
+      retryOrFail(
+          !isWrite && known.outcome() == InvocationException.Outcome.EXECUTED,
+          switch (known.outcome()) {
+            case BUSY -> EtcdError.TOO_MANY_REQUESTS;
+            case REFUSED -> EtcdError.TOO_LARGE;
+            default -> EtcdError.TIMED_OUT;
+          });
+    }
+
+    private void retryOrFail(boolean mayRetry, EtcdError error) {
+      if (mayRetry && attempts < MAX_ATTEMPTS) {
+        CompletableFuture.delayedExecutor(
+                (long) attempts * RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+            .execute(this::send);
+      } else {
+        fail(new EtcdException(error));
+      }
+    }
+
+    private void fail(Throwable failure) {
+      release();
+      result.completeExceptionally(failure);
+    }
+
+    private void release() {
+      reserved.release();
+      if (isWrite) {
+        writes.decrementAndGet();
+      }
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package dev.lockstep.apps.etcd.store;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.apps.etcd.proto.AccessRule;
+import dev.lockstep.apps.etcd.proto.Policy;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/** The policy that the group's managers set: who may use which keys, and the quota. Immutable. */
+@NullMarked
+public final class AccessRules {
+  /** The most rules in a policy. */
+  public static final int MAX_RULES = 1024;
+
+  /** The longest prefix of a rule. */
+  public static final int MAX_PREFIX_BYTES = 256;
+
+  private static final int ID_BYTES = 16;
+
+  private final Policy policy;
+  private final Rights others;
+  private final Map<ByteString, Rights> named = new HashMap<>();
+
+  AccessRules(Policy policy) {
+    EtcdError.MALFORMED.unless(policy.getQuotaBytes() > 0 && policy.getRulesCount() <= MAX_RULES);
+    this.policy = policy;
+    for (AccessRule rule : policy.getRulesList()) {
+      EtcdError.MALFORMED.unless(
+          (rule.getClient().isEmpty() || rule.getClient().size() == ID_BYTES)
+              && rule.getPrefix().size() <= MAX_PREFIX_BYTES);
+      named.computeIfAbsent(rule.getClient(), this::rights);
+    }
+    others = rights(ByteString.EMPTY);
+  }
+
+  /** The policy of a new store: every client of the group may do everything. */
+  static AccessRules initial(long quotaBytes) {
+    return new AccessRules(
+        Policy.newBuilder()
+            .setQuotaBytes(quotaBytes)
+            .addRules(AccessRule.newBuilder().setRead(true).setWrite(true).setCompact(true))
+            .build());
+  }
+
+  /** What the managers sign to approve an encoded policy. */
+  public static byte[] statement(ByteString policy) {
+    return ByteString.copyFromUtf8("lockstep/etcd/policy\n").concat(policy).toByteArray();
+  }
+
+  /** A client's identity as rules name it. */
+  public static ByteString identity(UUID client) {
+    return ByteString.copyFrom(
+        ByteBuffer.allocate(ID_BYTES)
+            .putLong(client.getMostSignificantBits())
+            .putLong(client.getLeastSignificantBits())
+            .array());
+  }
+
+  private Rights rights(ByteString client) {
+    return new Rights(
+        policy.getRulesList().stream()
+            .filter(rule -> rule.getClient().isEmpty() || rule.getClient().equals(client))
+            .toList());
+  }
+
+  Policy policy() {
+    return policy;
+  }
+
+  Rights of(UUID client) {
+    return named.getOrDefault(identity(client), others);
+  }
+}

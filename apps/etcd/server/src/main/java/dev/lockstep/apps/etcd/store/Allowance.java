@@ -1,0 +1,57 @@
+package dev.lockstep.apps.etcd.store;
+
+import dev.lockstep.apps.etcd.proto.KeyValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Bounds the keys that one command visits and the bytes that it returns. */
+@NullMarked
+final class Allowance {
+  static final int MAX_KEYS = 100_000;
+
+  private static final int MAX_BYTES = 16 << 20;
+  private static final int BYTES_PER_KEY = 128;
+
+  /** Once a batch has cost this much, only small commands pass. The others can be sent again. */
+  private static final long BATCH_BYTES = 32 << 20;
+
+  private static final int SMALL_KEYS = 64;
+  private static final int SMALL_BYTES = 4 << 10;
+
+  private final boolean isSmall;
+  private long keys;
+  private long bytes;
+
+  /** {@code spent} is the {@link #cost} of the earlier commands of the batch. */
+  Allowance(long spent) {
+    isSmall = spent > BATCH_BYTES;
+  }
+
+  void visit(long count) {
+    require(keys + count <= (isSmall ? SMALL_KEYS : MAX_KEYS));
+    keys += count;
+  }
+
+  /** Counts a record that goes into the reply. */
+  KeyValue send(Version version, boolean withValue) {
+    KeyValue message = version.toMessage(withValue);
+    send(message.getSerializedSize());
+    return message;
+  }
+
+  void send(long count) {
+    require(bytes + count <= (isSmall ? SMALL_BYTES : MAX_BYTES));
+    bytes += count;
+  }
+
+  private void require(boolean fits) {
+    (isSmall ? EtcdError.TOO_MANY_REQUESTS : EtcdError.TOO_LARGE).unless(fits);
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  long cost() {
+    return bytes + keys * BYTES_PER_KEY;
+  }
+}

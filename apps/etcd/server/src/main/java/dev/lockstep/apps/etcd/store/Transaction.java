@@ -1,0 +1,174 @@
+package dev.lockstep.apps.etcd.store;
+
+import com.google.protobuf.ByteString;
+import dev.lockstep.apps.etcd.proto.Compare;
+import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
+import dev.lockstep.apps.etcd.proto.DeleteRangeResponse;
+import dev.lockstep.apps.etcd.proto.PutRequest;
+import dev.lockstep.apps.etcd.proto.PutResponse;
+import dev.lockstep.apps.etcd.proto.RequestOp;
+import dev.lockstep.apps.etcd.proto.ResponseHeader;
+import dev.lockstep.apps.etcd.proto.ResponseOp;
+import dev.lockstep.apps.etcd.proto.TxnRequest;
+import dev.lockstep.apps.etcd.proto.TxnResponse;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Executes one Put, DeleteRange or Txn whose form and key permissions have been checked. The caller
+ * commits the changes, or rolls them back after an exception.
+ */
+@NullMarked
+final class Transaction {
+  private final StoreState state;
+  private final Keyspace keys;
+  private final UUID client;
+  private final Rights rights;
+  private final Allowance allowance;
+
+  Transaction(StoreState state, UUID client, Rights rights, Allowance allowance) {
+    this.state = state;
+    this.keys = state.keys;
+    this.client = client;
+    this.rights = rights;
+    this.allowance = allowance;
+  }
+
+  /** All compares, also nested ones, and all checks see the state before the transaction. */
+  TxnResponse txn(TxnRequest request) {
+    List<Boolean> path = new ArrayList<>();
+    plan(request, path);
+    return apply(request, path.iterator()).build();
+  }
+
+  private void plan(TxnRequest txn, List<Boolean> path) {
+    boolean succeeded = txn.getCompareList().stream().allMatch(this::holds);
+    path.add(succeeded);
+    for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
+      if (op.hasRange()) {
+        RangeReader.checkRevision(keys, op.getRange().getRevision());
+      } else if (op.hasPut()) {
+        check(op.getPut());
+      } else if (op.hasTxn()) {
+        plan(op.getTxn(), path);
+      }
+    }
+  }
+
+  private TxnResponse.Builder apply(TxnRequest txn, Iterator<Boolean> path) {
+    boolean succeeded = path.next();
+    TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(succeeded);
+    for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
+      ResponseOp.Builder result = ResponseOp.newBuilder();
+      switch (op.getKindCase()) {
+        case RANGE ->
+            result.setRange(
+                new RangeReader(keys, allowance, op.getRange()).all().setHeader(header()));
+        case PUT -> result.setPut(apply(op.getPut()).setHeader(header()));
+        case DELETE -> result.setDelete(delete(op.getDelete()).setHeader(header()));
+        default ->
+            result.setTxn(apply(op.getTxn(), path).setHeader(ResponseHeader.getDefaultInstance()));
+      }
+      response.addResponses(result);
+    }
+    return response;
+  }
+
+  private ResponseHeader header() {
+    return ResponseHeader.newBuilder().setRevision(keys.head()).build();
+  }
+
+  PutResponse put(PutRequest put) {
+    check(put);
+    return apply(put).build();
+  }
+
+  private void check(PutRequest put) {
+    if (put.getLease() != 0) {
+      // Otherwise a stranger's key could take the lease out of its holder's control.
+      state.leases.requireControl(state.leases.require(put.getLease()), client, rights, allowance);
+    }
+    if (put.getIgnoreValue() || put.getIgnoreLease()) {
+      EtcdError.KEY_NOT_FOUND.unless(keys.get(put.getKey().toByteArray()) != null);
+    }
+  }
+
+  private PutResponse.Builder apply(PutRequest put) {
+    allowance.visit(1);
+    byte[] key = put.getKey().toByteArray();
+    byte[] value = put.getValue().toByteArray();
+    long lease = put.getLease();
+    Version before = keys.get(key);
+    PutResponse.Builder response = PutResponse.newBuilder();
+    if (before == null) {
+      EtcdError.KEY_NOT_FOUND.unless(!put.getIgnoreValue() && !put.getIgnoreLease());
+    } else {
+      value = put.getIgnoreValue() ? before.value : value;
+      lease = put.getIgnoreLease() ? before.lease : lease;
+      if (put.getPrevKv()) {
+        response.setPrevKv(allowance.send(before, true));
+      }
+    }
+    if (lease != 0 && (before == null || before.lease != lease)) {
+      // One command must be able to revoke the lease.
+      EtcdError.TOO_LARGE.unless(
+          state.leases.keysOf(lease).size() + keys.pendingChanges() < Allowance.MAX_KEYS);
+    }
+    EtcdError.TOO_LARGE.unless(key.length + value.length <= RequestChecks.MAX_REQUEST_BYTES);
+    state.requireSpace((long) Version.OVERHEAD + key.length + value.length);
+    keys.put(key, before, value, lease);
+    return response;
+  }
+
+  DeleteRangeResponse.Builder delete(DeleteRangeRequest delete) {
+    List<Version> found = live(delete.getKey(), delete.getRangeEnd());
+    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
+    if (delete.getPrevKv()) {
+      found.forEach(version -> response.addPrevKvs(allowance.send(version, true)));
+    }
+    found.forEach(keys::delete);
+    return response.setDeleted(found.size());
+  }
+
+  private List<Version> live(ByteString key, ByteString end) {
+    KeyRange range = KeyRange.of(key, end);
+    allowance.visit(end.isEmpty() ? 1 : keys.count(range));
+    List<Version> found = new ArrayList<>();
+    keys.scan(range, keys.head(), (same, version) -> found.add(Objects.requireNonNull(version)));
+    return found;
+  }
+
+  /** A missing key has no value, and 0 for every number. */
+  private boolean holds(Compare compare) {
+    List<Version> found = live(compare.getKey(), compare.getRangeEnd());
+    byte[] value = compare.getValue().toByteArray();
+    if (found.isEmpty()) {
+      return compare.getTarget() != Compare.Target.VALUE
+          && holds(compare, value, Version.tombstone(Version.NOTHING, 0, 0));
+    }
+    return found.stream().allMatch(version -> holds(compare, value, version));
+  }
+
+  private static boolean holds(Compare compare, byte[] value, Version version) {
+    int order =
+        switch (compare.getTarget()) {
+          case VERSION -> Long.compare(version.count, compare.getVersion());
+          case CREATE -> Long.compare(version.create, compare.getCreateRevision());
+          case MOD -> Long.compare(version.mod, compare.getModRevision());
+          case VALUE -> KeyRange.ORDER.compare(version.value, value);
+          case LEASE -> Long.compare(version.lease, compare.getLease());
+          case UNRECOGNIZED -> 0;
+        };
+    return switch (compare.getResult()) {
+      case EQUAL -> order == 0;
+      case NOT_EQUAL -> order != 0;
+      case GREATER -> order > 0;
+      case LESS -> order < 0;
+      case UNRECOGNIZED -> true;
+    };
+  }
+}

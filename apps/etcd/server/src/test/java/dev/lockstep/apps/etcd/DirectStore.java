@@ -1,0 +1,134 @@
+package dev.lockstep.apps.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.api.Invoker;
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.apps.etcd.gateway.Gateway;
+import dev.lockstep.apps.etcd.gateway.StoreClient;
+import dev.lockstep.apps.etcd.store.EtcdService;
+import dev.lockstep.apps.etcd.store.StoreParameters;
+import dev.lockstep.testkit.TestClock;
+import dev.lockstep.testkit.TestContexts;
+import dev.lockstep.testkit.TestHost;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/** One service object with real gateways in front of it, and no replication. */
+final class DirectStore implements AutoCloseable {
+  static final byte[] APPROVAL = {42};
+
+  final TestClock clock = new TestClock();
+  private final TestContexts contexts = new TestContexts(clock);
+  private final TestHost host;
+  private final Map<UUID, Gateway> gateways = new HashMap<>();
+  private final List<Connection> connections = new ArrayList<>();
+  EtcdService service;
+  volatile boolean dropsPushes;
+
+  DirectStore(String quota) {
+    host = new TestHost(Map.of(StoreParameters.QUOTA, quota));
+    service = newService();
+  }
+
+  EtcdService newService() {
+    EtcdService made = new EtcdService(host);
+    made.setApprovals((statement, approval) -> Arrays.equals(approval, APPROVAL));
+    return made;
+  }
+
+  Connection connect(int client) throws IOException {
+    return connect(client, Connection.anyPort());
+  }
+
+  synchronized Connection connect(int client, Gateway.Options options) throws IOException {
+    UUID id = new UUID(0, client);
+    if (!gateways.containsKey(id)) {
+      gateways.put(id, Gateway.start(invoker(id), 1, client, options));
+    }
+    connections.add(new Connection(gateways.get(id).port()));
+    return connections.get(connections.size() - 1);
+  }
+
+  StoreClient client(int client) {
+    return new StoreClient(invoker(new UUID(0, client)));
+  }
+
+  synchronized byte[][] batch(UUID client, byte[]... commands) {
+    List<MessageContext> batch = contexts.batch(Collections.nCopies(commands.length, client));
+    byte[][] replies = service.executeOrdered(commands, batch);
+    service.reply(
+        batch.get(0),
+        commands[0],
+        replies[0],
+        (to, push) -> {
+          if (!dropsPushes) {
+            gateways.get(to).hint(push);
+          }
+        });
+    return replies;
+  }
+
+  synchronized byte[] read(UUID client, byte[] command) {
+    return service.executeUnordered(command, contexts.unordered(client));
+  }
+
+  synchronized byte[] snapshot() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    service.snapshot().writeTo(out);
+    return out.toByteArray();
+  }
+
+  /** Goes on with a new service object that has restored the state. */
+  synchronized void reload() throws IOException {
+    long bytes = service.stateBytes();
+    restore(snapshot());
+    assertThat(service.stateBytes()).isEqualTo(bytes);
+  }
+
+  synchronized void restore(byte[] snapshot) throws IOException {
+    service = newService();
+    service.restore(new ByteArrayInputStream(snapshot));
+    assertThat(Arrays.mismatch(snapshot(), snapshot)).isNegative();
+  }
+
+  private Invoker invoker(UUID client) {
+    return new Invoker() {
+      @Override
+      public CompletableFuture<byte[]> invokeOrderedAsync(byte[] command) {
+        return CompletableFuture.completedFuture(invokeOrdered(command));
+      }
+
+      @Override
+      public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] command) {
+        return CompletableFuture.completedFuture(invokeUnordered(command));
+      }
+
+      @Override
+      public byte[] invokeOrdered(byte[] command) {
+        return batch(client, command)[0];
+      }
+
+      @Override
+      public byte[] invokeUnordered(byte[] command) {
+        return read(client, command);
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    connections.forEach(Connection::close);
+    gateways.values().forEach(Gateway::close);
+    host.close();
+  }
+}
