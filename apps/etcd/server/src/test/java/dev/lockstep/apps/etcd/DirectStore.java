@@ -71,7 +71,7 @@ final class DirectStore implements AutoCloseable {
         commands[0],
         replies[0],
         (to, push) -> {
-          if (!dropsPushes) {
+          if (!dropsPushes && gateways.containsKey(to)) {
             gateways.get(to).hint(push);
           }
         });
