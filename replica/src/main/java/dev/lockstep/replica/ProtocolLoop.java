@@ -330,6 +330,7 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
   public void onDisconnected(int peer) {
     connected.remove(peer);
     LOG.info("replica {}: lost the connection to replica {}", self, peer);
+    feed(core -> core.onDisconnect(peer));
   }
 
   /** Requests of one turn of a client loop. */

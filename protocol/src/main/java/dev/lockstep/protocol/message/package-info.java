@@ -62,7 +62,7 @@
  *  5 STOPDATA         entry, certificate*
  *  6 SYNC             i64 regency, entry*, certificate*, batch* values, bytes signature
  *  7 STATUS           i32 view, i64 regency, i64 nextRegency, flag synced, i64 lastDelivered,
- *                     i64 learnUntil, i64 othersLearnUntil
+ *                     i64 learnUntil, i64 othersLearnUntil (-1 - id: no link to leader id)
  *  8 DECISION         batch, certificate, request* bodies
  *  9 FETCH_DECISIONS  i64 from, i64 to, i32 bytes, bytes? places
  * 10 FETCH_VALUE      i64 instance, digest

@@ -34,6 +34,7 @@ import dev.lockstep.protocol.replica.ordering.Voter;
 import dev.lockstep.protocol.replica.recovery.ReadGate;
 import dev.lockstep.protocol.replica.recovery.Recovery;
 import dev.lockstep.protocol.replica.regency.Entries;
+import dev.lockstep.protocol.replica.regency.LeaderLink;
 import dev.lockstep.protocol.replica.regency.LeaderWatch;
 import dev.lockstep.protocol.replica.regency.Stops;
 import dev.lockstep.protocol.replica.regency.SyncFollower;
@@ -62,6 +63,7 @@ final class Assembly extends AllFacts {
 
   final Stops stops;
   final LeaderWatch leaderWatch;
+  final LeaderLink leaderLink;
   final Entries entries;
   final SyncFollower syncFollower;
   final SyncLeader syncLeader;
@@ -134,6 +136,8 @@ final class Assembly extends AllFacts {
     server = new DecisionServer(views, out, log, costs, ports);
     fetcher = fetcher();
     status = status();
+    leaderLink =
+        new LeaderLink(views, clock, regency, peers, timeouts, rules.requests(), status::send);
     roundTrips =
         new RoundTrips(
             self, views, clock, out, window, timeouts, config.entropy(), timing.statusPeriod());

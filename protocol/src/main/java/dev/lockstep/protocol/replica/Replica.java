@@ -204,7 +204,15 @@ public final class Replica {
     if (!voice.isHalted() && isPeer(replica)) {
       parts.status.onReconnect(replica);
       parts.roundTrips.onReconnect(replica);
+      parts.leaderLink.onReconnect(replica);
       advance();
+    }
+  }
+
+  /** The channel to the replica has closed. A host that cannot tell need not call this. */
+  public void onDisconnect(int replica) {
+    if (isPeer(replica)) {
+      parts.leaderLink.onDisconnect(replica);
     }
   }
 

@@ -20,6 +20,7 @@ final class Schedule {
   /** Sets all timers, for good. */
   void set() {
     Timers timers = parts.timers;
+    timers.on(Timer.LINK, parts.leaderLink::nextDeadline, parts.leaderLink::onTime);
     timers.on(Timer.SYNC, parts.stops::nextDeadline, parts.stops::onTime);
     timers.on(
         Timer.STATUS,

@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.rules;
 
+import dev.lockstep.protocol.view.VoteSet;
+
 /** What makes requests authentic, old, and a reason to suspect the leader (RULES 10 to 13). */
 public interface RequestRule {
   RequestRule STANDARD = new RequestRule() {};
@@ -21,5 +23,13 @@ public interface RequestRule {
    */
   default boolean extendsDeadline(boolean receivedEarlier) {
     return receivedEarlier;
+  }
+
+  /**
+   * Whether so many members have no link to the leader that waiting for it is pointless (RULES 36).
+   * With f+1, the faulty members and one flapping link could depose a correct leader (trace F49).
+   */
+  default boolean isLeaderLost(VoteSet withoutLink) {
+    return withoutLink.isInstall();
   }
 }

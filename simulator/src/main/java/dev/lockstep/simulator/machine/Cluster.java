@@ -274,5 +274,16 @@ public final class Cluster {
         nodes[endpoint].process().reconnected(peer);
       }
     }
+
+    @Override
+    public void closed(int replica, int peer, EventQueue.Event event) {
+      boolean isStillClosed = !nodes[peer].isUp() || network.isCut(peer, replica);
+      if (!isStillClosed || !nodes[replica].isUp()) {
+        return;
+      }
+      if (hosts[replica] == null && !nodes[replica].defers(SimLoop.TASK, event)) {
+        nodes[replica].process().disconnected(peer);
+      }
+    }
   }
 }

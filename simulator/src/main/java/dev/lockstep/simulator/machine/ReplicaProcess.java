@@ -423,6 +423,11 @@ final class ReplicaProcess implements SimReplica {
     after();
   }
 
+  void disconnected(int peer) {
+    handle(Costs.TASK_NANOS, () -> replica.onDisconnect(peer));
+    after();
+  }
+
   // ---- what the checkers see of it
 
   private void reportHoldings() {

@@ -65,6 +65,9 @@ public final class SimNetwork {
 
     /** The channel to the peer was made anew. */
     void reconnected(int endpoint, int peer, EventQueue.Event event);
+
+    /** The replica's channel to the peer was closed, and may have been made anew since. */
+    void closed(int replica, int peer, EventQueue.Event event);
   }
 
   private final class Arrival implements EventQueue.Event {
@@ -119,6 +122,7 @@ public final class SimNetwork {
   private final List<TargetedLoss> targeted = new ArrayList<>();
   private int leaderless;
   private Interceptor interceptor;
+  private boolean closesLinks;
 
   SimNetwork(World world, Endpoints receivers) {
     this.world = world;
@@ -296,6 +300,9 @@ public final class SimNetwork {
           }
           if (sign < 0) {
             announceReconnect(a, b);
+          } else if (both) {
+            announceClosed(a, b);
+            announceClosed(b, a);
           }
         });
   }
@@ -375,6 +382,28 @@ public final class SimNetwork {
         world.now() + 100 + world.hardware().nextInt(1_000), new Reconnected(endpoint, peer));
   }
 
+  /** From now on replicas notice crashes and partitions as closed links, not only as silence. */
+  public void closeLinksOnFaults() {
+    closesLinks = true;
+  }
+
+  private void announceClosed(int replica, int peer) {
+    if (closesLinks && replica != peer && replica < world.replicas()) {
+      world.schedule(
+          world.now() + link(peer, replica).base,
+          new EventQueue.Event() {
+            @Override
+            public void happen() {
+              receivers.closed(replica, peer, this);
+            }
+          });
+    }
+  }
+
+  boolean isCut(int from, int to) {
+    return link(from, to).cut > 0;
+  }
+
   private void forget(Link link) {
     link.epoch++;
     link.last = world.now();
@@ -385,6 +414,7 @@ public final class SimNetwork {
   void losePending(int endpoint) {
     for (int from = 0; from < endpoints; from++) {
       forget(link(from, endpoint));
+      announceClosed(from, endpoint);
     }
   }
 
@@ -401,9 +431,16 @@ public final class SimNetwork {
     link(from, to).dead = true;
   }
 
-  /** Cuts or mends one direction, for scripts. */
-  void setCut(int from, int to, boolean cut) {
-    link(from, to).cut = cut ? 1 : 0;
+  /** Cuts or mends the channel between two replicas, for scripts. */
+  public void setCut(int a, int b, boolean cut) {
+    link(a, b).cut = cut ? 1 : 0;
+    link(b, a).cut = cut ? 1 : 0;
+    if (cut) {
+      announceClosed(a, b);
+      announceClosed(b, a);
+    } else {
+      reset(a, b);
+    }
   }
 
   /** The end of all transient faults. */

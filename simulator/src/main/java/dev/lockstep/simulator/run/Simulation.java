@@ -63,6 +63,9 @@ public final class Simulation {
     this.config = config;
     cluster = new Cluster(config, variant, observers, tracer);
     world = cluster.world();
+    if (config.seed() % 2 != 0) {
+      cluster.network().closeLinksOnFaults();
+    }
     changeFaults = new ChangeFaults(cluster, RunConfigDraw.stream(config.seed(), "change faults"));
     lostLocks = new LostLocks(world, RunConfigDraw.stream(config.seed(), "lost locks"));
     cluster

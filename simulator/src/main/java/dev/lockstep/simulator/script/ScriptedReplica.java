@@ -91,6 +91,11 @@ public final class ScriptedReplica {
     cluster.network().reset(id, other);
   }
 
+  /** Closes its channel to the other one, or opens it again. */
+  public void setCut(int other, boolean cut) {
+    cluster.network().setCut(id, other, cut);
+  }
+
   public boolean isUp() {
     return node.isUp();
   }

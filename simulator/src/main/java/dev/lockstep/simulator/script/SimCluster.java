@@ -134,6 +134,11 @@ public final class SimCluster {
                 && members.contains(envelope.from()) != members.contains(envelope.to()));
   }
 
+  /** From now on a crash closes links, as the death of a process does. */
+  public void closeLinksOnFaults() {
+    group.network().closeLinksOnFaults();
+  }
+
   /** All rules are over, everything held is let go, and all channels are made anew. */
   public void heal() {
     for (MessageRule rule : rules) {

@@ -314,7 +314,7 @@ public final class Admission implements BodyIntake {
 
   /** When a request will have waited too long, in microseconds. */
   public long nextDeadline() {
-    return pool.nextDeadline(timeouts.current());
+    return pool.nextDeadline(timeouts.forLeader());
   }
 
   /**
@@ -322,7 +322,7 @@ public final class Admission implements BodyIntake {
    * was before, the leader is suspected.
    */
   public void onTime() {
-    Overdue overdue = pool.onDeadline(clock.now(), timeouts.current());
+    Overdue overdue = pool.onDeadline(clock.now(), timeouts.forLeader());
     if (!overdue.forward().isEmpty()) {
       carrier.vouchToAll(overdue.forward());
       out.count(Event.FORWARDED);

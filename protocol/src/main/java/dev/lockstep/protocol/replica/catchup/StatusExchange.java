@@ -125,11 +125,16 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
       server.onPeriod();
       lastDeliveredAtStatus = log.last();
       if (++leftOut >= IDLE_PERIODS || !isIdle()) {
-        leftOut = 0;
-        said = status();
-        out.broadcast(said);
+        send();
       }
     }
+  }
+
+  /** Sends STATUS to all. */
+  public void send() {
+    leftOut = 0;
+    said = status();
+    out.broadcast(said);
   }
 
   /** Whether nothing is under way, and nobody has anything to learn from anybody. */
@@ -162,7 +167,7 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
         regency.isSynced(),
         log.last(),
         Math.max(voice.learnUntil(), voice.joinsAfter()),
-        peers.highestWish(),
+        peers.othersLearnUntil(),
         clockMicros);
   }
 

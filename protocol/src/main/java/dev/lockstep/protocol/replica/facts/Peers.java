@@ -12,6 +12,9 @@ public final class Peers {
   /** STATUS older than this many periods says nothing about the present. */
   public static final int FRESH_PERIODS = 5;
 
+  /** In place of a replica's id. */
+  public static final int NOBODY = -1;
+
   private static final class Peer {
     /** The last instance that it has delivered. */
     long lastDelivered;
@@ -22,7 +25,10 @@ public final class Peers {
     /** The instance that it must see to become a full member, or 0. */
     long learnUntil;
 
-    /** What it heard of such a wish from a learner that may not reach this replica, or 0. */
+    /**
+     * What it heard of such a wish from a learner that may not reach this replica, or 0. Negative
+     * if it has no link to its leader: see {@link #othersLearnUntil}.
+     */
     long othersLearnUntil;
 
     /** When it said so, in microseconds. */
@@ -39,6 +45,8 @@ public final class Peers {
 
   /** Last delivery, or when a learner was first heard of after none was; in microseconds. */
   private long waitingSince;
+
+  private int lostLeader = NOBODY;
 
   /**
    * @param statusPeriodMicros how often STATUS is sent
@@ -124,6 +132,38 @@ public final class Peers {
       }
     }
     return !ahead.isEmpty() && ahead.hasOneCorrect();
+  }
+
+  // -------- who has no link to the leader
+
+  /** The leader to which this replica reports having no link, or {@link #NOBODY}. */
+  public int lostLeader() {
+    return lostLeader;
+  }
+
+  public void setLostLeader(int leader) {
+    lostLeader = leader;
+  }
+
+  /**
+   * That field of this replica's STATUS. It passes wishes on to the leader, so it is free while
+   * there is no link to the leader, and then holds -1 minus the leader's id. Replicas of all
+   * releases read a negative number as no wish.
+   */
+  public long othersLearnUntil() {
+    return lostLeader == NOBODY ? highestWish() : -1L - lostLeader;
+  }
+
+  /** The other members that have recently reported having no link to this leader. */
+  public VoteSet withoutLinkTo(int leader) {
+    VoteSet members = views.installing().none();
+    for (int i = 0; i < peers.size(); i++) {
+      Peer peer = peers.at(i);
+      if (isFresh(peer) && peer.othersLearnUntil == -1L - leader) {
+        members.add(peers.idAt(i));
+      }
+    }
+    return members;
   }
 
   // -------- who learns

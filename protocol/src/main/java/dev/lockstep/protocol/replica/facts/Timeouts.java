@@ -44,6 +44,9 @@ public final class Timeouts {
   /** A round shorter than this part of the base timeout changes no timer. */
   private static final int NOTICEABLE = 16;
 
+  /** A leader without links gets this part of the timeout. */
+  private static final int LOST_LEADER_DIVISOR = 16;
+
   private final LongSupplier baseMicros;
 
   private final int maxDoublings;
@@ -64,6 +67,7 @@ public final class Timeouts {
   private final RecentPeak service;
   private final Distances distances = new Distances();
   private long usual;
+  private boolean leaderLost;
 
   /**
    * @param baseMicros how long to wait in a group in which all is well, in microseconds; may change
@@ -93,6 +97,20 @@ public final class Timeouts {
   public long current() {
     long least = Math.max(base(), PER_REACH * reach());
     return Math.min(Math.max(least, PER_ROUND * slowness()) << doublings, longest());
+  }
+
+  /** How long to wait for the present leader, in microseconds. */
+  public long forLeader() {
+    return leaderLost ? Math.max(current() / LOST_LEADER_DIVISOR, reach()) : current();
+  }
+
+  /** Whether enough members to replace the leader have no link to it. */
+  public boolean isLeaderLost() {
+    return leaderLost;
+  }
+
+  public void setLeaderLost(boolean lost) {
+    leaderLost = lost;
   }
 
   /**
@@ -209,6 +227,7 @@ public final class Timeouts {
       doublings++;
     }
     progressed = false;
+    leaderLost = false;
     progress = 0;
   }
 

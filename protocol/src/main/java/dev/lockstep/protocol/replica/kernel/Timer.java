@@ -5,6 +5,8 @@ package dev.lockstep.protocol.replica.kernel;
  * Timers that are due at the same time fire in this order.
  */
 public enum Timer {
+  /** The link to the leader stays closed, or the reports of that have changed. */
+  LINK,
   /** An installed regency does not get going: the request timeout, doubled as regencies fail. */
   SYNC,
   /**

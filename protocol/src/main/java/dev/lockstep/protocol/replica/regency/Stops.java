@@ -52,6 +52,9 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   /** When the installed regency must have got going, in microseconds. */
   private long deadline = Long.MAX_VALUE;
 
+  /** When that deadline was set, in microseconds. */
+  private long armedAt;
+
   public Stops(
       int self,
       ViewHistory views,
@@ -176,7 +179,8 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
 
   /** The regency has this long to get going. */
   void arm() {
-    deadline = clock.now() + timeouts.current();
+    armedAt = clock.now();
+    deadline = armedAt + timeouts.current();
   }
 
   /** The regency got going: every instance that SYNC fixed is delivered. */
@@ -188,11 +192,13 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
 
   /** When {@link #onTime} wants to be called, in microseconds. */
   public long nextDeadline() {
-    return deadline;
+    return deadline != Long.MAX_VALUE && timeouts.isLeaderLost()
+        ? Math.min(deadline, armedAt + timeouts.forLeader())
+        : deadline;
   }
 
   public void onTime() {
-    if (clock.now() < deadline) {
+    if (clock.now() < nextDeadline()) {
       return;
     }
     arm();

@@ -19,7 +19,7 @@ public final class LyingStatus extends Behaviour {
     long slot = context.nowMicros() / (1_000 * MILLIS);
     // To some peers another lie than to the rest.
     Message.Status lie =
-        switch (pick(14, slot, pick(2, slot, to))) {
+        switch (pick(15, slot, pick(2, slot, to))) {
           case 0 -> status(s, s.regency(), s.nextRegency(), Long.MAX_VALUE);
           case 1 -> status(s, s.regency(), s.nextRegency(), s.lastDelivered() + 1_000_000);
           case 2 -> status(s, s.regency(), s.nextRegency(), 0);
@@ -42,6 +42,7 @@ public final class LyingStatus extends Behaviour {
           case 12 ->
               new Message.Status(
                   s.view(), s.regency(), s.nextRegency(), false, s.lastDelivered(), s.learnUntil());
+          case 13 -> withoutLink(s, context.view().leader(s.regency()));
           default -> status(s, s.regency() + 1, s.regency() + 1, 0);
         };
     context.send(to, lie);
@@ -49,6 +50,19 @@ public final class LyingStatus extends Behaviour {
 
   private static Message.Status status(Message.Status s, long regency, long next, long last) {
     return new Message.Status(s.view(), regency, next, s.synced(), last, s.learnUntil());
+  }
+
+  /** The same STATUS with the report that its sender has no link to the leader. */
+  public static Message.Status withoutLink(Message.Status s, int leader) {
+    return new Message.Status(
+        s.view(),
+        s.regency(),
+        s.nextRegency(),
+        s.synced(),
+        s.lastDelivered(),
+        s.learnUntil(),
+        -1L - leader,
+        s.clockMicros());
   }
 
   private static Message.Status learner(Message.Status s, long until) {
