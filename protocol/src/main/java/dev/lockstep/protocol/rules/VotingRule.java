@@ -43,6 +43,11 @@ public interface VotingRule {
     return Math.max(lastDelivered, highestLocked);
   }
 
+  /** Whether a lock holds reads back. A new regency does not free it: only its SYNC can. */
+  default boolean holdsReads(long lockRegency, long installed) {
+    return true;
+  }
+
   /**
    * Whether a regency may vote on the instances of a view that a change has made (RULES 33). It
    * must know what lower regencies have decided there: a single fresh vote can outrank a decided

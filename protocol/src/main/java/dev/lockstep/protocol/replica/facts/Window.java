@@ -177,7 +177,7 @@ public final class Window {
   /** The instance that must be executed here before a read that arrives now is (RULES 29). */
   public long readBarrier() {
     for (Slot slot : slots.descendingMap().values()) {
-      if (slot.consensus.isLocked()) {
+      if (slot.consensus.isLocked() && rule.holdsReads(slot.lock.regency(), regency.installed())) {
         return rule.readBarrier(log.last(), slot.instance);
       }
     }
