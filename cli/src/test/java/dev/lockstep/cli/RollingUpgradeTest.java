@@ -70,6 +70,11 @@ class RollingUpgradeTest {
       group.up();
     }
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
+    Commands.Output early =
+        Commands.run(
+            group.arguments("view", "set-policy", "--replies", "early").toArray(String[]::new));
+    assertThat(early.code()).isNotZero();
+    assertThat(early.err()).contains("replicas [0, 3] run an older release");
 
     group.moveLeaderTo(0);
     group.kill(0);

@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public final class GroupSession implements AutoCloseable {
   /** How long replicas that are up get to show it, once a quorum has answered. */
   private static final int ANSWER_SECONDS = 10;
+
+  private static final int UPGRADE_CHECK_SECONDS = 3;
 
   /** Follows the work of a session. */
   @FunctionalInterface
@@ -206,7 +209,25 @@ public final class GroupSession implements AutoCloseable {
     if (!canLead.test(up)) {
       throw new GroupException("nothing was changed: replica " + leader + " does not answer");
     }
+    if (!wanted.isKnownToAllReleases() && ViewChange.of(base).isKnownToAllReleases()) {
+      requireUpgraded(base);
+    }
     listener.check(this, wanted);
+  }
+
+  /** A member of release 1e4b0723 would halt at the change. Members that are down are not asked. */
+  private void requireUpgraded(View view) throws InterruptedException {
+    Set<Integer> members = new HashSet<>();
+    view.members().forEach(member -> members.add(member.replica()));
+    members.retainAll(manager.answering(up -> up.containsAll(members), UPGRADE_CHECK_SECONDS));
+    Set<Integer> old = tuner().notReporting(members, UPGRADE_CHECK_SECONDS);
+    if (!old.isEmpty()) {
+      throw new GroupException(
+          "nothing was changed: replicas "
+              + old
+              + " run an older release, which would halt at this change, or are still catching"
+              + " up. Upgrade them, or try again later");
+    }
   }
 
   /**
