@@ -31,6 +31,17 @@ public final class Baseline {
     return warmupSeconds;
   }
 
+  /** Whether that run's first Lockstep group synced its log. */
+  public Plan.Fsync fsync() {
+    for (JsonNode figure : figures) {
+      String side = figure.path("side").asText();
+      if (side.startsWith("lockstep")) {
+        return side.contains("+fsync") ? Plan.Fsync.YES : Plan.Fsync.NO;
+      }
+    }
+    return Plan.Fsync.YES;
+  }
+
   /**
    * Reads what {@code lockstep compare --json} has printed.
    *

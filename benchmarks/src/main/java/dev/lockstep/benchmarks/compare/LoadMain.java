@@ -148,7 +148,7 @@ final class LoadMain {
   }
 
   private static boolean hasVitals(Side side) {
-    return side.equals(Sides.lockstep(1, false)) || side.equals(Sides.lockstepLocal());
+    return side.equals(Sides.lockstep(1, side.synced())) || side.equals(Sides.lockstepLocal());
   }
 
   /** Processors that all replicas take. */

@@ -104,8 +104,8 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
       }
     }
     if (wish.full) {
-      if (wish.fsync == Fsync.NO) {
-        stages.add(new Stage(Sides.lockstep(1, true), List.of(many)));
+      if (wish.fsync != Fsync.BOTH) {
+        stages.add(new Stage(Sides.lockstep(1, !syncs.get(0)), List.of(many)));
       }
       stages.add(new Stage(Sides.lockstepLocal(), List.of(loads.get(0))));
       stages.add(new Stage(Sides.lockstepSigned(syncs.get(0)), List.of(many)));
@@ -138,6 +138,15 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
     return stage.side.equals(Sides.lockstepLocal())
         ? Math.min(LOCAL_WARMUP_SECONDS, warmupSeconds)
         : warmupSeconds * (stage.side.faults() + 1) / 2;
+  }
+
+  /** Whether the first run of Lockstep, which has all loads, syncs its log. */
+  boolean isDurableFirst() {
+    return stages.stream()
+        .map(Stage::side)
+        .filter(Sides::isLockstep)
+        .limit(1)
+        .anyMatch(Side::synced);
   }
 
   /** How long a stage takes, roughly. */

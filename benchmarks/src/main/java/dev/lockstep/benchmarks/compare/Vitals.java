@@ -13,7 +13,6 @@ import org.jspecify.annotations.NullMarked;
 final class Vitals {
   static final String TITLE = "Failover, warm-up and footprint";
 
-  private static final Side BYZANTINE = Sides.lockstep(1, false);
   private static final Load CLIENTS = Load.of(0, 200, 1);
 
   /** One figure over all rounds. The description names the unit. */
@@ -35,9 +34,10 @@ final class Vitals {
 
   /** Only the figures that the run has measured. */
   static List<Row> of(Results results) {
+    Side byzantine = Sides.lockstep(1, results.plan().isDurableFirst());
     Vitals vitals = new Vitals(results);
     vitals.add(
-        "leader crash to next reply, ms", round -> results.vital(round, BYZANTINE, Vital.FAILOVER));
+        "leader crash to next reply, ms", round -> results.vital(round, byzantine, Vital.FAILOVER));
     vitals.add(
         "the same with a " + LockstepGroup.LOCAL_TIMEOUT_MILLIS + " ms request timeout",
         round -> results.vital(round, Sides.lockstepLocal(), Vital.FAILOVER));
@@ -47,14 +47,14 @@ final class Vitals {
           "throughput 10 s after the start, 200 clients, % of warm",
           round ->
               100
-                  * results.vital(round, BYZANTINE, Vital.YOUNG)
-                  / results.figure(round, BYZANTINE, CLIENTS, Figure::throughput));
+                  * results.vital(round, byzantine, Vital.YOUNG)
+                  / results.figure(round, byzantine, CLIENTS, Figure::throughput));
     }
     vitals.add(
         "largest replica, 200 clients, resident MB",
-        round -> results.figure(round, BYZANTINE, CLIENTS, Figure::residentMegabytes));
+        round -> results.figure(round, byzantine, CLIENTS, Figure::residentMegabytes));
     vitals.add(
-        "idle replica, % of a core", round -> 100 * results.vital(round, BYZANTINE, Vital.IDLE));
+        "idle replica, % of a core", round -> 100 * results.vital(round, byzantine, Vital.IDLE));
     return vitals.rows;
   }
 

@@ -15,7 +15,7 @@ class ComparisonTest {
   void eachSideIsMeasuredAndNothingIsLeftRunning() throws Exception {
     Plan plan =
         Plan.of(
-            new Plan.Wish(Set.of("floor"), Set.of(0), Set.of(5), Set.of(2), Plan.Fsync.NO, false),
+            new Plan.Wish(Set.of("floor"), Set.of(0), Set.of(5), Set.of(2), Plan.Fsync.YES, false),
             1,
             1,
             1);
@@ -23,7 +23,7 @@ class ComparisonTest {
     Results results = new Comparison(plan, "", progress::add).run();
     assertThat(results.failures()).isEmpty();
     assertThat(progress).hasSize(3);
-    assertThat(results.vital(0, Sides.lockstep(1, false), Vital.FAILOVER)).isPositive();
+    assertThat(results.vital(0, Sides.lockstep(1, true), Vital.FAILOVER)).isPositive();
     // Shared and own connections, for the bare pattern and Lockstep in both modes.
     assertThat(results.cells()).hasSize(6);
     for (Results.Cell cell : results.cells()) {

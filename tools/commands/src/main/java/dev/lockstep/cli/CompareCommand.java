@@ -64,13 +64,14 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--fsync",
       paramLabel = "no|yes|both",
-      description = "Whether to fsync before acknowledging.")
-  private Plan.Fsync fsync = Plan.Fsync.NO;
+      description =
+          "Whether to fsync before acknowledging. With --against, the default is that of FILE.")
+  private Plan.Fsync fsync = Plan.Fsync.YES;
 
   @Option(
       names = "--full",
       description =
-          "Also Lockstep with signed requests, with reads among the writes, durable, with many more"
+          "Also Lockstep with signed requests, with reads among the writes, with the other --fsync, with many more"
               + " calls in flight, with a short timeout, and with f = 2 and 3.")
   private boolean full;
 
@@ -118,6 +119,9 @@ final class CompareCommand implements Callable<Integer> {
     Baseline baseline = against == null ? null : Baseline.read(against);
     if (baseline != null) {
       warmup = baseline.warmupSeconds();
+      if (!spec.commandLine().getParseResult().hasMatchedOption("--fsync")) {
+        fsync = baseline.fsync();
+      }
     }
     Plan plan = plan();
     PrintWriter err = spec.commandLine().getErr();
