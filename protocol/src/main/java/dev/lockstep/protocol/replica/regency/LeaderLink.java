@@ -89,9 +89,11 @@ public final class LeaderLink {
 
   private long reportAt() {
     Long since = closedAt.isEmpty() ? null : closedAt.get(regency.leader());
-    return since == null
-        ? Timers.NEVER
-        : since + timeouts.base() / GRACE_DIVISOR + ROUND_TRIPS_TO_RECONNECT * timeouts.reach();
+    if (since == null) {
+      return Timers.NEVER;
+    }
+    long roundTrip = Math.max(timeouts.reach(), timeouts.distances().roundTrip(regency.leader()));
+    return since + timeouts.base() / GRACE_DIVISOR + ROUND_TRIPS_TO_RECONNECT * roundTrip;
   }
 
   private boolean isLostToQuorum(int leader) {
