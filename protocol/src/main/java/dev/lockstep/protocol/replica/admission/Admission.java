@@ -38,9 +38,6 @@ import java.util.Set;
  * What is in waits in the {@link RequestPool}; reads go to the {@link ReadBarrier}.
  */
 public final class Admission implements BodyIntake {
-  /** What an answer to a client costs without its result, roughly. */
-  private static final int ANSWER_BYTES = 256;
-
   private final ViewHistory views;
   private final Clock clock;
   private final Outbox out;
@@ -167,7 +164,7 @@ public final class Admission implements BodyIntake {
       if (body != null && (!pool.isSigned() || pool.isKnownAuthentic(named.digest()))) {
         onVouch(from, body);
       } else if (sessions.standing(named).isOver()) {
-        if (costs.charge(from, Cost.ANSWERED_BYTES, ANSWER_BYTES)) {
+        if (mayRepeatReply(from)) {
           replies.again(named, from);
         }
       } else if (wanted.size() < CodecLimits.CARRIED_REQUESTS) {
@@ -343,11 +340,15 @@ public final class Admission implements BodyIntake {
   }
 
   private void answerIfOver(int from, Request request) {
-    if (sessions.standing(request).isOver()
-        && costs.charge(from, Cost.ANSWERED_BYTES, ANSWER_BYTES)) {
+    if (sessions.standing(request).isOver() && mayRepeatReply(from)) {
       // The peer has the whole answer itself.
       replies.again(request, from);
     }
+  }
+
+  /** Excess is not counted against the peer: a correct one that lags may name as many. */
+  private boolean mayRepeatReply(int from) {
+    return costs.has(from, Cost.REPEATED_REPLY) && costs.charge(from, Cost.REPEATED_REPLY);
   }
 
   private boolean isWellFormed(Request request) {

@@ -22,6 +22,9 @@ public enum Cost {
    */
   BYTES_GIVEN_AGAIN(4 << 20, 64 << 20),
 
+  /** A reply that is sent again to a client because the peer vouches for its finished request. */
+  REPEATED_REPLY(4_096, 1_024),
+
   /** Bytes of requests that the peer brings: they are hashed and compared with what is held. */
   BROUGHT_BYTES,
 

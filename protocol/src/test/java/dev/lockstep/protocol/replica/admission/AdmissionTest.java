@@ -17,6 +17,7 @@ import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Views;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -111,6 +112,20 @@ class AdmissionTest {
     admission.onClientRequest(
         ALICE, new Message.ClientRequest(ordered(Long.MAX_VALUE), -1, Long.MIN_VALUE, false));
     assertThat(facts.counted).hasSize(2);
+  }
+
+  @Test
+  void peerCannotHaveRepliesRepeatedWithoutLimit() {
+    Request over = ordered(1);
+    Message.Vouched vouched = new Message.Vouched(Collections.nCopies(64, over.reference()));
+    facts.deliverUpTo(1);
+
+    for (int i = 0; i < 100; i++) {
+      admission.onVouched(2, vouched);
+    }
+
+    assertThat(facts.replies).hasSize(1_024);
+    assertThat(facts.counted).as("a correct peer may name as many").isEmpty();
   }
 
   private static Request ordered(long sequence) {
