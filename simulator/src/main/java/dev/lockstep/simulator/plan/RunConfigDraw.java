@@ -137,7 +137,9 @@ public final class RunConfigDraw {
         chance(points, 75) || transfers
             ? new Checkpointing(
                 small ? between(points, 5, 20) : between(points, 10, transfers ? 30 : 100),
-                any(points, List.of(64, 256, 4096)),
+                // Four pieces take a round trip, so tiny ones would make a distant transfer last
+                // minutes.
+                any(points, restrictions.geo() ? List.of(512, 1024, 4096) : List.of(64, 256, 4096)),
                 any(points, List.of(1L << 10, 16L << 10, Checkpointing.LOG_BYTES)))
             : Checkpointing.NONE;
     SplittableRandom budget = stream(seed, "budgets");
