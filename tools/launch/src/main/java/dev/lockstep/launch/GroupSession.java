@@ -226,7 +226,7 @@ public final class GroupSession implements AutoCloseable {
           "nothing was changed: replicas "
               + old
               + " run an older release, which would halt at this change, or are still catching"
-              + " up. Upgrade them, or try again later");
+              + " up. Upgrade or stop them, or try again later");
     }
   }
 

@@ -78,6 +78,13 @@ final class FabricInitCommand implements Callable<Integer> {
       description = "The MSP id of all orderers, or of each (default: ${DEFAULT-VALUE}).")
   private List<String> mspIds;
 
+  @Option(
+      names = "--heavy",
+      paramLabel = "ID",
+      split = ",",
+      description = "The 2F nodes that get WHEAT's larger weight. Needs more than 3F+1 nodes.")
+  private List<Integer> heavy = List.of();
+
   @Mixin private PlacementOptions placement = new PlacementOptions(DEFAULT_BASE_PORT);
 
   @Option(
@@ -127,7 +134,7 @@ final class FabricInitCommand implements Callable<Integer> {
     for (Path each : cards) {
       nodes.add(NodeCard.read(each));
     }
-    return PublicFiles.found(directory, nodes, genesis);
+    return PublicFiles.found(directory, nodes, genesis, heavy);
   }
 
   private void requireEnough(String option, int count, String what) {
@@ -162,7 +169,7 @@ final class FabricInitCommand implements Callable<Integer> {
             separate,
             clientRoots,
             placement.durability())
-        .write(directory);
+        .write(directory, heavy);
   }
 
   private void print(Path directory, List<String> warnings) throws IOException {

@@ -5,6 +5,7 @@ import dev.lockstep.fabric.consortium.Directory.Role;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.protocol.view.Weights;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -52,8 +53,7 @@ public final class ViewPlan {
         || !ids.equals(members.stream().map(Node::id).collect(Collectors.toSet()))) {
       return null;
     }
-    return change
-        .withFaults(NodeSet.faults(members.size()))
+    return Weights.rebalanced(view, change.withFaults(NodeSet.faults(members.size())))
         .withManagers(managers(members.stream().map(Node::key).toList()));
   }
 }

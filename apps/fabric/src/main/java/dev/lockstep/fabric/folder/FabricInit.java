@@ -13,6 +13,7 @@ import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,11 @@ public record FabricInit(
    * @throws IOException with one sentence; nothing that exists is overwritten
    */
   public List<String> write(Path path) throws IOException {
+    return write(path, List.of());
+  }
+
+  /** The same for a service in which these nodes are heavy. */
+  public List<String> write(Path path, List<Integer> heavy) throws IOException {
     List<NodeLayout> layouts = new ArrayList<>();
     List<SigningIdentity> signers = new ArrayList<>();
     for (int id = 0; id < orderers.size(); id++) {
@@ -76,7 +82,8 @@ public record FabricInit(
     try {
       List<ClusterConfig.Member> members =
           ClusterConfig.builder(NAME).hosts(keys, hosts, basePort).build().members();
-      cluster = cluster(members, genesis).withAuthorities(List.of(keys.authority().certificate()));
+      cluster =
+          cluster(members, genesis, heavy).withAuthorities(List.of(keys.authority().certificate()));
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -107,7 +114,8 @@ public record FabricInit(
    * A group without client authorities. Its nodes are its managers. Its requests have room for the
    * channels' largest envelope, or for the usual one if it begins without channels.
    */
-  static ClusterConfig cluster(List<ClusterConfig.Member> members, List<Path> genesis)
+  static ClusterConfig cluster(
+      List<ClusterConfig.Member> members, List<Path> genesis, List<Integer> heavy)
       throws IOException {
     long largest = genesis.isEmpty() ? USUAL_ENVELOPE_BYTES : 0;
     Set<String> channels = new HashSet<>();
@@ -118,11 +126,15 @@ public record FabricInit(
       }
       largest = Math.max(largest, config.batch().absoluteMaxBytes());
     }
-    ClusterConfig usual =
+    ClusterConfig.Builder builder =
         ClusterConfig.builder(NAME)
             .limits(limits((int) Math.min(MOST_REQUEST_BYTES, largest + REQUEST_ROOM_BYTES)))
-            .members(members)
-            .build();
+            .members(members);
+    if (!heavy.isEmpty()) {
+      View equal = builder.build().view();
+      builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));
+    }
+    ClusterConfig usual = builder.build();
     return new ClusterConfig(
         usual.name(),
         usual.id(),

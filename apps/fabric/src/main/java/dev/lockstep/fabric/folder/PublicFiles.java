@@ -40,12 +40,12 @@ public final class PublicFiles {
    * @return sentences about what peers will not like
    * @throws IOException with one sentence; nothing that exists is overwritten
    */
-  public static List<String> found(Path out, List<NodeCard> cards, List<Path> genesis)
-      throws IOException {
+  public static List<String> found(
+      Path out, List<NodeCard> cards, List<Path> genesis, List<Integer> heavy) throws IOException {
     ClusterConfig cluster;
     try {
       cluster =
-          FabricInit.cluster(cards.stream().map(NodeCard::member).toList(), genesis)
+          FabricInit.cluster(cards.stream().map(NodeCard::member).toList(), genesis, heavy)
               .withAuthorities(
                   cards.stream()
                       .map(card -> Pem.certificate(card.clientAuthority()))

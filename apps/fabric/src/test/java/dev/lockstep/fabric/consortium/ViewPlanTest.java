@@ -62,6 +62,23 @@ class ViewPlanTest {
   }
 
   @Test
+  void weightsFollowTheNodes() {
+    view =
+        ClusterConfig.builder("test")
+            .local(ClusterKeys.generate(5))
+            .weights(List.of(2, 2, 1, 1, 1))
+            .build()
+            .view();
+    past.add(4);
+
+    follow(LEAVING, MEMBER, MEMBER, MEMBER, MEMBER, JOINING);
+    follow(RETIRED, MEMBER, MEMBER, MEMBER, MEMBER, MEMBER);
+    assertThat(view.members()).extracting(View.Member::weight).containsExactly(2, 1, 1, 1, 2);
+    follow(RETIRED, MEMBER, RETIRED, MEMBER, MEMBER, MEMBER);
+    assertThat(view.members()).extracting(View.Member::weight).containsExactly(1, 1, 1, 1);
+  }
+
+  @Test
   void aCancelledLearnerIsDropped() {
     follow(MEMBER, MEMBER, MEMBER, MEMBER, JOINING);
     assertThat(follow(MEMBER, MEMBER, MEMBER, MEMBER, RETIRED)).isEqualTo("[0, 1, 2, 3] []");

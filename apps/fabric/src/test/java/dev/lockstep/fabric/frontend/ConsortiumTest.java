@@ -140,7 +140,7 @@ class ConsortiumTest {
     for (int id : founders) {
       cards.add(keygen(id));
     }
-    PublicFiles.found(temp.resolve("public"), cards, List.of());
+    PublicFiles.found(temp.resolve("public"), cards, List.of(), List.of());
     for (int id : founders) {
       PublicFiles.install(folder(id), temp.resolve("public"));
       service.start(folder(id), id);
