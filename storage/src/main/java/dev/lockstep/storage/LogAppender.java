@@ -44,6 +44,12 @@ final class LogAppender {
    */
   private static final int PREALLOCATED_BYTES = 1 << 20;
 
+  /** Near writes of this size, zeros would double the bytes written and save little. */
+  private static final int LARGE_WRITE_BYTES = PREALLOCATED_BYTES / 4;
+
+  /** So many small writes in a row resume the preallocation. */
+  private static final int SMALL_WRITES = 16;
+
   /**
    * Most WROTE records that wait for their decision. There are as many as open instances (1024 at
    * most) while regencies do not change. A decision whose record was forgotten is written in full.
@@ -82,6 +88,9 @@ final class LogAppender {
 
   /** Length of the file; zeros from the last frame on. */
   private long allocated;
+
+  /** Writes since the last large one, up to {@link #SMALL_WRITES}. */
+  private int smallWrites = SMALL_WRITES;
 
   /**
    * @param last segment to go on with, or null to begin a new one
@@ -226,7 +235,9 @@ final class LogAppender {
 
   private void write(ByteBuffer bytes) throws IOException {
     long end = position + bytes.remaining();
-    if (config.mode() == LogMode.DURABLE && end > allocated) {
+    smallWrites =
+        bytes.remaining() >= LARGE_WRITE_BYTES ? 0 : Math.min(smallWrites + 1, SMALL_WRITES);
+    if (config.mode() == LogMode.DURABLE && end > allocated && smallWrites == SMALL_WRITES) {
       long ahead = Math.min(PREALLOCATED_BYTES, Math.max(0, config.segmentBytes() - end));
       segment.file().write(zeros.clear().limit((int) ahead), end);
       allocated = end + ahead;
