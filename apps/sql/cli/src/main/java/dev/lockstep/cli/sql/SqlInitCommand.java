@@ -7,6 +7,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.sql.client.SqlClusterFile;
 import dev.lockstep.sql.server.DatabaseFile;
 import java.io.IOException;
@@ -88,6 +89,13 @@ public final class SqlInitCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}). It cannot be changed later.")
   private String transactionSize;
 
+  @Option(
+      names = "--heavy",
+      paramLabel = "ID",
+      split = ",",
+      description = "Add a spare replica, and give these 2F replicas WHEAT's larger weight.")
+  private List<Integer> heavy = List.of();
+
   @Mixin private InitOptions options;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -103,7 +111,7 @@ public final class SqlInitCommand implements Callable<Integer> {
     if (faults < 1 || 3 * faults + 1 > REPLICAS_MAX) {
       throw bad("--faults is " + faults + " but must be 1 to " + (REPLICAS_MAX - 1) / 3);
     }
-    int count = 3 * faults + 1;
+    int count = 3 * faults + (heavy.isEmpty() ? 1 : 2);
     options.refuseWithJoin("--database");
     int hosts = options.hostCount().orElse(count);
     if (hosts != count) {
@@ -119,7 +127,8 @@ public final class SqlInitCommand implements Callable<Integer> {
     }
     Limits limits = limits();
     ClusterDirectory made =
-        options.create("sql", count, (builder, keys) -> builder.faults(faults).limits(limits));
+        options.create(
+            "sql", count, (builder, keys) -> weigh(builder.faults(faults).limits(limits)));
     SqlClusterFile sql = file(made.cluster());
     for (int id = 0; id < databases.size(); id++) {
       new DatabaseFile(databases.get(id)).write(made.replica(id));
@@ -131,6 +140,13 @@ public final class SqlInitCommand implements Callable<Integer> {
 
   private ParameterException bad(String sentence) {
     return new ParameterException(spec.commandLine(), sentence);
+  }
+
+  private void weigh(ClusterConfig.Builder builder) {
+    if (!heavy.isEmpty()) {
+      builder.weights(
+          Weights.of(View.Mode.BYZANTINE, faults, builder.build().view().leaderOrder(), heavy));
+    }
   }
 
   private Limits limits() {
