@@ -3,6 +3,8 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -53,6 +55,25 @@ class WideAreaCommandsTest {
     assertThat(group.refused("init @g --replicas 4 --heavy 0,1")).contains("more than 3f+1");
     assertThat(group.refused("init @g --heavy 0")).contains("exactly 2");
     assertThat(group.refused("init @g --heavy 0,7")).contains("replica 7");
+    assertThat(group.refused("sql init @g --heavy 0")).contains("exactly 2");
+  }
+
+  @Test
+  void databaseWithHeavyReplicasHasASpareOne() throws IOException {
+    group.ok("sql init @g --heavy 0,4");
+
+    assertThat(ClusterDirectory.open(group.path("g")).view().members())
+        .extracting(View.Member::weight)
+        .containsExactly(2, 1, 1, 1, 2);
+  }
+
+  @Test
+  void matrixMayHaveExponentsButNoAmbiguousCommas() throws IOException {
+    Files.writeString(group.path("a.csv"), "site,a,b\na,0,2.5E+01\nb,25,0\n");
+    Files.writeString(group.path("b.csv"), "site,a,b\na,0,\"1,200\"\nb,25,0\n");
+
+    assertThat(group.ok("plan --matrix @a.csv")).contains("ms on average");
+    assertThat(group.refused("plan --matrix @b.csv")).contains("ambiguous");
   }
 
   @Test

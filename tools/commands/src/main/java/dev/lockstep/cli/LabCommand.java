@@ -9,6 +9,7 @@ import dev.lockstep.simulator.plan.Geography;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -162,6 +163,10 @@ final class LabCommand implements Callable<Integer> {
     View view = view(geography);
     if (svg != null && Files.exists(svg)) {
       throw new FileAlreadyExistsException(svg.toString());
+    }
+    Path folder = svg == null ? null : svg.toAbsolutePath().getParent();
+    if (folder != null && !Files.isDirectory(folder)) {
+      throw new NoSuchFileException(folder.toString());
     }
     LabResult result;
     try {

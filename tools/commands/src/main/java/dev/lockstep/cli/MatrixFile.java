@@ -27,7 +27,11 @@ final class MatrixFile {
 
   private static final int MAX_SITES = 256;
   private static final int MAX_CHARS = 2 << 20;
-  private static final Pattern MILLIS = Pattern.compile("(\\d{1,9}(?:[.,]\\d{1,20})?) ?(?:ms)?");
+  private static final Pattern MILLIS =
+      Pattern.compile("(\\d{1,9}(?:[.,]\\d{1,20})?(?:[eE][+-]?\\d{1,2})?) ?(?:ms)?");
+
+  /** Could be 1.2 or 1200. */
+  private static final Pattern AMBIGUOUS = Pattern.compile("[1-9]\\d?,\\d{3} ?(?:ms)?");
 
   private final Path file;
 
@@ -43,7 +47,8 @@ final class MatrixFile {
   private SiteMatrix parse() throws IOException {
     List<List<String>> rows = rows();
     if (rows.size() < 2 || rows.get(0).size() < 2) {
-      throw bad("it needs a first row that names the sites, and a row for each of them");
+      throw bad(
+          "it needs a first row that names the sites, with no title above it, and a row for each of them");
     }
     List<String> sites = rows.get(0).subList(1, rows.get(0).size());
     if (sites.size() > MAX_SITES) {
@@ -60,7 +65,10 @@ final class MatrixFile {
     for (List<String> row : rows.subList(1, rows.size())) {
       int from = sites.indexOf(row.get(0));
       if (from < 0 || micros[from] != null) {
-        throw bad("the row '" + row.get(0) + (from < 0 ? "' has no column" : "' is there twice"));
+        throw bad(
+            "the row '"
+                + row.get(0)
+                + (from < 0 ? "' has no column among " + sites : "' is there twice"));
       }
       micros[from] = roundTrips(row, sites, from);
     }
@@ -79,6 +87,9 @@ final class MatrixFile {
     long[] micros = new long[sites.size()];
     for (int to = 0; to < micros.length; to++) {
       String cell = to + 1 < row.size() ? row.get(to + 1) : "";
+      if (AMBIGUOUS.matcher(cell).matches()) {
+        throw bad("the comma in '" + cell + "' is ambiguous; omit it, or use a decimal point");
+      }
       Matcher number = MILLIS.matcher(cell);
       micros[to] =
           number.matches()

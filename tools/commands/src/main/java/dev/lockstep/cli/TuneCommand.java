@@ -6,6 +6,7 @@ import dev.lockstep.protocol.ledger.Tuning;
 import java.io.IOException;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -28,6 +29,8 @@ final class TuneCommand implements Callable<Integer> {
   private boolean watch;
 
   @ParentCommand private ViewCommand parent;
+
+  private final Outages outages = new Outages();
 
   /** Made by picocli. */
   TuneCommand() {}
@@ -56,11 +59,20 @@ final class TuneCommand implements Callable<Integer> {
 
   private String tune(GroupSession group) throws InterruptedException {
     try {
+      if (watch
+          && outages.mayBeRestarting(
+              group.tuner().advise(parent.timeoutSeconds()).silent(),
+              TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))) {
+        return "Waiting: a silent member may only be restarting.";
+      }
       OptionalInt view = group.tuner().tune(parent.timeoutSeconds());
       if (view.isPresent()) {
         return "Tuned: view "
             + view.getAsInt()
             + " is decided. 'lockstep view DIR show' prints it.";
+      }
+      if (!group.manager().view().limits().policy().tuning()) {
+        return "Unchanged: tuning was turned off.";
       }
       return Tuning.hasBudget(group.manager().view(), System.currentTimeMillis() * 1_000)
           ? "Unchanged: nothing is 10% faster."

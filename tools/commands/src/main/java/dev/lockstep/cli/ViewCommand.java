@@ -65,7 +65,8 @@ final class ViewCommand implements Runnable {
   @Option(
       names = "--force",
       scope = ScopeType.INHERIT,
-      description = "Remove members even if too few of the others have a ledger's whole archive.")
+      description =
+          "Remove members even if too few of the others have a ledger's whole archive, and change the policy even if members seem to run an older release.")
   private boolean force;
 
   @Spec private CommandSpec spec;
@@ -98,6 +99,9 @@ final class ViewCommand implements Runnable {
         force
             ? GroupSessions.open(folder.open(), out(), timeout, GroupExtension.NONE)
             : GroupSessions.open(folder.open(), out(), timeout);
+    if (force) {
+      group.assumeUpgraded();
+    }
     if (proposal != null) {
       group.proposeTo(proposal);
     }

@@ -69,6 +69,7 @@ public final class GroupSession implements AutoCloseable {
   private final Map<Integer, Bytes> newcomers = new HashMap<>();
   private ClusterDirectory directory;
   private @Nullable Path proposalFile;
+  private boolean assumesUpgraded;
 
   /**
    * Finds out who the group is now.
@@ -158,6 +159,11 @@ public final class GroupSession implements AutoCloseable {
     proposalFile = file;
   }
 
+  /** Skips the check for members of an older release, which a faulty member could make fail. */
+  public void assumeUpgraded() {
+    assumesUpgraded = true;
+  }
+
   /** Whether changes are only proposed. */
   public boolean isProposing() {
     return proposalFile != null;
@@ -209,7 +215,9 @@ public final class GroupSession implements AutoCloseable {
     if (!canLead.test(up)) {
       throw new GroupException("nothing was changed: replica " + leader + " does not answer");
     }
-    if (!wanted.isKnownToAllReleases() && ViewChange.of(base).isKnownToAllReleases()) {
+    if (!assumesUpgraded
+        && !wanted.isKnownToAllReleases()
+        && ViewChange.of(base).isKnownToAllReleases()) {
       requireUpgraded(base);
     }
     listener.check(this, wanted);
@@ -220,13 +228,20 @@ public final class GroupSession implements AutoCloseable {
     Set<Integer> members = new HashSet<>();
     view.members().forEach(member -> members.add(member.replica()));
     members.retainAll(manager.answering(up -> up.containsAll(members), UPGRADE_CHECK_SECONDS));
+    List<Integer> unchecked =
+        view.everybody().map(View.Member::replica).filter(id -> !members.contains(id)).toList();
+    if (!unchecked.isEmpty()) {
+      say(
+          "Replicas %s were not checked. Those of an older release halt until they are upgraded.",
+          unchecked);
+    }
     Set<Integer> old = tuner().notReporting(members, UPGRADE_CHECK_SECONDS);
     if (!old.isEmpty()) {
       throw new GroupException(
           "nothing was changed: replicas "
               + old
               + " run an older release, which would halt at this change, or are still catching"
-              + " up. Upgrade or stop them, or try again later");
+              + " up. Upgrade them, try again later, or give --force");
     }
   }
 
