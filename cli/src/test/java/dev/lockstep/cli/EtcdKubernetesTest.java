@@ -36,6 +36,7 @@ class EtcdKubernetesTest {
       for i in $(seq $OBJECTS); do
         echo '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"m'$i'","labels":{"set":"a"}}}'
       done > maps.json
+      echo '{"data":{"state":"patched"}}' > patch.json
       head -c 675000 /dev/urandom | base64 -w 0 > large
       """;
 
@@ -101,6 +102,12 @@ class EtcdKubernetesTest {
     return server;
   }
 
+  /** Runs kubectl on the objects of the standard input. One process alone is slow. */
+  private static String inParallel(String command) {
+    return "(rm -f part-*; split -l 100 - part-; ls part-* | xargs -P 10 -n 1 kubectl %s -f)"
+        .formatted(command);
+  }
+
   private long events(String type) throws IOException {
     return shell.log("watch").lines().filter(line -> line.startsWith(type)).count();
   }
@@ -119,7 +126,8 @@ class EtcdKubernetesTest {
     Process server = startEverything();
     shell.start("watch", "exec kubectl get configmaps -l set=a --watch --output-watch-events");
 
-    Process create = shell.start("create", "kubectl create -f maps.json");
+    Process create =
+        shell.start("create", "cat maps.json | " + inParallel("create --validate=false"));
     awaitEvents("ADDED", 100);
     int leader = group.leaderSeenBy(0);
     group.kill(leader);
@@ -135,14 +143,20 @@ class EtcdKubernetesTest {
     command.addAll(
         List.of(store + "/replica-" + leader, EtcdService.class.getName(), "false-replies"));
     Process liar = shell.start("liar", command);
+    TestGroup.await(
+        "the lying replica is healthy",
+        () -> {
+          assertThat(liar.isAlive()).as(shell.log("liar")).isTrue();
+          return Commands.run("status", store).code() == 0;
+        });
     shell.run(CUSTOM_RESOURCE);
-    shell.run("kubectl patch -f maps.json -p '{\"data\":{\"state\":\"patched\"}}'");
-    group.run("status"); // all four are healthy, so the liar has taken part
+    shell.run("cat maps.json | " + inParallel("patch --patch-file patch.json"));
+    assertThat(liar.isAlive()).as(shell.log("liar")).isTrue();
     liar.destroyForcibly().waitFor();
     System.out.println("patched, with a lying replica");
 
     Process delete =
-        shell.start("delete", "head -1000 maps.json | kubectl delete --wait=false -f -");
+        shell.start("delete", "head -1000 maps.json | " + inParallel("delete --wait=false"));
     group.run("view", "--timeout", "300", "replace", "" + leader, "--base-port", "" + (base + 40));
     shell.finish("delete", delete);
     awaitEvents("DELETED", OBJECTS / 2);

@@ -46,7 +46,8 @@ public final class EtcdApplication implements Application {
           public List<String> restoreWarnings() {
             return List.of(
                 "The etcd revision goes back. Restart all gateways, and all programs that cache"
-                    + " keys, such as kube-apiserver and its clients.");
+                    + " keys, such as kube-apiserver and its clients.",
+                "The access rules and the quota go back too. Check them with 'lockstep etcd status'.");
           }
         });
   }

@@ -30,8 +30,6 @@ import picocli.CommandLine.Spec;
     versionProvider = Main.Version.class)
 @NullMarked
 final class EtcdStatusCommand implements Callable<Integer> {
-  private static final double MIB = 1 << 20;
-
   @Mixin private StoreArgument store;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -75,12 +73,13 @@ final class EtcdStatusCommand implements Callable<Integer> {
     StoreStatus status = reply.getStatus();
     EtcdCommand.say(
         spec,
-        "Revision %d, compacted up to %d; %d keys, %d leases.%nUses %.1f MiB of its quota of %s.",
+        "Revision %d, compacted up to %d; %d keys, %d leases.%nUses %d bytes, %.1f%% of its quota of %s.",
         reply.getRevision(),
         Math.max(0, status.getCompactRevision()),
         status.getKeys(),
         status.getLeases(),
-        status.getUsedBytes() / MIB,
+        status.getUsedBytes(),
+        status.getUsedBytes() * 100.0 / status.getQuotaBytes(),
         Units.SIZE.format(status.getQuotaBytes()));
     if (status.getImporting()) {
       EtcdCommand.say(spec, "It serves nothing until 'lockstep etcd import' has finished.");

@@ -10,6 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.KVGrpc;
+import dev.lockstep.apps.etcd.proto.LeaseGrantRequest;
+import dev.lockstep.apps.etcd.proto.LeaseLeasesRequest;
+import dev.lockstep.apps.etcd.proto.PolicyChange;
 import dev.lockstep.apps.etcd.proto.RangeQuery;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.RangeResponse;
@@ -18,6 +22,9 @@ import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.testkit.TestContexts;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,6 +32,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +92,63 @@ class StoreLimitsTest {
   }
 
   @Test
+  void compactedDeletionsDoNotCountAgainstTheQuota() throws IOException {
+    Connection etcd = store.connect(1);
+    etcd.fill("k", 50, "");
+    etcd.compact(etcd.delete(prefix("k")).getHeader().getRevision());
+    assertThat(store.service.stateBytes()).isZero();
+    store.reload();
+    etcd.compact(etcd.put(put("k", "")));
+    assertThat(store.service.stateBytes()).isEqualTo(193);
+  }
+
+  @Test
+  void thereAreNoMoreLeasesThanAListCanHold() throws IOException {
+    byte[][] grants = new byte[50_001][];
+    LeaseGrantRequest.Builder grant = LeaseGrantRequest.newBuilder().setTtl(600);
+    Arrays.fill(grants, Command.newBuilder().setGrant(grant).build().toByteArray());
+    store.batch(TestContexts.CLIENT, grants);
+    store.batch(TestContexts.CLIENT, grants);
+    Connection etcd = store.connect(1);
+    assertRefused(EtcdError.NO_SPACE, () -> etcd.grant(600));
+    assertThat(etcd.leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount())
+        .isEqualTo(100_000);
+  }
+
+  @Test
+  void oneClientCannotUseUpABatch() throws IOException {
+    store.connect(1).put(put("big", MEGABYTE));
+    byte[][] commands = new byte[100][];
+    PolicyChange unsigned = PolicyChange.getDefaultInstance();
+    Arrays.fill(commands, Command.newBuilder().setSetPolicy(unsigned).build().toByteArray());
+    RangeQuery.Builder query = RangeQuery.newBuilder().setRequest(get("big"));
+    commands[99] = Command.newBuilder().setRange(query).build().toByteArray();
+    List<UUID> clients = new ArrayList<>(Collections.nCopies(99, new UUID(0, 9)));
+    clients.add(TestContexts.CLIENT);
+    synchronized (store) {
+      byte[][] replies = store.service.executeOrdered(commands, new TestContexts().batch(clients));
+      assertThat(Reply.parseFrom(replies[99]).hasRange()).isTrue();
+    }
+  }
+
+  @Test
+  void aResponseCountsAgainstTheGatewaysMemoryUntilItIsRead() throws Exception {
+    Connection etcd =
+        store.connect(1, new Gateway.Options(Connection.anyPort().address(), null, null, 20 << 20));
+    for (int i = 0; i < 12; i++) {
+      etcd.put(put("k" + i, MEGABYTE));
+    }
+    ClientCall<RangeRequest, RangeResponse> unread =
+        etcd.channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+    unread.start(new ClientCall.Listener<>() {}, new Metadata());
+    unread.sendMessage(prefix("k").build());
+    unread.halfClose();
+    assertRefused(EtcdError.TOO_MANY_REQUESTS, () -> etcd.range(prefix("k")));
+    unread.cancel("enough", null);
+    assertThat(etcd.range(prefix("k")).getKvsCount()).isEqualTo(12);
+  }
+
+  @Test
   void whatCannotBePagedIsRefusedAndChangesNothing() throws IOException {
     Connection etcd =
         store.connect(1, new Gateway.Options(Connection.anyPort().address(), null, null, 8 << 20));
@@ -113,8 +178,8 @@ class StoreLimitsTest {
     Arrays.fill(commands, Command.newBuilder().setRange(query).build().toByteArray());
     commands[40] = Command.newBuilder().setPut(put("small", "")).build().toByteArray();
     byte[][] replies = store.batch(TestContexts.CLIENT, commands);
-    assertThat(Reply.parseFrom(replies[31]).getError()).isZero();
-    assertThat(Reply.parseFrom(replies[32]).getError())
+    assertThat(Reply.parseFrom(replies[15]).getError()).isZero();
+    assertThat(Reply.parseFrom(replies[16]).getError())
         .isEqualTo(EtcdError.TOO_MANY_REQUESTS.number());
     assertThat(Reply.parseFrom(replies[40]).hasPut()).isTrue();
   }

@@ -9,6 +9,7 @@ import static dev.lockstep.apps.etcd.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.apps.etcd.proto.Command;
@@ -17,6 +18,7 @@ import dev.lockstep.apps.etcd.proto.ImportPart;
 import dev.lockstep.apps.etcd.proto.KeyValue;
 import dev.lockstep.apps.etcd.proto.LockGrpc;
 import dev.lockstep.apps.etcd.proto.LockRequest;
+import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.proto.WatchGrpc;
 import dev.lockstep.apps.etcd.proto.WatchRequest;
@@ -175,6 +177,22 @@ class WatchAndLeaseTest {
     assertThat(waiting).isNotDone();
     waiting.cancel(true);
     await("its deletion", () -> etcd.keys(prefix("l/")).size() == 1);
+  }
+
+  @Test
+  void aRepeatedCallThatGivesUpLeavesTheFirstCallsKey() throws Exception {
+    LockRequest.Builder lock = LockRequest.newBuilder().setName(bytes("l"));
+    ByteString held = LockGrpc.newBlockingStub(etcd.channel).lock(lock.build()).getKey();
+    lock.setLease(etcd.grant(60));
+    Future<?> first = LockGrpc.newFutureStub(etcd.channel).lock(lock.build());
+    await("the second key", () -> etcd.keys(prefix("l/")).size() == 2);
+    Future<?> repeated = LockGrpc.newFutureStub(etcd.channel).lock(lock.build());
+    etcd.range(get("a")); // follows that call on the connection
+    repeated.cancel(true);
+    etcd.range(get("a"));
+    etcd.delete(RangeRequest.newBuilder().setKey(held));
+    first.get();
+    assertThat(etcd.keys(prefix("l/"))).hasSize(1);
   }
 
   @Test

@@ -39,17 +39,24 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
 
   @Override
   public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
-    Calls.answer(call, range(request));
+    // The response stays in the network buffers until the client has read it.
+    MemoryBudget.Reservation reserved = memory.reservation();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    Calls.onEnd(call, () -> ended.complete(null));
+    CompletableFuture<RangeResponse> response = assemble(request, reserved, 0);
+    response.whenComplete((done, failure) -> ended.thenRun(reserved::release));
+    Calls.answer(call, response);
   }
 
   CompletableFuture<RangeResponse> range(RangeRequest request) {
-    return assemble(request, request.getRevision() > 0 ? 0 : MAX_RESTARTS);
+    MemoryBudget.Reservation reserved = memory.reservation();
+    return assemble(request, reserved, 0).whenComplete((done, failure) -> reserved.release());
   }
 
   /** A read of the current revision starts again if a compaction overtakes it. */
-  private CompletableFuture<RangeResponse> assemble(RangeRequest request, int restarts) {
+  private CompletableFuture<RangeResponse> assemble(
+      RangeRequest request, MemoryBudget.Reservation reserved, int restarts) {
     RangeResponse.Builder all = RangeResponse.newBuilder();
-    MemoryBudget.Reservation reserved = memory.reservation();
     Consumer<RangeResponse> append =
         page -> {
           reserved.add(
@@ -59,13 +66,16 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
               .setMore(all.getMore() || page.getMore());
         };
     return PagedRange.read(store, request, append)
-        .whenComplete((revision, failure) -> reserved.release())
         .thenApply(revision -> all.setHeader(identity.header(revision)).build())
         .exceptionallyCompose(
-            failure ->
-                restarts > 0 && Calls.error(failure) == EtcdError.COMPACTED
-                    ? assemble(request, restarts - 1)
-                    : CompletableFuture.failedFuture(failure));
+            failure -> {
+              reserved.release();
+              boolean isOvertaken =
+                  request.getRevision() <= 0 && Calls.error(failure) == EtcdError.COMPACTED;
+              return isOvertaken && restarts < MAX_RESTARTS
+                  ? assemble(request, reserved, restarts + 1)
+                  : CompletableFuture.failedFuture(failure);
+            });
   }
 
   @Override

@@ -84,17 +84,19 @@ final class WaitQueue {
         .thenCompose(
             joined -> {
               if (joined.getSucceeded()) {
-                return awaitHead(own.setRev(joined.getHeader().getRevision()).build(), waiter);
+                return awaitHead(
+                    own.setRev(joined.getHeader().getRevision()).build(), waiter, true);
               }
               KeyValue existing = joined.getResponses(0).getRange().getKvs(0);
               LeaderKey again = own.setRev(existing.getCreateRevision()).build();
               return existing.getValue().equals(value)
-                  ? awaitHead(again, waiter)
-                  : replaceValue(again, value).thenCompose(put -> awaitHead(again, waiter));
+                  ? awaitHead(again, waiter, false)
+                  : replaceValue(again, value).thenCompose(put -> awaitHead(again, waiter, false));
             });
   }
 
-  private CompletableFuture<Head> awaitHead(LeaderKey own, Waiter waiter) {
+  /** A call that did not create the key never deletes it: an earlier call may hold the lock. */
+  private CompletableFuture<Head> awaitHead(LeaderKey own, Waiter waiter, boolean isCreator) {
     RangeRequest.Builder predecessor =
         first(own.getName(), RangeRequest.SortOrder.DESCEND)
             .setMaxCreateRevision(own.getRev() - 1)
@@ -107,7 +109,7 @@ final class WaitQueue {
     Calls.repeat(() -> kv.txn(look).thenCompose(seen -> step(own, seen, waiter, head)))
         .exceptionallyCompose(
             failure ->
-                leave(own)
+                (isCreator ? leave(own) : CompletableFuture.completedFuture(null))
                     .handle((left, alsoFailed) -> head.completeExceptionally(failure))
                     .thenApply(done -> null));
     return head;

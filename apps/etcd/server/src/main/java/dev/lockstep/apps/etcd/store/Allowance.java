@@ -12,7 +12,10 @@ final class Allowance {
   private static final int BYTES_PER_KEY = 128;
 
   /** Once a batch has cost this much, only small commands pass. The others can be sent again. */
-  private static final long BATCH_BYTES = 32 << 20;
+  private static final long BATCH_BYTES = 48 << 20;
+
+  /** The same for one client. With its last command, it still stays below the batch's limit. */
+  private static final long CLIENT_BYTES = 16 << 20;
 
   private static final int SMALL_KEYS = 64;
   private static final int SMALL_BYTES = 4 << 10;
@@ -21,9 +24,14 @@ final class Allowance {
   private long keys;
   private long bytes;
 
-  /** {@code spent} is the {@link #cost} of the earlier commands of the batch. */
-  Allowance(long spent) {
-    isSmall = spent > BATCH_BYTES;
+  /** The full allowance. */
+  Allowance() {
+    this(0, 0);
+  }
+
+  /** The arguments are the {@link #cost} of the earlier commands of the batch. */
+  Allowance(long spentByAll, long spentByClient) {
+    isSmall = spentByAll > BATCH_BYTES || spentByClient > CLIENT_BYTES;
   }
 
   void visit(long count) {

@@ -13,8 +13,11 @@ import dev.lockstep.apps.etcd.proto.StoreStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -49,10 +52,13 @@ public final class EtcdService
     state.beginBatch(contexts.get(0).timestampMicros());
     byte[][] replies = new byte[commands.length][];
     long spent = 0;
+    Map<UUID, Long> spentByClient = new HashMap<>();
     for (int i = 0; i < commands.length; i++) {
-      Allowance allowance = new Allowance(spent);
+      UUID client = contexts.get(i).client();
+      Allowance allowance = new Allowance(spent, spentByClient.getOrDefault(client, 0L));
       replies[i] = execute(commands[i], contexts.get(i), allowance);
       spent += allowance.cost();
+      spentByClient.merge(client, allowance.cost(), Long::sum);
     }
     hintIsDue = state.keys.revision() != before;
     published = state.status();
@@ -61,7 +67,7 @@ public final class EtcdService
 
   @Override
   public byte[] executeUnordered(byte[] command, MessageContext context) {
-    return execute(command, context, new Allowance(0));
+    return execute(command, context, new Allowance());
   }
 
   private byte[] execute(byte[] command, MessageContext context, Allowance allowance) {

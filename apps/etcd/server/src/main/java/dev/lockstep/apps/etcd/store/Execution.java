@@ -168,7 +168,7 @@ final class Execution {
 
   private void revoke(Leases.Lease lease) {
     allowance.visit(state.leases.keysOf(lease.id()).size()); // pays for the check too
-    state.leases.requireControl(lease, context.client(), rights, new Allowance(0));
+    state.leases.requireControl(lease, context.client(), rights, new Allowance());
     state.revoke(lease);
   }
 

@@ -43,6 +43,9 @@ final class Keyspace {
 
   private long bytes;
 
+  /** The deletions among them. They do not count, or a full store could never free its space. */
+  private long sweptTombstoneBytes;
+
   long revision() {
     return revision;
   }
@@ -57,7 +60,7 @@ final class Keyspace {
   }
 
   long bytes() {
-    return bytes;
+    return bytes - sweptTombstoneBytes;
   }
 
   long keys() {
@@ -214,6 +217,7 @@ final class Keyspace {
     EtcdError.FUTURE_REVISION.unless(upTo <= revision);
     compacted = upTo;
     swept = 0;
+    sweptTombstoneBytes = 0;
   }
 
   boolean isSweeping() {
@@ -233,7 +237,7 @@ final class Keyspace {
         forget(replaced);
       }
       if (event.mod == compacted) {
-        swept++;
+        keep(event);
       } else {
         events.remove(event);
         if (event.isTombstone()) {
@@ -241,6 +245,11 @@ final class Keyspace {
         }
       }
     }
+  }
+
+  private void keep(Version event) {
+    swept++;
+    sweptTombstoneBytes += event.isTombstone() ? event.bytes() : 0;
   }
 
   /** Adds a live key without an event, for an import. */
@@ -287,7 +296,7 @@ final class Keyspace {
     Keyspace keys = new Keyspace();
     keys.revision = in.count();
     keys.compacted = in.i64();
-    keys.swept = in.count();
+    long swept = in.count();
     long size = in.count();
     Version oldest = Version.tombstone(Version.NOTHING, in.count(), (int) in.count());
     Version last = newest(Version.NOTHING);
@@ -317,6 +326,12 @@ final class Keyspace {
         keys.events.put(version, version);
       }
       last = version;
+    }
+    if (swept > keys.events.size()) {
+      throw in.refuse("it has swept more events than it has");
+    }
+    while (keys.swept < swept) {
+      keys.keep(keys.events.entryAt(keys.swept).getKey());
     }
     return keys;
   }

@@ -83,6 +83,8 @@ final class Leases {
   Lease grant(long id, long ttl, UUID owner) {
     EtcdError.TTL_TOO_LARGE.unless(ttl <= MAX_TTL);
     EtcdError.LEASE_EXISTS.unless(get(id) == null);
+    // An administrator must be able to list them all.
+    EtcdError.NO_SPACE.unless(size() < Allowance.MAX_KEYS);
     long granted = Math.max(MIN_TTL, ttl);
     return add(new Lease(id, granted, clock + granted * SECOND, owner));
   }
