@@ -9,7 +9,6 @@ import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.machine.Flaw;
-import dev.lockstep.simulator.plan.Restrictions;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -34,9 +33,6 @@ final class ClientMutants {
         breaks("no-read-barrier-cft", "in crash mode, a read does not wait for accepted instances")
             .in(VotingRule.class, NO_READ_BARRIER)
             .huntedIn(ANY.withMode(View.Mode.CRASH)),
-        breaks("early-without-barrier", "a write ends on f+1 replies, and reads wait for no lock")
-            .in(VotingRule.class, NO_READ_BARRIER)
-            .huntedIn(ANY.withGeo().withFault(Restrictions.NONE)),
         breaks("one-early-reply", "one reply completes a write in Byzantine mode")
             .in(
                 QuorumRule.class,

@@ -40,16 +40,6 @@ final class TentativeMutants {
                   }
                 })
             .huntedIn(GEO),
-        Mutants.breaks("tentative-read-not-held", "a read is answered from a tentative state")
-            .in(
-                TentativeRule.class,
-                new TentativeRule() {
-                  @Override
-                  public boolean holdsRead(long seen, long delivered) {
-                    return false;
-                  }
-                })
-            .huntedIn(GEO.withAdversary("stale-reads")),
         Mutants.breaks("tentative-from-few", "f+1 tentative replies complete a write")
             .in(
                 QuorumRule.class,

@@ -44,6 +44,12 @@ class EarlyReplyTest {
   }
 
   @Test
+  void readWouldMissTheWriteWithoutTheBarrier() {
+    assertThat(readDuringLeaderChange(Broken.withoutReadBarrier(Variant.standard())))
+        .isNotEqualTo(5);
+  }
+
+  @Test
   void readWouldMissTheWriteIfInstallingARegencyDroppedTheBarrier() {
     VotingRule dropping =
         new VotingRule() {

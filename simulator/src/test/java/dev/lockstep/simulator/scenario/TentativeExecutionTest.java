@@ -7,6 +7,7 @@ import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.port.Event;
+import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.ViewChange;
@@ -83,6 +84,29 @@ class TentativeExecutionTest {
   }
 
   @Test
+  void readSeesNoValueThatMayStillBeRolledBack() {
+    assertThat(readOfThreeLoneLocks(Variant.standard()).hasResult()).isFalse();
+
+    TentativeRule hasty =
+        new TentativeRule() {
+          @Override
+          public boolean holdsRead(long seen, long delivered) {
+            return false;
+          }
+        };
+    assertThat(readOfThreeLoneLocks(Broken.with(TentativeRule.class, hasty)).result()).isEqualTo(5);
+  }
+
+  private static Call readOfThreeLoneLocks(Variant variant) {
+    SimCluster cluster = start(variant);
+    ScriptedClient bob = Scenario.client(cluster, "bob");
+    lockInThreeRegencies(cluster);
+    Call read = bob.read(1);
+    cluster.runFor(Scenario.TIMEOUT / 4);
+    return read;
+  }
+
+  @Test
   void repliesOfTwoRegenciesCompleteNothing() {
     assertThat(answerFromThreeRegencies(Variant.standard()).hasResult()).isFalse();
 
@@ -100,9 +124,12 @@ class TentativeExecutionTest {
         .hasMessageContaining("no correct replica delivered");
   }
 
-  /** In regency r only replica r locks the write, and no SYNC hears of that lock. */
   private static Call answerFromThreeRegencies(Variant variant) {
-    SimCluster cluster = start(variant);
+    return lockInThreeRegencies(start(variant));
+  }
+
+  /** In regency r only replica r locks the write, and no SYNC hears of that lock. */
+  private static Call lockInThreeRegencies(SimCluster cluster) {
     ScriptedClient alice = Scenario.client(cluster, "alice");
     cluster.drop(said -> said.is(Message.Write.class) && !said.isTo((int) Scenario.regency(said)));
     cluster.drop(Scenario.stopData(1).and(said -> said.isFrom(0)));
