@@ -27,6 +27,11 @@ public final class ShardedCounters implements Partitionable, RequestVerifier {
   }
 
   @Override
+  public String format() {
+    return "counters/1";
+  }
+
+  @Override
   public KeyRange keysOf(byte[] command) {
     return command.length > MAX_KEY_BYTES ? null : KeyRange.only(command);
   }

@@ -170,6 +170,25 @@ class ShardsCommandsTest {
 
   @Test
   @Tag("slow")
+  void aGroupThatReturnsAfterATakeOverIsNoticed() throws IOException {
+    start();
+    group.ok("shards move @s --from k30 --group b");
+    Path file = group.path("s/shards.yaml");
+    String both = Files.readString(file);
+    Files.writeString(file, both.replaceAll("(?m)^.*\"b\".*$", ""));
+    group.ok("shards reconcile @s --take-over --apply");
+    assertThat(init("b").err()).contains("both serve");
+    Files.writeString(file, both);
+    assertThat(group.run("shards show @s").out()).contains("WARNING: groups a and b both serve");
+    for (String command : List.of("drain @s b", "move @s --from k --group a", "balance @s")) {
+      assertThat(group.refused("shards " + command)).contains("both serve");
+    }
+    assertThat(group.ok("shards reconcile @s --apply")).contains("Group b deletes");
+    assertThat(ranges()).containsExactly(":a");
+  }
+
+  @Test
+  @Tag("slow")
   void balanceSplitsTheLoad() throws Exception {
     start();
     try (ShardedStore store = ShardedStore.open(group.path("s"))) {
@@ -205,7 +224,10 @@ class ShardsCommandsTest {
       create(name, "--parameter shards.service=custom");
       group.ok("up @" + name + " --service " + ShardedCounters.class.getName());
     }
-    assertThat(init("a", "b").code()).isZero();
+    create("c", "");
+    group.ok("up @c");
+    assertThat(init("a", "c").err()).contains("different services");
+    assertThat(init("a", "b").out()).contains("new store");
     try (ShardRouter router = ShardRouter.open(group.path("s"), Duration.ofSeconds(60))) {
       byte[] key = Text.bytes("visits");
       assertThat(router.forKey(key).invokeOrdered(key)).asString().isEqualTo("1");

@@ -72,13 +72,13 @@ final class HotSpot {
     List<String> phases = List.of("normal load", "hot range", "after balancing");
     for (int i = 0; i < phases.size(); i++) {
       List<Double> rates =
-          served.subList(i * phaseSeconds, (i + 1) * phaseSeconds).stream()
+          served.subList(i * phaseSeconds + phaseSeconds / 2, (i + 1) * phaseSeconds).stream()
               .map(LinePlot.Point::y)
               .toList();
       out.println(
           String.format(
               Locale.ROOT,
-              "  %s: %.0f calls/s offered, %.0f served (median)",
+              "  %s: %.0f calls/s offered, %.0f served (median of the second half)",
               phases.get(i),
               offered.get(i * phaseSeconds).y(),
               Spread.of(rates).median()));
@@ -108,9 +108,12 @@ final class HotSpot {
   }
 
   private static void balance(BenchStore store, PrintWriter out) {
+    long start = System.nanoTime();
     Balancer.Proposal proposal =
         Balancer.propose(store.admin())
             .orElseThrow(() -> new CommandFailure("No move was proposed"));
     new Mover(store.admin(), new MoveProgress(out)).apply(proposal);
+    out.println(
+        String.format(Locale.ROOT, "  balancing took %.1f s", (System.nanoTime() - start) / 1e9));
   }
 }

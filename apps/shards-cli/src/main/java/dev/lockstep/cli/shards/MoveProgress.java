@@ -40,7 +40,7 @@ final class MoveProgress implements Mover.Listener {
         printedAt = now;
         sent = 0;
         slices = 0;
-        out.println("Moving " + move + ": about " + size(bytes) + ".");
+        out.println("Moving " + move + (bytes == 0 ? "" : ": about " + size(bytes)) + ".");
       }
       case ADOPT -> {
         sent += bytes;

@@ -127,7 +127,9 @@ final class ShardsCommand implements Runnable {
     Duration timeout = store.timeout();
     Map<String, List<ManagerKey>> keys = StoreArgument.prepare(folder);
     try (Groups connected = folder.connectAsMover(timeout)) {
-      new Setup(connected, keys).join();
+      if (new Setup(connected, keys).join()) {
+        say("Created a new store.");
+      }
       folder.write();
       ShardsShowCommand.print(Overview.of(connected), spec.commandLine().getOut());
     }

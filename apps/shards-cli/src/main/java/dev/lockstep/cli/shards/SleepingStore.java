@@ -36,6 +36,11 @@ final class SleepingStore implements Partitionable {
   }
 
   @Override
+  public String format() {
+    return store.format();
+  }
+
+  @Override
   public @Nullable KeyRange keysOf(byte[] command) {
     return store.keysOf(command);
   }

@@ -49,6 +49,7 @@ public final class Balancer {
   public static Optional<Proposal> propose(Groups groups) {
     Groups.Survey survey = groups.survey();
     survey.problems().keySet().forEach(survey::require);
+    groups.requireSingleOwners(survey);
     Map<String, List<KeyRange>> owned = new LinkedHashMap<>();
     for (GroupStatus status : survey.statuses().values()) {
       if (status.outgoing() != null) {

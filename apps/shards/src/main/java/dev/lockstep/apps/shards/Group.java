@@ -1,5 +1,6 @@
 package dev.lockstep.apps.shards;
 
+import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
@@ -142,6 +143,16 @@ public final class Group {
         return await(note).toString();
       }
       nudge = nudge.isDone() ? proxy.invokeOrderedAsync(Operation.STATUS.with(out -> {})) : nudge;
+    }
+  }
+
+  /** A slice that is sealed for a group that cannot adopt it would stay paused. */
+  void requireFit() {
+    try {
+      Setup.checkRequestBytes(cluster);
+      attest(Operation.ATTEST_READY, out -> {});
+    } catch (InvocationException | IllegalArgumentException e) {
+      throw new ShardException("group " + name + " could not move ranges: " + e.getMessage());
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
@@ -69,6 +70,36 @@ public final class Groups implements AutoCloseable {
         }
       }
       return owners.ownedBy(Claim.UNKNOWN, range);
+    }
+  }
+
+  /** Describes keys that two groups serve. A survey is not atomic, so they must do so in two. */
+  Optional<String> doubleOwner(Survey survey) {
+    for (GroupStatus one : survey.statuses().values()) {
+      for (GroupStatus other : survey.statuses().values()) {
+        List<KeyRange> shared =
+            one.name().compareTo(other.name()) < 0 ? shared(one, other, KeyRange.ALL) : List.of();
+        for (KeyRange range : shared) {
+          if (!shared(get(one.name()).status(), get(other.name()).status(), range).isEmpty()) {
+            return Optional.of(
+                "groups %s and %s both serve %s; list both in %s and run 'lockstep shards reconcile'"
+                    .formatted(one.name(), other.name(), range, StoreFolder.FILE));
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<KeyRange> shared(GroupStatus one, GroupStatus other, KeyRange range) {
+    return one.owned(range).stream().flatMap(owned -> other.owned(owned).stream()).toList();
+  }
+
+  /** Otherwise a move would pass one group's false claim on to a correct group. */
+  void requireSingleOwners(Survey survey) {
+    Optional<String> problem = doubleOwner(survey);
+    if (problem.isPresent()) {
+      throw new ShardException(problem.get());
     }
   }
 

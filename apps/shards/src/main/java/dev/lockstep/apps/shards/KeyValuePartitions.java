@@ -38,6 +38,17 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
   }
 
   @Override
+  public String format() {
+    return "kv/1";
+  }
+
+  /** A range read is split at the bounds, and the store accepts no longer ones. */
+  @Override
+  public int maxBoundBytes() {
+    return KeyValueService.KEY_BYTES_MAX + 1;
+  }
+
+  @Override
   public @Nullable KeyRange keysOf(byte[] command) {
     KeyValueCommand parsed = KeyValueCommand.parse(command);
     return parsed == null ? null : parsed.keys();

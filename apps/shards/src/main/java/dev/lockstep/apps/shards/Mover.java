@@ -75,6 +75,7 @@ public final class Mover {
     groups.get(target);
     Groups.Survey survey = groups.survey();
     survey.require(target);
+    groups.requireSingleOwners(survey);
     boolean moved =
         resume(
             survey,
@@ -122,6 +123,7 @@ public final class Mover {
     survey.require(group);
     // A silent group may hold a sealed slice for this one, which would then have no owner.
     survey.problems().keySet().forEach(survey::require);
+    groups.requireSingleOwners(survey);
     List<String> takers =
         survey.statuses().keySet().stream()
             .filter(name -> target == null ? !name.equals(group) : name.equals(target))
@@ -159,7 +161,9 @@ public final class Mover {
 
   private boolean resumeAll(boolean cancel) {
     Groups.Survey survey = groups.survey();
-    boolean found = resume(survey, (source, plan) -> true, cancel);
+    boolean found =
+        survey.statuses().values().stream().anyMatch(each -> !each.incoming().isEmpty());
+    found |= resume(survey, (source, plan) -> true, cancel);
     survey.problems().keySet().forEach(survey::require);
     return found;
   }
@@ -211,7 +215,10 @@ public final class Mover {
     }
     requireTrust(atSource, target);
     requireTrust(atTarget, source);
-    // Only after a restore can the target know a higher epoch for these keys than their owner does.
+    atSource.requireFormatOf(from, atTarget, to);
+    source.requireFit();
+    target.requireFit();
+    // A target takes a slice below its own epochs for one that it has adopted already.
     long last = Math.max(atSource.lastEpoch(), atTarget.map().epochs(range).getMax());
     Move plan = new Move(from, to, last + 1, range);
     long bytes = source.bytesIn(range);

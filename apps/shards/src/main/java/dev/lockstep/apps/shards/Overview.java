@@ -63,8 +63,17 @@ public record Overview(
         .problems()
         .values()
         .forEach(problem -> problems.add(String.valueOf(problem.getMessage())));
+    groups.doubleOwner(survey).ifPresent(problems::add);
+    for (GroupStatus target : survey.statuses().values()) {
+      for (Move plan : target.incoming()) {
+        if (unfinished.stream().noneMatch(each -> each.move().equals(plan))) {
+          unfinished.add(new Unfinished(plan, 0)); // it may still reserve room
+        }
+      }
+    }
     for (KeyRange keys : survey.unserved(KeyRange.ALL)) {
-      if (unfinished.stream().noneMatch(each -> each.move().range().contains(keys))) {
+      if (unfinished.stream()
+          .noneMatch(each -> each.paused() > 0 && each.move().range().contains(keys))) {
         problems.add("no group that answers serves " + keys);
       }
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,11 @@ final class Ownership {
   static final int SLICE_BYTES = 512 << 10;
   static final int MAX_SEALED = 8;
 
-  /** Keeps a mover from using up the epochs. */
-  private static final long MAX_EPOCH_STEP = 1L << 24;
+  /** How far the clocks of two groups may differ. */
+  private static final long MAX_SKEW_MICROS = TimeUnit.DAYS.toMicros(1);
+
+  /** Clients read the whole map, and a {@link Rewrite} must fit a request. */
+  private static final int MAX_MAP_BYTES = 256 << 10;
 
   private static final long MAX_RESERVED_BYTES = 1L << 50;
 
@@ -75,6 +79,7 @@ final class Ownership {
   GroupStatus status() {
     return new GroupStatus(
         membership.identity(),
+        service.format(),
         membership.peers(),
         map,
         lastEpoch(),
@@ -100,7 +105,11 @@ final class Ownership {
     return membership.identity().hasJoined() ? map.firstForeign(keys, name()) : map.claims().get(0);
   }
 
-  void plan(Move plan) throws RefusedException {
+  /**
+   * An epoch may not exceed the group's time. So nobody can use up the epochs, and a restored group
+   * can continue above all that it has forgotten.
+   */
+  void plan(Move plan, long nowMicros) throws RefusedException {
     if (plan.equals(outgoing)) {
       return;
     }
@@ -109,8 +118,16 @@ final class Ownership {
     Wire.require(outgoing == null, "another move is unfinished; run 'lockstep shards resume'");
     Wire.require(redirect(plan.range()) == null, "it does not own the whole range");
     Wire.require(
-        plan.epoch() > lastEpoch() && plan.epoch() - lastEpoch() <= MAX_EPOCH_STEP,
+        plan.epoch() > lastEpoch() && plan.epoch() <= nowMicros,
         "the plan is outdated; run the command again");
+    byte[] to = plan.range().to();
+    Wire.require(
+        Math.max(plan.range().from().length, to == null ? 0 : to.length) <= service.maxBoundBytes(),
+        "a bound may have at most " + service.maxBoundBytes() + " bytes");
+    Wire.require(
+        Wire.encode(map.with(plan.claim())::writeTo).length
+            <= Math.max(MAX_MAP_BYTES, Wire.encode(map::writeTo).length),
+        "its map is full; move neighbouring ranges together, or use shorter bounds");
     lastPlanEpoch = plan.epoch();
     outgoing = plan;
     unsealed = plan.range();
@@ -179,7 +196,8 @@ final class Ownership {
     }
   }
 
-  void expect(Move plan, long bytes) throws RefusedException {
+  void expect(Move plan, long bytes, long nowMicros) throws RefusedException {
+    Wire.require(plan.epoch() <= nowMicros + MAX_SKEW_MICROS, "the plan's epoch is too high");
     Wire.require(plan.target().equals(name()), "it is not the target of the plan");
     membership.trustOf(plan.source());
     Wire.require(bytes >= 0 && bytes <= MAX_RESERVED_BYTES, "the reservation is out of range");
@@ -253,7 +271,7 @@ final class Ownership {
   }
 
   /** Takes a new map, deletes the data that it gives to others, and cancels all plans. */
-  void rewrite(Rewrite rewrite) throws RefusedException {
+  void rewrite(Rewrite rewrite, long nowMicros) throws RefusedException {
     Wire.require(
         rewrite.expected().equals(map.digest()), "its map has changed; run the command again");
     for (Move slice : rewrite.discarded()) {
@@ -262,6 +280,9 @@ final class Ownership {
         service.importRange(slice.range(), found.data().array()); // the keys may be ours again
       }
     }
+    // A group that is not reconciled may know epochs that this one has forgotten, and would attest
+    // the adoption of any slice below them.
+    lastPlanEpoch = Math.max(lastPlanEpoch, nowMicros);
     map = rewrite.map();
     for (Claim claim : map.claims()) {
       if (!claim.group().equals(name())) {

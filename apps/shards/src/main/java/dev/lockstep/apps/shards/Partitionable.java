@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public interface Partitionable extends Service {
+  /** Names the service and the version of its slices. Ranges move only between equal formats. */
+  String format();
+
+  /** The longest bound at which a range may be split. */
+  default int maxBoundBytes() {
+    return KeyRange.MAX_BOUND_BYTES;
+  }
+
   /**
    * The keys that a command reads or writes. The group executes it only if it owns them all.
    *

@@ -12,7 +12,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides who owns each key after some groups were set back to their backups. The claim with the
- * highest epoch in any group wins, and a group that was not restored keeps what it serves.
+ * highest epoch in any group wins, and a group that was not restored keeps what it serves, unless
+ * another such group serves it in a higher epoch.
  */
 @NullMarked
 final class Reconciliation {
@@ -36,13 +37,16 @@ final class Reconciliation {
         }
       }
     }
+    List<Claim> served = new ArrayList<>();
     for (GroupStatus status : groups) {
-      for (Claim claim : status.map().claims()) {
-        if (!restored.contains(status.name()) && claim.group().equals(status.name())) {
-          owners = owners.with(claim);
-        }
+      if (!restored.contains(status.name())) {
+        status.map().claims().stream()
+            .filter(claim -> claim.group().equals(status.name()))
+            .forEach(served::add);
       }
     }
+    served.sort(Comparator.comparingLong(Claim::epoch));
+    served.forEach(claim -> owners = owners.with(claim));
     assignOrphans(takeOver);
     groups.forEach(
         status -> status.sealed().stream().filter(this::isPending).forEach(pending::add));
@@ -93,7 +97,7 @@ final class Reconciliation {
     String name = status.name();
     RangeMap map = isRestored ? owners : status.map();
     for (Claim claim : owners.claims()) {
-      map = claim.group().equals(name) ? map.with(claim) : map;
+      map = map.with(claim, old -> claim.group().equals(name) || old.group().equals(name));
     }
     for (Move slice : pending) {
       if (slice.target().equals(name) && isRestored) {

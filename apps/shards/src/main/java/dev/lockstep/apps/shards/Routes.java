@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * What a client knows of the owners of keys, and of which groups answer.
  *
  * <p>A group's claims count only for keys that the client attributes to that group, or to a group
- * that fails to serve them. So a group cannot attract the keys of another one that is working.
+ * that fails to serve them. So only the first group and former owners can misdirect calls for the
+ * keys of a working group.
  */
 @NullMarked
 final class Routes {

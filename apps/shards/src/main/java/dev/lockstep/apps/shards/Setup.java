@@ -1,6 +1,5 @@
 package dev.lockstep.apps.shards;
 
-import dev.lockstep.api.InvocationException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.crypto.ManagerKey;
@@ -77,12 +76,19 @@ public final class Setup {
     group.call(operation, out -> out.bytes(fields).bytes(approval));
   }
 
-  /** Makes all groups members of one store. If none is a member yet, the first gets all keys. */
-  public void join() {
+  /**
+   * Makes all groups members of one store. If none is a member yet, the first gets all keys.
+   *
+   * @return whether the store is new
+   */
+  public boolean join() {
+    Group first = groups.all().get(0);
+    GroupStatus model = statusOf(first);
     List<GroupStatus> members = new ArrayList<>();
     List<Group> joining = new ArrayList<>();
     for (Group group : groups.all()) {
       GroupStatus status = statusOf(group);
+      model.requireFormatOf(first.name(), status, group.name());
       if (status.identity().hasJoined()) {
         members.add(group.check(status));
       } else {
@@ -90,12 +96,13 @@ public final class Setup {
       }
     }
     Groups.requireOneStore(members);
+    groups.requireSingleOwners(groups.survey(members.stream().map(GroupStatus::name).toList()));
     for (Group group : joining) {
       if (members.stream().anyMatch(member -> member.peer(group.name()).isPresent())) {
         throw new ShardException(
             "the store has had another group named " + group.name() + "; choose a new name");
       }
-      requireFit(group);
+      group.requireFit();
     }
     long store =
         members.isEmpty() ? new SecureRandom().nextLong() : members.get(0).identity().store();
@@ -107,17 +114,7 @@ public final class Setup {
           out -> out.i64(store).text(group.name()).text(group.generation()).flag(isFirst));
     }
     introduceAll();
-  }
-
-  /** A slice that is sealed for a group that cannot adopt it would stay paused. */
-  private static void requireFit(Group group) {
-    try {
-      checkRequestBytes(group.cluster());
-      group.attest(Operation.ATTEST_READY, out -> {});
-    } catch (InvocationException | IllegalArgumentException e) {
-      throw new ShardException(
-          "group " + group.name() + " could not move ranges: " + e.getMessage());
-    }
+    return members.isEmpty();
   }
 
   private void introduceAll() {

@@ -122,13 +122,13 @@ public sealed class Shard
       Wire.require(
           ordered || operation.access() == Operation.Access.READ, "the operation must be ordered");
       if (operation.access() == Operation.Access.MANAGERS) {
-        configure(operation, in, context.client());
+        configure(operation, in, context.client(), context.timestampMicros());
       } else {
         Wire.require(
             operation.access() != Operation.Access.MOVER
                 || context.client().equals(membership.identity().mover()),
             "this client may not move ranges; 'lockstep shards init' appoints the one that may");
-        step(operation, in, reply);
+        step(operation, in, reply, context.timestampMicros());
       }
       noteProgress();
       return reply.toByteArray();
@@ -157,7 +157,8 @@ public sealed class Shard
     return reply == null ? new byte[0] : reply;
   }
 
-  private void step(Operation operation, ByteReader in, ByteWriter reply) throws RefusedException {
+  private void step(Operation operation, ByteReader in, ByteWriter reply, long now)
+      throws RefusedException {
     switch (operation) {
       case STATUS -> {
         in.end();
@@ -169,9 +170,9 @@ public sealed class Shard
               ownership.dataOf(Wire.last(in, Move::read)),
               (data, out) -> out.bytes(data.array()));
       case VIEWS -> membership.updateViews(Wire.name(in), Wire.last(in, Shard::bytes));
-      case EXPECT -> ownership.expect(Move.read(in), Wire.last(in, ByteReader::i64));
+      case EXPECT -> ownership.expect(Move.read(in), Wire.last(in, ByteReader::i64), now);
       case RELEASE -> ownership.release(Wire.last(in, Move::read));
-      case PLAN -> ownership.plan(Wire.last(in, Move::read));
+      case PLAN -> ownership.plan(Wire.last(in, Move::read), now);
       case SEAL -> Wire.optional(reply, ownership.seal(Wire.last(in, Move::read)), Move::writeTo);
       case CANCEL -> reply.flag(ownership.cancel(Wire.last(in, Move::read)));
       case ADOPT -> {
@@ -188,7 +189,7 @@ public sealed class Shard
     return in.bytes(Wire.ANY);
   }
 
-  private void configure(Operation operation, ByteReader command, UUID caller)
+  private void configure(Operation operation, ByteReader command, UUID caller, long now)
       throws RefusedException {
     Identity self = membership.identity();
     byte[] fields = bytes(command);
@@ -210,7 +211,7 @@ public sealed class Shard
       case INTRODUCE -> membership.introduce(Wire.name(in), Wire.last(in, Shard::bytes));
       case REWRITE -> {
         generation = in.string(Wire.ANY);
-        ownership.rewrite(Wire.last(in, Rewrite::read));
+        ownership.rewrite(Wire.last(in, Rewrite::read), now);
       }
       default -> in.end();
     }

@@ -43,13 +43,16 @@ final class DirectGroup {
 
   private static final Map<String, ClusterKeys> KEYS = new HashMap<>();
 
+  /** One clock for all groups. */
+  private static final TestContexts CONTEXTS = new TestContexts();
+
   final String name;
   long nanos;
   Shard shard;
   KeyValueService data;
 
   private final ClusterKeys keys;
-  private final TestContexts contexts = new TestContexts();
+
   private ClusterConfig cluster;
 
   /** The group refused a call for a key. */
@@ -112,7 +115,7 @@ final class DirectGroup {
   }
 
   <T> T callAs(UUID client, byte[] command, Remote.Results<T> results) {
-    return Wire.results(name, shard.executeOrdered(command, contexts.ordered(client)), results);
+    return Wire.results(name, shard.executeOrdered(command, CONTEXTS.ordered(client)), results);
   }
 
   <T> T call(Operation operation, Consumer<ByteWriter> fields, Remote.Results<T> results) {
@@ -146,8 +149,8 @@ final class DirectGroup {
               byte[] wrapped = Operation.CALL.with(command);
               byte[] reply =
                   ordered
-                      ? shard.executeOrdered(wrapped, contexts.ordered())
-                      : shard.executeUnordered(wrapped, contexts.unordered());
+                      ? shard.executeOrdered(wrapped, CONTEXTS.ordered())
+                      : shard.executeUnordered(wrapped, CONTEXTS.unordered());
               if (reply[0] == Wire.NOT_HERE) {
                 reply[0] = Wire.OK;
                 throw new Redirect(Wire.results(name, reply, Claim::read));
@@ -177,7 +180,7 @@ final class DirectGroup {
 
   /** Returns null if the service does not attest this. */
   String attest(Operation operation, Move slice, int... signers) {
-    Attesting.Statement stated = shard.attest(operation.with(slice::writeTo), contexts.unordered());
+    Attesting.Statement stated = shard.attest(operation.with(slice::writeTo), CONTEXTS.unordered());
     return stated == null ? null : sign(stated, signers);
   }
 

@@ -74,6 +74,19 @@ class ReconciliationTest {
   }
 
   @Test
+  void aRestoredGroupCannotReuseAnEpochThatADrainedOneHasSeen() {
+    byte[] backup = a.snapshot();
+    a.move(b, range("m", null));
+    b.move(a, range("m", null));
+    a.restore(backup);
+    reconcile(List.of(a), false);
+    Move reused = new Move("a", "b", 2, range("m", null));
+    assertThat(b.attest(Operation.ATTEST_ADOPTED, reused, 0, 1)).isNotNull();
+    assertThatThrownBy(() -> a.call(Operation.PLAN, reused::writeTo))
+        .hasMessageContaining("outdated");
+  }
+
+  @Test
   void aRewriteIsRefusedIfTheMapHasChanged() {
     Rewrite stale = new Rewrite(a.status().map().digest(), a.status().map(), List.of());
     a.move(b, range("m", null));

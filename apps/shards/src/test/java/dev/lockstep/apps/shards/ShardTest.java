@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The ownership rules, on services that are called directly. */
@@ -245,6 +246,22 @@ class ShardTest {
     b.store().delete(bytes("p"));
     b.store().put(bytes("a"), new byte[97]);
     assertThat(b.data.stateBytes()).isEqualTo(500);
+  }
+
+  @Test
+  void epochsBoundsAndTheMapAreLimited() {
+    assertRefused(
+        b, () -> b.expect(new Move("a", "b", Long.MAX_VALUE, KeyRange.ALL), 0), "too high");
+    Move tooLong = a.nextPlan(b, range("k".repeat(9000), null));
+    assertRefused(a, () -> a.call(Operation.PLAN, tooLong::writeTo), "at most 8193");
+    String prefix = "k".repeat(8000);
+    assertThatThrownBy(
+            () ->
+                IntStream.range(10, 30)
+                    .forEach(i -> a.move(b, range(prefix + i, prefix + i + "x"))))
+        .hasMessageContaining("map is full");
+    b.move(a, range(prefix + 10, prefix + "10x"));
+    a.move(b, range("", prefix + 11));
   }
 
   @Test

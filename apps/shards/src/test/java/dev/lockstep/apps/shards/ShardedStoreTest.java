@@ -141,6 +141,15 @@ class ShardedStoreTest {
 
   @Test
   @Tag("slow")
+  void aLeftoverReservationIsShownAndReleased() {
+    store.interruptedMove(KeyRange.ALL, "b", Mover.Step.EXPECT);
+    assertThat(Overview.of(store.admin).unfinished()).hasSize(1);
+    assertThat(store.mover().resume()).isTrue();
+    assertThat(Overview.of(store.admin).unfinished()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
   void twoMoversOfOneRangeFinishIt() {
     store.interruptedMove(KeyRange.ALL, "b", Mover.Step.PLAN);
     CompletableFuture<Boolean> other =
