@@ -24,7 +24,7 @@ async function main() {
   const election = etcd.election('node-election');
   const campaign = election.campaign('me');
   await campaign.wait();
-  assert.strictEqual(await election.getLeader(), 'me');
+  assert.strictEqual((await election.observe()).leader(), 'me');
   await campaign.resign();
   await watcher.cancel();
 }

@@ -92,7 +92,7 @@ class EtcdCommandsTest {
     shell.run("etcdctl put k first; etcdctl lease grant 600");
     group.ok("roll @g");
     shell.run("etcdctl put k second");
-    group.ok("view @g replace 0 --base-port " + (group.basePort() + 100));
+    group.ok("view @g replace 0");
     shell.run("etcdctl put k third");
     TestGroup.await("the events", () -> shell.log("watch").contains("third"));
     assertThat(shell.log("watch")).isEqualTo("PUT\nk\nfirst\nPUT\nk\nsecond\nPUT\nk\nthird\n");

@@ -157,7 +157,7 @@ class EtcdKubernetesTest {
 
     Process delete =
         shell.start("delete", "head -1000 maps.json | " + inParallel("delete --wait=false"));
-    group.run("view", "--timeout", "300", "replace", "" + leader, "--base-port", "" + (base + 40));
+    group.run("view", "--timeout", "300", "replace", "" + leader);
     shell.finish("delete", delete);
     awaitEvents("DELETED", OBJECTS / 2);
     assertThat(List.of(events("ADDED"), events("MODIFIED"), events("DELETED")))
