@@ -1,0 +1,113 @@
+package dev.lockstep.apps.diversity.feed;
+
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses feeds that are stale, or that lack something the pool needs. */
+@NullMarked
+final class Coverage {
+  private record Dated(Path file, LocalDate date) {}
+
+  private final Map<String, Dated> ecosystems = new HashMap<>();
+  private final List<FeedFile.NvdPage> pages = new ArrayList<>();
+  private final LocalDate day;
+  private final int maxAgeDays;
+  private @Nullable Dated kev;
+
+  Coverage(LocalDate day, int maxAgeDays) {
+    this.day = day;
+    this.maxAgeDays = maxAgeDays;
+  }
+
+  void add(FeedFile file) {
+    pages.addAll(file.pages);
+    for (String ecosystem : file.ecosystems) {
+      ecosystems.merge(ecosystem, new Dated(file.path, file.osvModified), Coverage::newer);
+    }
+    if (file.kevReleased != null) {
+      Dated released = new Dated(file.path, file.kevReleased);
+      kev = kev == null ? released : newer(kev, released);
+    }
+  }
+
+  private static Dated newer(Dated a, Dated b) {
+    return b.date().isAfter(a.date()) ? b : a;
+  }
+
+  boolean hasKev() {
+    return kev != null;
+  }
+
+  void check(Path folder, Catalog catalog) throws FeedException {
+    for (String ecosystem : catalog.ecosystems()) {
+      Dated newest = ecosystems.get(ecosystem);
+      if (newest == null) {
+        throw new FeedException(
+            "%s has no OSV record for the ecosystem %s; download its feed or correct the name"
+                .formatted(folder, ecosystem));
+      } else if (newest.date().equals(LocalDate.MIN)) {
+        throw new FeedException(
+            newest.file() + " has only dates in the future; check this machine's clock");
+      }
+      requireCurrent(newest, "the newest 'modified' for " + ecosystem);
+    }
+    if (kev != null) {
+      requireCurrent(kev, "dateReleased");
+    }
+    if (pages.isEmpty() && catalog.hasProducts()) {
+      throw new FeedException(folder + " has no NVD file, but the pool names CPE products");
+    }
+    checkPages();
+  }
+
+  private void checkPages() throws FeedException {
+    Set<Long> starts = new HashSet<>();
+    Set<Long> ends = new HashSet<>();
+    Dated newest = null;
+    for (FeedFile.NvdPage page : pages) {
+      starts.add((long) page.start());
+      ends.add(page.end());
+      Dated made = new Dated(page.file(), page.made());
+      newest = newest == null ? made : newer(newest, made);
+      // The file of a past year may stay the same for weeks.
+      if (!page.isArchive()) {
+        requireCurrent(made, "timestamp");
+      }
+    }
+    if (newest != null) {
+      requireCurrent(newest, "timestamp");
+    }
+    for (FeedFile.NvdPage page : pages) {
+      boolean lacksNext =
+          page.end() < page.total() && (page.end() == page.start() || !starts.contains(page.end()));
+      if (lacksNext || (page.start() > 0 && !ends.contains((long) page.start()))) {
+        throw new FeedException(
+            "%s has %d of %d NVD records from startIndex %d on, and the page %s it is missing"
+                .formatted(
+                    page.file(),
+                    page.end() - page.start(),
+                    page.total(),
+                    page.start(),
+                    lacksNext ? "after" : "before"));
+      }
+    }
+  }
+
+  private void requireCurrent(Dated feed, String field) throws FeedException {
+    long age = ChronoUnit.DAYS.between(feed.date(), day);
+    if (age > maxAgeDays) {
+      throw new FeedException(
+          "%s is stale: %s is %s, %d days before %s. Download it again; --max-feed-age allows %d days"
+              .formatted(feed.file(), field, feed.date(), age, day, maxAgeDays));
+    }
+  }
+}

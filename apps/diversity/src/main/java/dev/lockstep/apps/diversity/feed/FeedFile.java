@@ -1,0 +1,89 @@
+package dev.lockstep.apps.diversity.feed;
+
+import dev.lockstep.apps.diversity.pool.InvalidValue;
+import dev.lockstep.apps.diversity.pool.Value;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the records of one file, and keeps what tells whether the file is complete and current. */
+@NullMarked
+final class FeedFile implements JsonRecords.Handler {
+  /** A part of the answer to one NVD query: the records from {@code start} up to {@code end}. */
+  record NvdPage(Path file, int start, long end, int total, LocalDate made, boolean isArchive) {}
+
+  final Path path;
+  final List<NvdPage> pages = new ArrayList<>();
+  final Set<String> ecosystems = new HashSet<>();
+  LocalDate osvModified = LocalDate.MIN;
+  @Nullable LocalDate kevReleased;
+
+  private final Catalog catalog;
+  private final OsvRecords osv;
+  private final LocalDate today;
+  private LocalDate newestCve = LocalDate.MIN;
+
+  FeedFile(Path path, Catalog catalog, OsvRecords osv, LocalDate today) {
+    this.path = path;
+    this.catalog = catalog;
+    this.osv = osv;
+    this.today = today;
+  }
+
+  @Override
+  public void entry(Value entry) {
+    if (entry.get("cve").isPresent()) {
+      LocalDate published = NvdRecords.read(entry.get("cve"), catalog);
+      newestCve = published.isAfter(newestCve) ? published : newestCve;
+    } else if (entry.get("cveID").isPresent()) {
+      catalog.flaw(NvdRecords.cveId(entry.get("cveID"))).exploitedOn(entry.get("dateAdded").date());
+    } else {
+      throw new InvalidValue("the entry has neither cve (NVD) nor cveID (KEV)");
+    }
+  }
+
+  @Override
+  public void header(Value header, int entries) {
+    boolean isKev = header.get("dateReleased").isPresent() || header.get("count").isPresent();
+    Value count = header.get(isKev ? "count" : "resultsPerPage");
+    if (count.count() != entries) {
+      throw count.mustBe(entries + ", the number of entries in the file");
+    }
+    Value date = header.get(isKev ? "dateReleased" : "timestamp");
+    LocalDate made = date.date();
+    if (isFuture(made)) {
+      throw date.mustBe("today or earlier; check this machine's clock");
+    }
+    if (isKev) {
+      kevReleased = made;
+    } else {
+      int start = header.get("startIndex").count();
+      int total = header.get("totalResults").count();
+      boolean isArchive = entries > 0 && newestCve.isBefore(made.minusYears(1));
+      pages.add(new NvdPage(path, start, (long) start + entries, total, made, isArchive));
+    }
+    newestCve = LocalDate.MIN;
+  }
+
+  @Override
+  public void single(Value object) {
+    if (!object.get("id").isPresent()) {
+      throw new InvalidValue("this is not an OSV record, an NVD 2.0 page or the KEV catalog");
+    }
+    LocalDate modified = object.get("modified").date();
+    // One record with a date in the future must not keep a feed current forever.
+    if (modified.isAfter(osvModified) && !isFuture(modified)) {
+      osvModified = modified;
+    }
+    osv.read(object, ecosystems);
+  }
+
+  private boolean isFuture(LocalDate day) {
+    return day.isAfter(today.plusDays(1));
+  }
+}

@@ -1,0 +1,87 @@
+package dev.lockstep.apps.diversity.feed;
+
+import dev.lockstep.apps.diversity.pool.Image;
+import dev.lockstep.apps.diversity.pool.InvalidValue;
+import dev.lockstep.apps.diversity.pool.Part;
+import dev.lockstep.apps.diversity.pool.Pool;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the feeds say about the images of a pool.
+ *
+ * @param flaws sorted by id
+ * @param warnings reasons why a risk may be too low
+ */
+@NullMarked
+public record Feeds(List<Flaw> flaws, List<String> warnings) {
+  private static final int SHOWN = 5;
+
+  /**
+   * Reads all feed files below a folder.
+   *
+   * @param day the feeds must be current on this day
+   * @param today dates after this one are wrong
+   * @param progress is told each file before it is read
+   * @throws IOException if a feed is broken, stale or missing, or an image matches no record
+   */
+  public static Feeds read(
+      Path folder,
+      Pool pool,
+      LocalDate day,
+      LocalDate today,
+      int maxAgeDays,
+      Consumer<Path> progress)
+      throws IOException {
+    Catalog catalog = new Catalog(pool);
+    OsvRecords osv = new OsvRecords(catalog);
+    Coverage coverage = new Coverage(day, maxAgeDays);
+    List<String> ignored = new ArrayList<>();
+    for (Path path : FeedFiles.find(folder, ignored::add)) {
+      progress.accept(path);
+      FeedFile file = new FeedFile(path, catalog, osv, today);
+      FeedFiles.read(path, file, ignored::add);
+      coverage.add(file);
+    }
+    coverage.check(folder, catalog);
+
+    List<String> warnings = new ArrayList<>();
+    for (Image image : pool.images()) {
+      List<Part> unmatched =
+          image.parts().stream().filter(part -> !catalog.isMatched(part)).toList();
+      if (unmatched.size() == image.parts().size()) {
+        throw new FeedException(
+            "%s: no record in %s matches the image %s, so its risk is unknown. Check the names of its parts: %s"
+                .formatted(pool.file(), folder, image.id(), some(unmatched)));
+      } else if (!unmatched.isEmpty()) {
+        warnings.add("no record matches these parts of " + image.id() + ": " + some(unmatched));
+      }
+    }
+    if (!ignored.isEmpty()) {
+      Collections.sort(ignored);
+      warnings.add("these files are not JSON or zip, and were not read: " + some(ignored));
+    }
+    if (osv.withoutPackages() > 0) {
+      warnings.add("OSV records that name nothing as affected: " + osv.withoutPackages());
+    }
+    if (!coverage.hasKev()) {
+      warnings.add(folder + " has no KEV catalog, so no flaw counts as exploited");
+    }
+    return new Feeds(catalog.relevant(), warnings);
+  }
+
+  private static String some(List<?> all) {
+    return all.stream()
+            .limit(SHOWN)
+            .map(each -> InvalidValue.printable(each.toString()))
+            .collect(Collectors.joining(", "))
+        + (all.size() > SHOWN ? " and " + (all.size() - SHOWN) + " more" : "");
+  }
+}

@@ -1,0 +1,2 @@
+/** The {@code lockstep diversity} command. */
+package dev.lockstep.cli.diversity;
