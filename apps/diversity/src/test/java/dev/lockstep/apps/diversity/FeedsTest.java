@@ -141,6 +141,13 @@ class FeedsTest {
   }
 
   @Test
+  void aTimeWithAnOffsetGivesTheDayInUtc() throws IOException {
+    samples.feed(
+        "x.json", SHARED.replaceFirst("2024-07-01T08:00:00Z", "2024-06-30T20:00:00-07:00"));
+    assertThat(samples.risk("A", "B")).isEqualTo(9.8);
+  }
+
+  @Test
   void aLongDescriptionIsSkipped() throws IOException {
     samples.feed("x.json", SHARED.replace("{\"id", "{'details':'" + "x".repeat(1 << 20) + "','id"));
     assertThat(samples.risk("A", "B")).isEqualTo(9.8);

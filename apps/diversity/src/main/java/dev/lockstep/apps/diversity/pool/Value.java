@@ -3,6 +3,8 @@ package dev.lockstep.apps.diversity.pool;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.DateTimeException;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Value {
   private static final int DATE_LENGTH = "2024-01-31".length();
+
+  private static final Pattern OFFSET = Pattern.compile(".*[+-]\\d\\d:\\d\\d");
 
   private final JsonNode node;
   private final @Nullable Value parent;
@@ -141,11 +145,15 @@ public final class Value {
     return node.booleanValue();
   }
 
-  /** An ISO 8601 date, or the date of such a timestamp. */
+  /** An ISO 8601 date, or the date in UTC of such a timestamp. */
   public LocalDate date() {
     String text = node.asText().strip();
     boolean hasTime = text.length() > DATE_LENGTH && "Tt ".indexOf(text.charAt(DATE_LENGTH)) >= 0;
     try {
+      if (hasTime && OFFSET.matcher(text).matches()) {
+        return LocalDate.ofInstant(
+            OffsetDateTime.parse(text.replace(' ', 'T')).toInstant(), ZoneOffset.UTC);
+      }
       return LocalDate.parse(hasTime ? text.substring(0, DATE_LENGTH) : text);
     } catch (DateTimeException e) {
       throw mustBe("a date like 2024-01-31");
