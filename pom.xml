@@ -53,6 +53,7 @@
     <module>testkit</module>
     <module>benchmarks</module>
     <module>tools/commands</module>
+    <module>apps/diversity</module>
     <module>apps/etcd/proto</module>
     <module>apps/etcd/server</module>
     <module>apps/etcd/cli</module>
@@ -97,6 +98,7 @@
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <cvss-calculator.version>1.5.1</cvss-calculator.version>
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
     <fabric-protos.version>0.3.7</fabric-protos.version>
     <grpc.version>1.85.1</grpc.version>
@@ -206,6 +208,11 @@
       </dependency>
       <dependency>
         <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-diversity</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-fabric-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -305,6 +312,11 @@
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-sql-testkit</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>us.springett</groupId>
+        <artifactId>cvss-calculator</artifactId>
+        <version>${cvss-calculator.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

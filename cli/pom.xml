@@ -22,6 +22,10 @@
     <!-- Each application adds its subcommand by being on the class path. -->
     <dependency>
       <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-diversity</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-etcd-cli</artifactId>
     </dependency>
     <dependency>
