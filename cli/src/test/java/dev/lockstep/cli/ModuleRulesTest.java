@@ -65,8 +65,10 @@ class ModuleRulesTest {
         .resideOutsideOfPackages("..launch..", "..testkit.process..", "..benchmarks.compare..")
         .and(
             describe(
-                "do not run PostgreSQL or Maven",
-                type -> !type.getName().matches(".*\\.(PostgresServer|PeersBuild)\\b.*")))
+                "do not run PostgreSQL, Maven or an operator's programs",
+                type ->
+                    !type.getName()
+                        .matches(".*\\.(OperatorPrograms|PostgresServer|PeersBuild)\\b.*")))
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class)

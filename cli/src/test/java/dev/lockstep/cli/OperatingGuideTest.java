@@ -88,6 +88,7 @@ class OperatingGuideTest {
         .toString()
         .replaceAll(
             "(?m)^! (.*?)( +#.*)?$", "if $1; then echo 'this should have failed'; exit 1; fi")
+        .replace("$((7000 + ", "$((" + basePort + " + ")
         .replaceAll("--base-port 70(\\d)0", "--base-port \\$((" + basePort + " + $10))");
   }
 
@@ -95,6 +96,12 @@ class OperatingGuideTest {
   @MethodSource("chapters")
   void whatTheGuideSaysIsSo(String chapter) throws Exception {
     run("", chapter);
+  }
+
+  @Test
+  void theDiversityWalkThroughReplacesAReplica() throws Exception {
+    assertThat(run("", ManualPage.read("diversity.md").chapter("Walk-through").text()))
+        .contains("is 9.80", "Replica 4 (suse) has replaced replica", "\nhello\n");
   }
 
   /** The JDK's tools stand in for Maven, which would need an installed Lockstep. */
