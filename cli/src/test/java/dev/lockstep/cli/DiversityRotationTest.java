@@ -284,6 +284,23 @@ class DiversityRotationTest {
     assertReplacedBy(5);
   }
 
+  @Test
+  void aReplicaOfAnotherCommandWithTheSameIdIsLeftAlone() throws IOException {
+    startGroup("");
+    files.publish("CVE-2099-0001", "A", "B");
+    files.run(0, PROPOSE);
+    group.ok("replica-keygen @other 4 --host 127.0.0.1 --base-port " + (group.basePort() + 150));
+    group.ok("view @g add --public @other/replica-4/public.yaml");
+    assertThat(files.run(1, APPLY + " --cancel")).contains("another replica the id 4");
+    assertThat(replicas()).containsExactly(0, 1, 2, 3, 4);
+    assertThat(calls()).hasSize(1);
+
+    assertThat(files.run(0, PROPOSE)).contains("is void", "Replica 5: has its keys");
+    assertThat(files.run(0, PROPOSE + " --cancel")).contains("Do not submit");
+    assertThat(group.path("change")).doesNotExist();
+    assertThat(calls()).last().isEqualTo("stop 5");
+  }
+
   private void approveAndSubmit() {
     for (int owner = 1; owner < 4; owner++) {
       String approve = "view @m" + owner + " approve @change";
@@ -300,7 +317,7 @@ class DiversityRotationTest {
     assertThat(files.run(1, APPLY)).contains("--propose");
     assertThat(calls()).isEmpty();
 
-    files.run(0, PROPOSE);
+    assertThat(files.run(0, PROPOSE)).contains("manager key in its public.yaml");
     assertThat(files.run(0, PROPOSE)).contains("still waits");
     assertThat(files.run(1, "check")).contains("unfinished");
     approveAndSubmit();

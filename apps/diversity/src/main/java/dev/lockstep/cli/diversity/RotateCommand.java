@@ -106,9 +106,10 @@ final class RotateCommand implements Callable<Integer> {
       Journal.Pending pending = rotation.journal().pending();
       if (pending != null) {
         inputs.say(
-            "The replacement of replica %d by replica %d is unfinished.%s",
+            "The replacement of replica %d by replica %d is unfinished since %s.%s",
             pending.replacement().old().replica(),
             pending.replacement().fresh().replica(),
+            pending.replacement().at(),
             isDryRun() ? " --apply or --propose continues it." : "");
         if (isDryRun() || !rotation.resume(cancel)) {
           return 0;

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -145,6 +147,53 @@ class FeedsTest {
     samples.feed(
         "x.json", SHARED.replaceFirst("2024-07-01T08:00:00Z", "2024-06-30T20:00:00-07:00"));
     assertThat(samples.risk("A", "B")).isEqualTo(9.8);
+  }
+
+  @Test
+  void aRecordAboutOtherSoftwareNeverLowersAScore() throws IOException {
+    String harmless = Samples.MEDIUM.replace("C:L", "C:N");
+    samples.feed("x.json", Samples.osv("CVE-2024-0001", "2024-07-01", "", false, "A", "B"));
+    samples.feed("y.json", Samples.osv("CVE-2024-0001", "2020-01-01", harmless, true, "npm"));
+    assertThat(samples.risk("A", "B")).isEqualTo(5);
+    samples.feed(
+        "z.json", Samples.osv("CVE-2024-0001", "2020-01-01", Samples.CRITICAL, true, "npm"));
+    assertThat(samples.risk("A", "B")).isEqualTo(9.8);
+  }
+
+  @Test
+  void anotherDistributionInTheSameFileDoesNotKeepAFeedCurrent() throws IOException {
+    String b = Samples.osv("CVE-2024-0003", "2024-01-01", "", true, "B");
+    samples.feed("own.jsonl", OTHER + b.replace("2024-07-01", "2024-01-01"));
+    assertRefused("own.jsonl is stale", "for b");
+  }
+
+  @Test
+  void anotherQueryDoesNotHideAMissingPage() throws IOException {
+    String cve = Samples.cve("CVE-2024-0009", "2024-05-01", "v:p", "1", "");
+    samples.feed("a.json", Samples.nvd(0, 2, cve) + Samples.nvd(1, 2, cve));
+    for (int total : List.of(2, 3)) {
+      samples.feed("b.json", Samples.nvd(0, total, cve));
+      assertRefused("page after it is missing");
+    }
+  }
+
+  @Test
+  void ubuntuProRecordsBelongToTheirRelease() throws IOException {
+    samples.editPool("{ecosystem: B}", "{ecosystem: B}, {ecosystem: 'Ubuntu:22.04'}");
+    samples.feed("x.json", SHARED.replace("\"B\"", "'Ubuntu:Pro:22.04:LTS'"));
+    assertThat(samples.risk("A", "B")).isEqualTo(9.8);
+  }
+
+  @Test
+  void tooManyCvesOrPagesAreRefused() throws IOException {
+    String ids =
+        IntStream.range(10_000, 20_001)
+            .mapToObj(i -> "'CVE-2024-" + i + "'")
+            .collect(Collectors.joining(","));
+    samples.feed("x.json", SHARED.replace("{\"id", "{'aliases':[" + ids + "],'id"));
+    assertRefused("x.json", "more than 10000 CVEs");
+    samples.feed("x.json", Samples.nvd(0, 0).repeat(10_001));
+    assertRefused("x.json", "more than 10000 pages");
   }
 
   @Test

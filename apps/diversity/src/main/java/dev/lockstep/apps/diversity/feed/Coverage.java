@@ -5,10 +5,8 @@ import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Coverage {
   private record Dated(Path file, LocalDate date) {}
+
+  /** A place between two pages of a query with that many results. */
+  private record Boundary(int total, long index) {}
 
   private final Map<String, Dated> ecosystems = new HashMap<>();
   private final List<FeedFile.NvdPage> pages = new ArrayList<>();
@@ -31,7 +32,8 @@ final class Coverage {
   void add(FeedFile file) {
     pages.addAll(file.pages);
     for (String ecosystem : file.ecosystems) {
-      ecosystems.merge(ecosystem, new Dated(file.path, file.osvModified), Coverage::newer);
+      LocalDate modified = file.osvModified.getOrDefault(ecosystem, LocalDate.MIN);
+      ecosystems.merge(ecosystem, new Dated(file.path, modified), Coverage::newer);
     }
     if (file.kevReleased != null) {
       Dated released = new Dated(file.path, file.kevReleased);
@@ -70,12 +72,12 @@ final class Coverage {
   }
 
   private void checkPages() throws FeedException {
-    Set<Long> starts = new HashSet<>();
-    Set<Long> ends = new HashSet<>();
+    // As many pages must start at each boundary as end there.
+    Map<Boundary, Integer> surplus = new HashMap<>();
     Dated newest = null;
     for (FeedFile.NvdPage page : pages) {
-      starts.add((long) page.start());
-      ends.add(page.end());
+      surplus.merge(new Boundary(page.total(), page.start()), 1, Integer::sum);
+      surplus.merge(new Boundary(page.total(), page.end()), -1, Integer::sum);
       Dated made = new Dated(page.file(), page.made());
       newest = newest == null ? made : newer(newest, made);
       // The file of a past year may stay the same for weeks.
@@ -88,8 +90,12 @@ final class Coverage {
     }
     for (FeedFile.NvdPage page : pages) {
       boolean lacksNext =
-          page.end() < page.total() && (page.end() == page.start() || !starts.contains(page.end()));
-      if (lacksNext || (page.start() > 0 && !ends.contains((long) page.start()))) {
+          page.end() < page.total()
+              && (page.end() == page.start()
+                  || surplus.getOrDefault(new Boundary(page.total(), page.end()), 0) < 0);
+      if (lacksNext
+          || (page.start() > 0
+              && surplus.getOrDefault(new Boundary(page.total(), page.start()), 0) > 0)) {
         throw new FeedException(
             "%s has %d of %d NVD records from startIndex %d on, and the page %s it is missing"
                 .formatted(

@@ -5,8 +5,10 @@ import dev.lockstep.apps.diversity.pool.Value;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +19,15 @@ final class FeedFile implements JsonRecords.Handler {
   /** A part of the answer to one NVD query: the records from {@code start} up to {@code end}. */
   record NvdPage(Path file, int start, long end, int total, LocalDate made, boolean isArchive) {}
 
+  private static final int MAX_PAGES = 10_000;
+
   final Path path;
   final List<NvdPage> pages = new ArrayList<>();
   final Set<String> ecosystems = new HashSet<>();
-  LocalDate osvModified = LocalDate.MIN;
+
+  /** For each ecosystem of the pool, the newest change in any release of its distribution. */
+  final Map<String, LocalDate> osvModified = new HashMap<>();
+
   @Nullable LocalDate kevReleased;
 
   private final Catalog catalog;
@@ -61,6 +68,8 @@ final class FeedFile implements JsonRecords.Handler {
     }
     if (isKev) {
       kevReleased = made;
+    } else if (pages.size() == MAX_PAGES) {
+      throw new InvalidValue("the file has more than " + MAX_PAGES + " pages");
     } else {
       int start = header.get("startIndex").count();
       int total = header.get("totalResults").count();
@@ -76,11 +85,12 @@ final class FeedFile implements JsonRecords.Handler {
       throw new InvalidValue("this is not an OSV record, an NVD 2.0 page or the KEV catalog");
     }
     LocalDate modified = object.get("modified").date();
+    Set<String> siblings = new HashSet<>();
+    osv.read(object, ecosystems, siblings);
     // One record with a date in the future must not keep a feed current forever.
-    if (modified.isAfter(osvModified) && !isFuture(modified)) {
-      osvModified = modified;
+    if (!isFuture(modified)) {
+      siblings.forEach(each -> osvModified.merge(each, modified, (a, b) -> a.isAfter(b) ? a : b));
     }
-    osv.read(object, ecosystems);
   }
 
   private boolean isFuture(LocalDate day) {

@@ -21,6 +21,7 @@ public final class Flaw {
 
   // Most flaws concern no image and have one rating, so these start without an allocation.
   private List<Rating> ratings = List.of();
+  private List<Rating> foreignRatings = List.of();
   private Set<Report> reports = Set.of();
 
   Flaw(String id) {
@@ -32,7 +33,7 @@ public final class Flaw {
     return id;
   }
 
-  /** The day of its first record in any feed. */
+  /** The day of its first record in NVD, or in OSV about an image. */
   public LocalDate published() {
     return published;
   }
@@ -49,6 +50,15 @@ public final class Flaw {
         .map(Rating::score);
   }
 
+  /** The highest such score among the OSV records about other software, or 0. */
+  public double foreignCvssBefore(LocalDate day) {
+    return foreignRatings.stream()
+        .filter(rating -> rating.published().isBefore(day))
+        .mapToDouble(Rating::score)
+        .max()
+        .orElse(0);
+  }
+
   public Set<Report> reports() {
     return Collections.unmodifiableSet(reports);
   }
@@ -62,13 +72,24 @@ public final class Flaw {
   }
 
   void add(Rating rating) {
-    if (ratings.isEmpty()) {
-      ratings = List.of(rating);
-    } else if (ratings.stream().noneMatch(known -> known.supersedes(rating))) {
-      ratings =
-          Stream.concat(Stream.of(rating), ratings.stream().filter(old -> !rating.supersedes(old)))
-              .toList();
+    ratings = merge(ratings, rating);
+  }
+
+  void addForeign(Rating rating) {
+    // With one source for all, only the score decides.
+    foreignRatings =
+        merge(
+            foreignRatings, new Rating(Rating.Source.ADVISORY, rating.score(), rating.published()));
+  }
+
+  private static List<Rating> merge(List<Rating> known, Rating rating) {
+    if (known.isEmpty()) {
+      return List.of(rating);
+    } else if (known.stream().anyMatch(old -> old.supersedes(rating))) {
+      return known;
     }
+    return Stream.concat(Stream.of(rating), known.stream().filter(old -> !rating.supersedes(old)))
+        .toList();
   }
 
   void add(Report report) {

@@ -28,6 +28,8 @@ final class OsvRecords {
   /** The prefix and the base metrics. The library would count later metrics into the score. */
   private static final int CVSS_4_BASE_FIELDS = 12;
 
+  private static final int MAX_CVES = 10_000;
+
   private final Catalog catalog;
   private int withoutPackages;
 
@@ -44,8 +46,9 @@ final class OsvRecords {
    * Adds a record to the catalog.
    *
    * @param ecosystems receives those of the pool's ecosystems that the record names
+   * @param siblings receives those of which it names any release
    */
-  void read(Value advisory, Set<String> ecosystems) {
+  void read(Value advisory, Set<String> ecosystems, Set<String> siblings) {
     String id = advisory.get("id").text(ID, "an id without spaces");
     LocalDate published =
         advisory.get(advisory.get("published").isPresent() ? "published" : "modified").date();
@@ -57,12 +60,14 @@ final class OsvRecords {
     withoutPackages += entries.isEmpty() ? 1 : 0;
     Set<Report> reports = new HashSet<>();
     for (Value affected : entries) {
-      if (match(affected, published, ecosystems, reports)) {
+      if (match(affected, published, ecosystems, siblings, reports)) {
         severities.addAll(affected.get("severity").list());
       }
     }
     Set<String> ids = cveIds(advisory, id);
-    if (ids.isEmpty() && reports.isEmpty()) {
+    if (ids.size() > MAX_CVES) {
+      throw new InvalidValue("the record names more than " + MAX_CVES + " CVEs");
+    } else if (ids.isEmpty() && reports.isEmpty()) {
       return;
     }
     Set<Rating> ratings = new HashSet<>();
@@ -78,14 +83,22 @@ final class OsvRecords {
     }
     for (String each : ids.isEmpty() ? Set.of(id) : ids) {
       Flaw flaw = catalog.flaw(each);
-      flaw.publishedOn(published);
-      ratings.forEach(flaw::add);
-      reports.forEach(flaw::add);
+      if (reports.isEmpty()) {
+        ratings.forEach(flaw::addForeign);
+      } else {
+        flaw.publishedOn(published);
+        ratings.forEach(flaw::add);
+        reports.forEach(flaw::add);
+      }
     }
   }
 
   private boolean match(
-      Value affected, LocalDate published, Set<String> ecosystems, Set<Report> reports) {
+      Value affected,
+      LocalDate published,
+      Set<String> ecosystems,
+      Set<String> siblings,
+      Set<Report> reports) {
     Value software = affected.get("package");
     if (!software.isPresent()) {
       return false; // a range of commits in a repository
@@ -94,8 +107,11 @@ final class OsvRecords {
     String name = software.get("name").text().toLowerCase(Locale.ROOT);
     boolean matches = false;
     for (String ecosystem : catalog.ecosystems()) {
-      if (named.startsWith(ecosystem)
-          && (named.length() == ecosystem.length() || named.charAt(ecosystem.length()) == ':')) {
+      if (isWithin(named, ecosystem.split(":", 2)[0])) {
+        siblings.add(ecosystem);
+      }
+      if (isWithin(named, ecosystem)
+          || isWithin(named.replace("ubuntu:pro:", "ubuntu:"), ecosystem)) {
         ecosystems.add(ecosystem);
         Report.Fix fix = fix(affected);
         for (Part part :
@@ -107,6 +123,11 @@ final class OsvRecords {
       }
     }
     return matches;
+  }
+
+  private static boolean isWithin(String named, String ecosystem) {
+    return named.startsWith(ecosystem)
+        && (named.length() == ecosystem.length() || named.charAt(ecosystem.length()) == ':');
   }
 
   /** A fix is released if every range of affected versions ends in a fixed one. */

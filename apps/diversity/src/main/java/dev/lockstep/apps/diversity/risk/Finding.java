@@ -35,7 +35,11 @@ public final class Finding {
   Finding(Flaw flaw, LocalDate day, LocalDate cutoff) {
     this.flaw = flaw;
     reports = flaw.reports().stream().filter(each -> each.published().isBefore(cutoff)).toList();
-    Optional<Double> cvss = flaw.cvssBefore(cutoff);
+    // A record about other software may raise the default, but must not lower a score.
+    double foreign = flaw.foreignCvssBefore(cutoff);
+    Optional<Double> cvss =
+        flaw.cvssBefore(cutoff)
+            .or(() -> Optional.of(foreign).filter(score -> score >= DEFAULT_CVSS));
     rated = cvss.isPresent();
     exploited = flaw.isExploitedBefore(cutoff);
     long age = Math.max(0, ChronoUnit.DAYS.between(flaw.published(), day));

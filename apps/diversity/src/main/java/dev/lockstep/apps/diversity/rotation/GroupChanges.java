@@ -44,6 +44,25 @@ final class GroupChanges {
     return group.manager().view();
   }
 
+  void refresh() throws InterruptedException {
+    try {
+      group.manager().refresh(ANSWER_SECONDS);
+    } catch (TimeoutException e) {
+      throw new GroupException("too few replicas answer");
+    }
+  }
+
+  /** What {@code cluster.yaml} and all views so far say about the replica with this id. */
+  List<ClusterConfig.Member> knownAs(int id) {
+    return Stream.concat(
+            directory.cluster().everybody(),
+            group.manager().chain().stream()
+                .flatMap(each -> each.view().everybody())
+                .map(group::contact))
+        .filter(replica -> replica.id() == id)
+        .toList();
+  }
+
   /** An id that no replica of the group has had. */
   int unusedId() {
     int id =
@@ -112,6 +131,13 @@ final class GroupChanges {
 
   /** Returns whether the learner is out of the group now. */
   boolean dismiss(int id) throws IOException, InterruptedException {
+    if (view().anyOrNull(id) == null && proposal != null && Files.exists(proposal)) {
+      ViewChange change = ViewProposal.read(proposal, directory.cluster()).change();
+      if (change.base() == view().id() && has(change.learners(), id)) {
+        Files.delete(proposal);
+        group.say("%s is deleted. Do not submit a copy of it.", proposal);
+      }
+    }
     if (view().anyOrNull(id) != null
         && !isAwaitingApproval(
             change -> !has(change.learners(), id) && !has(change.members(), id))) {
@@ -152,6 +178,9 @@ final class GroupChanges {
     }
     ViewChange change = ViewProposal.read(proposal, directory.cluster()).change();
     if (change.base() < view().id()) {
+      group.say(
+          "The proposal in %s is void, because view %d has ended. It is deleted.",
+          proposal, change.base());
       Files.delete(proposal);
       return false;
     } else if (!isWanted.test(change)) {

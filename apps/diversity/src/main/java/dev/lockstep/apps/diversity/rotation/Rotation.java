@@ -108,7 +108,13 @@ public final class Rotation {
             new Journal.Installation(old.id(), old.image().id(), old.built()),
             new Journal.Installation(id, choice.image().id(), choice.image().built()),
             now());
+    Files.deleteIfExists(publicFile());
     save(journal.begin(cluster, job));
+    if (!Owner.keysOf(changes.view()).isEmpty()) {
+      group.say(
+          "The new replica joins with the manager key in its public.yaml, in place of replica %d's owner. That owner should make and keep it.",
+          old.id());
+    }
     group.say("Replica %d: starting %s", id, job.fresh().image());
     try {
       programs.start(job.fresh().image(), id, publicFile());
@@ -132,6 +138,9 @@ public final class Rotation {
     Journal.Pending pending = Objects.requireNonNull(journal.pending());
     Journal.Replacement job = pending.replacement();
     programs.requireUsable();
+    if (pending.step() != Journal.Step.STOPPING) {
+      requireOwnId(job);
+    }
     if (pending.step() == Journal.Step.STOPPING || changes.view().contains(job.fresh().replica())) {
       finish(job, pending.step());
     } else if (cancel || pending.step() != Journal.Step.JOINING) {
@@ -140,6 +149,31 @@ public final class Rotation {
       join(job);
     }
     return false;
+  }
+
+  /**
+   * Only the journal reserves the new id, so another command may have taken it. The replacement is
+   * then dropped, because removing or stopping that id would hit the other replica.
+   */
+  private void requireOwnId(Journal.Replacement job) throws IOException {
+    int id = job.fresh().replica();
+    if (changes.knownAs(id).stream().allMatch(this::isStartedHere)) {
+      return;
+    }
+    save(journal.idle());
+    Files.deleteIfExists(publicFile());
+    throw new GroupException(
+        "another command has given another replica the id %d, so this replacement is dropped. Shut down the machine of 'start %s %d' yourself"
+            .formatted(id, job.fresh().image(), id));
+  }
+
+  private boolean isStartedHere(ClusterConfig.Member replica) {
+    try {
+      return Owner.read(publicFile()).stream()
+          .anyMatch(owner -> owner.replica().signingKey().equals(replica.signingKey()));
+    } catch (IOException e) {
+      return false; // the start program printed no keys, so this tool admitted no replica
+    }
   }
 
   private void join(Journal.Replacement job) throws IOException, InterruptedException {
@@ -200,6 +234,8 @@ public final class Rotation {
       throws InterruptedException {
     String outcome = "The members are unchanged";
     try {
+      changes.refresh();
+      requireOwnId(job);
       if (!undo(job)) {
         outcome += "; submit the proposal to remove the learner, and run rotate again";
       }
