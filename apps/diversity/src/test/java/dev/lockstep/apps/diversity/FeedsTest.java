@@ -178,10 +178,19 @@ class FeedsTest {
   }
 
   @Test
-  void ubuntuProRecordsBelongToTheirRelease() throws IOException {
-    samples.editPool("{ecosystem: B}", "{ecosystem: B}, {ecosystem: 'Ubuntu:22.04'}");
-    samples.feed("x.json", SHARED.replace("\"B\"", "'Ubuntu:Pro:22.04:LTS'"));
+  void unsetAndFutureDatesHideNothing() throws IOException {
+    for (String day : List.of("2099-01-01", "0001-01-01")) {
+      samples.feed("x.json", SHARED.replace("{\"id", "{'withdrawn':'" + day + "T00:00:00Z','id"));
+      assertThat(samples.risk("A", "B")).isEqualTo(9.8);
+    }
+    samples.feed("x.json", SHARED.replaceFirst("2024-07-01", "0001-01-01"));
     assertThat(samples.risk("A", "B")).isEqualTo(9.8);
+  }
+
+  @Test
+  void anEmptyKevCatalogIsRefused() throws IOException {
+    samples.feed("kev.json", "{'dateReleased':'2024-07-01','count':0,'vulnerabilities':[]}");
+    assertRefused("kev.json", "is empty");
   }
 
   @Test

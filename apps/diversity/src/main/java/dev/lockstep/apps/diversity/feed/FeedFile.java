@@ -66,7 +66,9 @@ final class FeedFile implements JsonRecords.Handler {
     if (isFuture(made)) {
       throw date.mustBe("today or earlier; check this machine's clock");
     }
-    if (isKev) {
+    if (isKev && entries == 0) {
+      throw new InvalidValue("the KEV catalog is empty");
+    } else if (isKev) {
       kevReleased = made;
     } else if (pages.size() == MAX_PAGES) {
       throw new InvalidValue("the file has more than " + MAX_PAGES + " pages");

@@ -41,7 +41,7 @@ public record Feeds(List<Flaw> flaws, List<String> warnings) {
       Consumer<Path> progress)
       throws IOException {
     Catalog catalog = new Catalog(pool);
-    OsvRecords osv = new OsvRecords(catalog);
+    OsvRecords osv = new OsvRecords(catalog, today);
     Coverage coverage = new Coverage(day, maxAgeDays);
     List<String> ignored = new ArrayList<>();
     for (Path path : FeedFiles.find(folder, ignored::add)) {

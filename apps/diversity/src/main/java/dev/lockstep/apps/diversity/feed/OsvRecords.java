@@ -31,10 +31,12 @@ final class OsvRecords {
   private static final int MAX_CVES = 10_000;
 
   private final Catalog catalog;
+  private final LocalDate today;
   private int withoutPackages;
 
-  OsvRecords(Catalog catalog) {
+  OsvRecords(Catalog catalog, LocalDate today) {
     this.catalog = catalog;
+    this.today = today;
   }
 
   /** The number of records that do not say what they affect. */
@@ -51,8 +53,8 @@ final class OsvRecords {
   void read(Value advisory, Set<String> ecosystems, Set<String> siblings) {
     String id = advisory.get("id").text(ID, "an id without spaces");
     LocalDate published =
-        advisory.get(advisory.get("published").isPresent() ? "published" : "modified").date();
-    if (advisory.get("withdrawn").optional(Value::date).isPresent()) {
+        date(advisory, "published").orElseGet(() -> advisory.get("modified").date());
+    if (date(advisory, "withdrawn").filter(day -> !day.isAfter(today)).isPresent()) {
       return;
     }
     List<Value> severities = new ArrayList<>(advisory.get("severity").list());
@@ -93,6 +95,11 @@ final class OsvRecords {
     }
   }
 
+  /** Some programs write an unset time as the year 1 or 1970. */
+  private static Optional<LocalDate> date(Value advisory, String key) {
+    return advisory.get(key).optional(Value::date).filter(day -> day.isAfter(LocalDate.EPOCH));
+  }
+
   private boolean match(
       Value affected,
       LocalDate published,
@@ -110,8 +117,7 @@ final class OsvRecords {
       if (isWithin(named, ecosystem.split(":", 2)[0])) {
         siblings.add(ecosystem);
       }
-      if (isWithin(named, ecosystem)
-          || isWithin(named.replace("ubuntu:pro:", "ubuntu:"), ecosystem)) {
+      if (isWithin(named, ecosystem)) {
         ecosystems.add(ecosystem);
         Report.Fix fix = fix(affected);
         for (Part part :
