@@ -101,6 +101,9 @@ class EtcdCommandsTest {
     up();
     shell.run("etcdctl put k forgotten");
     group.ok("etcd down @g");
+    for (int id = 1; id <= 4; id++) {
+      Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
+    }
     assertThat(group.ok("restore @b @g --forget-later-decisions")).contains("revision goes back");
     up();
     assertThat(shell.run("etcdctl get k; etcdctl get k --rev 2; etcdctl lease list"))
