@@ -158,7 +158,7 @@ class TidyTest {
             .collect(Collectors.toCollection(TreeSet::new));
     assertThat(declared).hasSizeGreaterThan(20);
     List<String> wrong = new ArrayList<>();
-    String inbox = source("Inbox.java");
+    String inbox = source("protocol/replica/Inbox.java");
     String assembly = source("replica/Assembly.java");
     Set<String> described = new TreeSet<>();
     for (List<String> row : rows(PROTOCOL, "message")) {
