@@ -15,6 +15,7 @@ final class LogTruncation {
   private final LogMonitor monitor;
   private final LogAppender appender;
   private final LogForce force;
+  private final SegmentCloser closer;
   private LogHeader header;
 
   LogTruncation(
@@ -25,6 +26,7 @@ final class LogTruncation {
       LogMonitor monitor,
       LogAppender appender,
       LogForce force,
+      SegmentCloser closer,
       LogHeader header) {
     this.disk = disk;
     this.directory = directory;
@@ -33,6 +35,7 @@ final class LogTruncation {
     this.monitor = monitor;
     this.appender = appender;
     this.force = force;
+    this.closer = closer;
     this.header = header;
   }
 
@@ -72,8 +75,12 @@ final class LogTruncation {
     index.dropSegmentsBefore(first);
     for (Segment segment : dropped) {
       segments.remove(segment.number());
-      segment.release();
-      disk.delete(segment.path());
+      try {
+        // The file is still open, so this only removes its name, which is fast.
+        disk.delete(segment.path());
+      } finally {
+        closer.release(segment);
+      }
     }
     disk.syncDirectory(directory);
   }

@@ -49,6 +49,7 @@ public final class ReplicaLog implements Closeable {
   private final LogMonitor monitor;
   private final LogReads reads;
   private final LogTruncation truncation;
+  private final SegmentCloser closer;
   private final LogWriter writer;
   private final Thread thread;
 
@@ -192,8 +193,10 @@ public final class ReplicaLog implements Closeable {
         appender.remember(wrote, position.segment(), position.offset());
       }
     }
+    closer = new SegmentCloser(config.replica(), this::fail);
     truncation =
-        new LogTruncation(disk, directory, segments, index, monitor, appender, force, header);
+        new LogTruncation(
+            disk, directory, segments, index, monitor, appender, force, closer, header);
     writer =
         durable
             ? new GroupCommit(monitor, appender, force, truncation)
@@ -366,6 +369,7 @@ public final class ReplicaLog implements Closeable {
   private void join() throws IOException {
     try {
       thread.join();
+      closer.finish();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LogException("interrupted while the log was being closed", e);
