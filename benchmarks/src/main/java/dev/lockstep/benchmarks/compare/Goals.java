@@ -16,7 +16,6 @@ import java.util.stream.IntStream;
  * --json} shows them, for scripts that read it.
  */
 final class Goals {
-  private static final Side BYZANTINE = Sides.lockstep(1, false);
   private static final Side FLOOR = Sides.floor(1);
   private static final Load ONE = Load.of(0, 1, 1);
   private static final Load CLIENTS = Load.of(0, 200, 1);
@@ -48,10 +47,14 @@ final class Goals {
   }
 
   private final Results results;
+  private final boolean synced;
+  private final Side byzantine;
   private final List<Row> rows = new ArrayList<>();
 
   private Goals(Results results) {
     this.results = results;
+    synced = results.plan().isDurableFirst();
+    byzantine = Sides.lockstep(1, synced);
   }
 
   static List<Row> of(Results results) {
@@ -67,33 +70,33 @@ final class Goals {
     ratio(
         CLIENTS.describe() + " / best other system",
         Bound.least(2.5),
-        throughput(BYZANTINE, CLIENTS),
+        throughput(byzantine, CLIENTS),
         round -> peers(round, CLIENTS, Figure::throughput).max().orElse(Double.NaN));
     ofFloor(new Load(0, 200, 1, true, 0), 0.6);
     ratio(
         MANY.describe() + " / Aeron",
         Bound.least(0.8),
-        throughput(BYZANTINE, MANY),
-        throughput(Sides.peer("aeron", false), MANY));
+        throughput(byzantine, MANY),
+        throughput(Sides.peer("aeron", synced), MANY));
     ofFloor(Load.of(1024, 200, 20), 0.5);
     ofFloor(Load.of(4096, 200, 20), 0.5);
-    ratio("one client, p50 ms / floor", Bound.most(2.5), latency(BYZANTINE), latency(FLOOR));
+    ratio("one client, p50 ms / floor", Bound.most(2.5), latency(byzantine), latency(FLOOR));
     ratio(
         "crash mode, one client, p50 ms / best other system",
         Bound.most(1),
-        latency(Sides.lockstepCrash(1, false)),
+        latency(Sides.lockstepCrash(1, synced)),
         round -> peers(round, ONE, Figure::p50Millis).min().orElse(Double.NaN));
     ratio(
         "signed requests / one signature and four checks for each",
         Bound.least(2.0 / 3),
-        throughput(Sides.lockstepSigned(false), MANY),
-        round -> results.signedOneByOne(round, BYZANTINE.replicas()));
+        throughput(Sides.lockstepSigned(synced), MANY),
+        round -> results.signedOneByOne(round, byzantine.replicas()));
   }
 
   private void againstItself() {
-    IntToDoubleFunction many = throughput(BYZANTINE, MANY);
-    IntToDoubleFunction few = throughput(BYZANTINE, Load.of(0, 200, 5));
-    IntToDoubleFunction most = throughput(BYZANTINE, Load.of(0, 200, 500));
+    IntToDoubleFunction many = throughput(byzantine, MANY);
+    IntToDoubleFunction few = throughput(byzantine, Load.of(0, 200, 5));
+    IntToDoubleFunction most = throughput(byzantine, Load.of(0, 200, 500));
     IntToDoubleFunction peak =
         round ->
             Math.max(
@@ -101,16 +104,20 @@ final class Goals {
                 Math.max(few.applyAsDouble(round), most.applyAsDouble(round)));
     ratio("1,000 in flight / peak", Bound.least(0.9), few, peak);
     ratio("100,000 in flight / peak", Bound.least(0.9), most, peak);
-    ratio("durable / in memory", Bound.least(0.7), throughput(Sides.lockstep(1, true), MANY), many);
-    ratio("7 replicas / 4", Bound.least(0.55), throughput(Sides.lockstep(2, false), MANY), many);
-    ratio("10 replicas / 4", Bound.least(0.35), throughput(Sides.lockstep(3, false), MANY), many);
+    ratio(
+        "durable / in memory",
+        Bound.least(0.7),
+        throughput(Sides.lockstep(1, true), MANY),
+        throughput(Sides.lockstep(1, false), MANY));
+    ratio("7 replicas / 4", Bound.least(0.55), throughput(Sides.lockstep(2, synced), MANY), many);
+    ratio("10 replicas / 4", Bound.least(0.35), throughput(Sides.lockstep(3, synced), MANY), many);
     // The young group has the first load of those with most clients.
     if (results.cells().stream().allMatch(cell -> cell.load().clients() <= CLIENTS.clients())) {
       ratio(
           "started ten seconds ago / warm, 200 clients",
           Bound.least(0.5),
-          round -> results.vital(round, BYZANTINE, Vital.YOUNG),
-          throughput(BYZANTINE, CLIENTS));
+          round -> results.vital(round, byzantine, Vital.YOUNG),
+          throughput(byzantine, CLIENTS));
     }
   }
 
@@ -118,7 +125,7 @@ final class Goals {
     value(
         "leader's crash to the next answer",
         Bound.most(1000),
-        round -> results.vital(round, BYZANTINE, Vital.FAILOVER));
+        round -> results.vital(round, byzantine, Vital.FAILOVER));
     value(
         "the same, request timeout " + LockstepGroup.LOCAL_TIMEOUT_MILLIS + " ms",
         Bound.most(300),
@@ -126,18 +133,18 @@ final class Goals {
     value(
         "memory of the largest replica, 200 clients",
         Bound.most(256),
-        round -> results.figure(round, BYZANTINE, CLIENTS, Figure::residentMegabytes));
+        round -> results.figure(round, byzantine, CLIENTS, Figure::residentMegabytes));
     value(
         "an idle replica, of a processor",
         Bound.most(1),
-        round -> 100 * results.vital(round, BYZANTINE, Vital.IDLE));
+        round -> 100 * results.vital(round, byzantine, Vital.IDLE));
   }
 
   private void ofFloor(Load load, double least) {
     ratio(
         load.describe() + " / floor",
         Bound.least(least),
-        throughput(BYZANTINE, load),
+        throughput(byzantine, load),
         throughput(FLOOR, load));
   }
 

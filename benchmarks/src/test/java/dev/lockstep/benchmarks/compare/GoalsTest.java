@@ -38,4 +38,18 @@ class GoalsTest {
             tuple(1000.0, 700.0, 700.0, 700.0, true),
             tuple(256.0, 300.0, 300.0, 300.0, false));
   }
+
+  @Test
+  void reportsTheGoalsOfDurableRuns() {
+    Side durable = Sides.lockstep(1, true);
+    Load load = Load.of(0, 200, 1);
+    Results run = new Results(new Plan(List.of(new Plan.Stage(durable, List.of(load))), 1, 1, 1));
+    run.add(0, durable, load, new Figure(100, 1, 2, 10, 200, 0));
+    run.add(0, Sides.peer("jraft", true), load, new Figure(400, 1, 2, 10, 300, 0));
+    run.add(0, durable, Vital.FAILOVER, 150);
+
+    assertThat(Goals.of(run))
+        .extracting(row -> row.measured().median())
+        .containsExactly(0.25, 150.0, 200.0);
+  }
 }
