@@ -1,0 +1,57 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The group that an application's command calls: its first argument, with a timeout. */
+@NullMarked
+public abstract class ApplicationArgument {
+  private static final int MAX_TIMEOUT_SECONDS = 3600;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description = "The folder of the cluster, or of one of its clients.")
+  private Path directory;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description = "How long to wait for the replicas, for each call (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
+  public Path directory() {
+    return directory;
+  }
+
+  /** Opens the client of a group that has this parameter, which {@code init} names. */
+  public ClientDirectory open(String parameter, String init) throws IOException {
+    if (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS) {
+      throw new IOException("--timeout is " + timeout + " but must be 1 to " + MAX_TIMEOUT_SECONDS);
+    }
+    ClientDirectory client = ClientFolders.open(directory);
+    requireParameter(directory, client.cluster().parameters(), parameter, init);
+    return client;
+  }
+
+  /** Throws unless the folder's group has this parameter, which {@code init} sets. */
+  public static void requireParameter(
+      Path folder, Map<String, String> parameters, String parameter, String init)
+      throws IOException {
+    if (!parameters.containsKey(parameter)) {
+      throw new IOException(folder + " belongs to a group that was not made by '" + init + "'");
+    }
+  }
+
+  public ServiceProxy connect(ClientDirectory client) {
+    return ClientFolders.connect(client, Duration.ofSeconds(timeout));
+  }
+}
