@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.config.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -169,16 +169,7 @@ public record Journal(
     if (pending != null) {
       put(top.putObject("pending").put("step", pending.step().name()), pending.replacement());
     }
-    Path temporary = pool.sibling("journal.tmp");
-    Files.writeString(temporary, top.toPrettyString() + "\n");
-    sync(temporary);
-    Files.move(temporary, file(pool), StandardCopyOption.ATOMIC_MOVE);
-    // Only POSIX systems can open a directory to sync the new name.
-    if (temporary.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel folder = FileChannel.open(temporary.toAbsolutePath().resolveSibling("."))) {
-        folder.force(true);
-      }
-    }
+    DurableFile.write(file(pool), top.toPrettyString() + "\n");
   }
 
   /** Makes the content of a file durable, before a journal entry relies on it. */
