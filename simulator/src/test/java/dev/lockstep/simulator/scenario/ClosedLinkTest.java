@@ -17,7 +17,7 @@ import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
 import org.junit.jupiter.api.Test;
 
-/** Trace F49: closed links speed up the replacement of a dead leader, and of no other. */
+/** Traces F49 and F50: closed links speed up the replacement of a dead leader, and of no other. */
 class ClosedLinkTest {
   private static final long MILLIS = 1_000;
 
@@ -89,12 +89,14 @@ class ClosedLinkTest {
     assertThat(cluster.count(Event.SUSPECTED_LEADER)).isZero();
   }
 
-  /** Replica 2 loses its link to the leader again and again, under load. Returns the regency. */
-  private static long flap(SimClusterBuilder builder) {
+  /** Followers lose their links to the leader again and again, under load. Returns the regency. */
+  private static long flap(SimClusterBuilder builder, int... followers) {
     SimCluster cluster = start(builder);
     for (int round = 1; round <= 12; round++) {
       for (boolean cut : new boolean[] {true, false}) {
-        cluster.replica(2).setCut(0, cut);
+        for (int follower : followers) {
+          cluster.replica(follower).setCut(0, cut);
+        }
         long until = cluster.now() + (cut ? round * 50 : 200) * MILLIS;
         while (cluster.now() < until) {
           cluster.client("alice").submit(KvOperation.put(1, round));
@@ -125,9 +127,44 @@ class ClosedLinkTest {
 
   @Test
   void flappingLinkChangesNoLeader() {
-    assertThat(flap(SimCluster.withReplicas(4).behaves(3, new StopSpam()))).isZero();
-    assertThat(flap(besideLiar(Variant.standard()))).isZero();
-    assertThat(flap(SimCluster.withReplicas(3).crashMode())).isZero();
+    assertThat(flap(SimCluster.withReplicas(4).behaves(3, new StopSpam()), 2)).isZero();
+    assertThat(flap(besideLiar(Variant.standard()), 2)).isZero();
+    assertThat(flap(SimCluster.withReplicas(3).crashMode(), 2)).isZero();
+  }
+
+  @Test
+  void leaderThatStillReachesAQuorumStaysAlthoughTheRestCouldReplaceIt() {
+    assertThat(flap(SimCluster.withReplicas(5).crashMode().tolerating(1), 3, 4)).isZero();
+    assertThat(flap(SimCluster.withReplicas(4).crashMode().tolerating(1).weights(2, 1, 1, 1), 2, 3))
+        .isZero();
+    assertThat(flap(SimCluster.withReplicas(6).tolerating(1).weights(3, 3, 1, 1, 1, 1), 3, 4, 5))
+        .isZero();
+  }
+
+  @Test
+  void shortTimeoutsLeaveTimeToReconnect() {
+    Timing usual = Timing.defaults();
+    Timing quick =
+        new Timing(
+            100 * MILLIS,
+            usual.timeoutDoublings(),
+            usual.statusPeriod(),
+            usual.fetchPeriod(),
+            usual.batchPause());
+    SimCluster cluster = SimCluster.withReplicas(4).window(8).timing(quick).start();
+    cluster.closeLinksOnFaults();
+    call(cluster);
+
+    for (boolean cut : new boolean[] {true, false}) {
+      for (int follower = 1; follower < 4; follower++) {
+        cluster.replica(0).setCut(follower, cut);
+      }
+      cluster.client("alice").submit(KvOperation.put(1, 6));
+      cluster.runFor(40 * MILLIS);
+    }
+    cluster.runUntilReplied("alice");
+
+    assertThat(cluster.count(Event.SUSPECTED_LEADER)).isZero();
   }
 
   @Test
@@ -140,6 +177,6 @@ class ClosedLinkTest {
           }
         };
 
-    assertThat(flap(besideLiar(Broken.with(RequestRule.class, fewer)))).isPositive();
+    assertThat(flap(besideLiar(Broken.with(RequestRule.class, fewer)), 2)).isPositive();
   }
 }

@@ -23,6 +23,9 @@ public final class LeaderLink {
   /** A link may be closed for this part of the base timeout before it is reported. */
   private static final int GRACE_DIVISOR = 8;
 
+  /** The first redial comes after up to 20 ms, however short the timeouts are. */
+  private static final long LEAST_GRACE_MICROS = 50_000;
+
   /** TCP, TLS and the greeting each take a round trip. */
   private static final int ROUND_TRIPS_TO_RECONNECT = 3;
 
@@ -93,7 +96,8 @@ public final class LeaderLink {
       return Timers.NEVER;
     }
     long roundTrip = Math.max(timeouts.reach(), timeouts.distances().roundTrip(regency.leader()));
-    return since + timeouts.base() / GRACE_DIVISOR + ROUND_TRIPS_TO_RECONNECT * roundTrip;
+    long grace = Math.max(LEAST_GRACE_MICROS, timeouts.base() / GRACE_DIVISOR);
+    return since + grace + ROUND_TRIPS_TO_RECONNECT * roundTrip;
   }
 
   private boolean isLostToQuorum(int leader) {
@@ -102,6 +106,17 @@ public final class LeaderLink {
     }
     VoteSet unlinked = peers.withoutLinkTo(leader);
     unlinked.add(regency.self());
-    return rule.isLeaderLost(unlinked);
+    return rule.isLeaderLost(unlinked) && !canDecideWithout(unlinked);
+  }
+
+  /** With spare replicas or weights, members that could replace the leader may not be needed. */
+  private boolean canDecideWithout(VoteSet unlinked) {
+    VoteSet rest = views.inForce().none();
+    for (int replica : views.peers()) {
+      if (!unlinked.contains(replica)) {
+        rest.add(replica);
+      }
+    }
+    return rest.isVoteQuorum();
   }
 }
