@@ -31,8 +31,14 @@ public final class Baseline {
     return warmupSeconds;
   }
 
-  /** Whether that run's first Lockstep group synced its log. */
+  /** The value of {@code --fsync} in that run. */
   public Plan.Fsync fsync() {
+    // With --full, the Byzantine side alone also runs in the other mode.
+    List<String> sides = figures.findValuesAsText("side");
+    if (sides.contains(Sides.lockstepCrash(1, false).name())
+        && sides.contains(Sides.lockstepCrash(1, true).name())) {
+      return Plan.Fsync.BOTH;
+    }
     for (JsonNode figure : figures) {
       String side = figure.path("side").asText();
       if (side.startsWith("lockstep")) {

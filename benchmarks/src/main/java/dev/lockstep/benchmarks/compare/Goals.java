@@ -69,7 +69,7 @@ final class Goals {
     ofFloor(CLIENTS, 0.2);
     ratio(
         CLIENTS.describe() + " / best other system",
-        Bound.least(2.5),
+        Bound.least(synced ? 1.1 : 2.5),
         throughput(byzantine, CLIENTS),
         round -> peers(round, CLIENTS, Figure::throughput).max().orElse(Double.NaN));
     ofFloor(new Load(0, 200, 1, true, 0), 0.6);
@@ -124,7 +124,7 @@ final class Goals {
   private void absolute() {
     value(
         "leader's crash to the next answer",
-        Bound.most(1000),
+        Bound.most(synced ? 250 : 1000),
         round -> results.vital(round, byzantine, Vital.FAILOVER));
     value(
         "the same, request timeout " + LockstepGroup.LOCAL_TIMEOUT_MILLIS + " ms",

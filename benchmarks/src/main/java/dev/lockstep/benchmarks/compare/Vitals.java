@@ -39,7 +39,9 @@ final class Vitals {
     vitals.add(
         "leader crash to next reply, ms", round -> results.vital(round, byzantine, Vital.FAILOVER));
     vitals.add(
-        "the same with a " + LockstepGroup.LOCAL_TIMEOUT_MILLIS + " ms request timeout",
+        "the same without fsync, with a "
+            + LockstepGroup.LOCAL_TIMEOUT_MILLIS
+            + " ms request timeout",
         round -> results.vital(round, Sides.lockstepLocal(), Vital.FAILOVER));
     // The cold group runs the first of the loads with the most clients.
     if (results.cells().stream().allMatch(cell -> cell.load().clients() <= CLIENTS.clients())) {

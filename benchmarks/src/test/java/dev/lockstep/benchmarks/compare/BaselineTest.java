@@ -58,6 +58,22 @@ class BaselineTest {
   }
 
   @Test
+  void fsyncFollowsTheSidesOfTheEarlierRun() throws IOException {
+    Results results = results(900_000, 0.10);
+    results.add(0, Sides.lockstepCrash(1, false), LOAD, figure(1));
+    results.add(0, Sides.lockstep(1, true), LOAD, figure(1)); // as with --full
+    assertThat(fsyncOf(results)).isEqualTo(Plan.Fsync.NO);
+
+    results.add(0, Sides.lockstepCrash(1, true), LOAD, figure(1));
+    assertThat(fsyncOf(results)).isEqualTo(Plan.Fsync.BOTH);
+  }
+
+  private Plan.Fsync fsyncOf(Results results) throws IOException {
+    new Report(results).write(folder);
+    return Baseline.read(folder.resolve("performance-baseline.json")).fsync();
+  }
+
+  @Test
   void anotherFileIsRefused() throws IOException {
     Path file = Files.writeString(folder.resolve("other.json"), "{}");
     assertThatThrownBy(() -> Baseline.read(file)).hasMessageContaining("has no figures");

@@ -49,7 +49,7 @@ class GoalsTest {
     run.add(0, durable, Vital.FAILOVER, 150);
 
     assertThat(Goals.of(run))
-        .extracting(row -> row.measured().median())
-        .containsExactly(0.25, 150.0, 200.0);
+        .extracting(row -> row.measured().median(), row -> row.wanted().value())
+        .containsExactly(tuple(0.25, 1.1), tuple(150.0, 250.0), tuple(200.0, 256.0));
   }
 }
