@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.rules;
 
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Managers;
 import dev.lockstep.protocol.view.View.Member;
@@ -161,6 +162,7 @@ public interface ViewChangeRule {
         change.limits(),
         change.learners(),
         change.managers(),
-        change.revoked());
+        RulesVersion.marked(
+            change.revoked(), change.upgradesRules() ? RulesVersion.SECOND : base.rulesVersion()));
   }
 }

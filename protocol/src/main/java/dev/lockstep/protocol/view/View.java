@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *     come from here (RULES 34). Their weights say nothing
  * @param managers who may change the group
  * @param revoked identities of clients that may do nothing any more, and of authorities that make
- *     none any more, as the host writes them
+ *     none any more, as the host writes them; also holds the mark of the {@link RulesVersion}
  */
 public record View(
     int id,
@@ -332,6 +332,33 @@ public record View(
         learners,
         others,
         revoked);
+  }
+
+  /** The same with at least this {@link RulesVersion}. */
+  public View withRulesVersion(int version) {
+    return new View(
+        id,
+        firstInstance,
+        mode,
+        window,
+        members,
+        faults,
+        leaderOrder,
+        regencyBase,
+        limits,
+        learners,
+        managers,
+        RulesVersion.marked(revoked, version));
+  }
+
+  /** The {@link RulesVersion} of the instances that this view orders. */
+  public int rulesVersion() {
+    return RulesVersion.statedBy(revoked);
+  }
+
+  /** {@link #revoked} without the mark of the rules. */
+  public List<Bytes> revokedIdentities() {
+    return RulesVersion.withoutMark(revoked);
   }
 
   public boolean byzantine() {

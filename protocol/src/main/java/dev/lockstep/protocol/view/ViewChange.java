@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
  * @param leader member who leads when the view begins; {@link #SAME} for whoever leads then
  * @param revoked identities of clients and authorities, all together
  * @param leaderOrder all members in the order in which they lead; empty to keep the order
+ * @param upgradesRules whether the group switches to {@link RulesVersion#SECOND}
  */
 public record ViewChange(
     int base,
@@ -35,7 +36,8 @@ public record ViewChange(
     Managers managers,
     int leader,
     List<Bytes> revoked,
-    List<Integer> leaderOrder) {
+    List<Integer> leaderOrder,
+    boolean upgradesRules) {
   /** Who leads goes on leading, if it stays. */
   public static final int SAME = -1;
 
@@ -49,7 +51,10 @@ public record ViewChange(
   private static final int TIMEOUT_VERSION = 3;
 
   /** Has a policy and a leader order. */
-  private static final int VERSION = 4;
+  private static final int POLICY_VERSION = 4;
+
+  /** Has the fields of version 4, and upgrades the rules. Earlier releases halt at it. */
+  private static final int VERSION = 5;
 
   private static final String LABEL = "LOCKSTEP-VIEW-CHANGE";
 
@@ -61,6 +66,20 @@ public record ViewChange(
     learners = sorted(learners);
     revoked = List.copyOf(revoked);
     leaderOrder = List.copyOf(leaderOrder);
+  }
+
+  /** Keeps the rules. */
+  public ViewChange(
+      int base,
+      List<Member> members,
+      List<Member> learners,
+      int faults,
+      Limits limits,
+      Managers managers,
+      int leader,
+      List<Bytes> revoked,
+      List<Integer> leaderOrder) {
+    this(base, members, learners, faults, limits, managers, leader, revoked, leaderOrder, false);
   }
 
   /** Keeps the leader order. */
@@ -117,34 +136,76 @@ public record ViewChange(
   /** The group tolerates so many faulty replicas. */
   public ViewChange withFaults(int number) {
     return new ViewChange(
-        base, members, learners, number, limits, managers, leader, revoked, leaderOrder);
+        base,
+        members,
+        learners,
+        number,
+        limits,
+        managers,
+        leader,
+        revoked,
+        leaderOrder,
+        upgradesRules);
   }
 
   public ViewChange withLimits(Limits others) {
     return new ViewChange(
-        base, members, learners, faults, others, managers, leader, revoked, leaderOrder);
+        base,
+        members,
+        learners,
+        faults,
+        others,
+        managers,
+        leader,
+        revoked,
+        leaderOrder,
+        upgradesRules);
   }
 
   public ViewChange withManagers(Managers others) {
     return new ViewChange(
-        base, members, learners, faults, limits, others, leader, revoked, leaderOrder);
+        base,
+        members,
+        learners,
+        faults,
+        limits,
+        others,
+        leader,
+        revoked,
+        leaderOrder,
+        upgradesRules);
   }
 
   /** This member leads from then on. */
   public ViewChange withLeader(int member) {
     return new ViewChange(
-        base, members, learners, faults, limits, managers, member, revoked, leaderOrder);
+        base,
+        members,
+        learners,
+        faults,
+        limits,
+        managers,
+        member,
+        revoked,
+        leaderOrder,
+        upgradesRules);
   }
 
   /** The first of these members leads from then on, and the others succeed it in this order. */
   public ViewChange withLeaderOrder(List<Integer> order) {
     return new ViewChange(
-        base, members, learners, faults, limits, managers, leader, revoked, order);
+        base, members, learners, faults, limits, managers, leader, revoked, order, upgradesRules);
   }
 
   /** The same with another policy. */
   public ViewChange withPolicy(Policy policy) {
     return withLimits(limits.with(policy));
+  }
+
+  /** The group switches to {@link RulesVersion#SECOND}, and cannot go back. */
+  public ViewChange withUpgradedRules() {
+    return new ViewChange(
+        base, members, learners, faults, limits, managers, leader, revoked, leaderOrder, true);
   }
 
   /** Whether replicas of release 1e4b0723 can read it. */
@@ -159,12 +220,21 @@ public record ViewChange(
       all.add(identity);
     }
     return new ViewChange(
-        base, members, learners, faults, limits, managers, leader, all, leaderOrder);
+        base, members, learners, faults, limits, managers, leader, all, leaderOrder, upgradesRules);
   }
 
   private ViewChange with(List<Member> newMembers, List<Member> newLearners) {
     return new ViewChange(
-        base, newMembers, newLearners, faults, limits, managers, leader, revoked, leaderOrder);
+        base,
+        newMembers,
+        newLearners,
+        faults,
+        limits,
+        managers,
+        leader,
+        revoked,
+        leaderOrder,
+        upgradesRules);
   }
 
   private static List<Member> without(List<Member> replicas, int replica) {
@@ -178,8 +248,11 @@ public record ViewChange(
   }
 
   private int version() {
-    if (!leaderOrder.isEmpty()) {
+    if (upgradesRules) {
       return VERSION;
+    }
+    if (!leaderOrder.isEmpty()) {
+      return POLICY_VERSION;
     }
     return Math.max(
         limits.version(), leader == SAME && revoked.isEmpty() ? FIRST_VERSION : REVOKING_VERSION);
@@ -195,7 +268,7 @@ public record ViewChange(
     putFirst(body);
     View.putIdentities(body.i32(leader), revoked);
     limits.encodeLaterTo(body, version);
-    if (version == VERSION) {
+    if (version >= POLICY_VERSION) {
       body.i32(leaderOrder.size());
       leaderOrder.forEach(body::i32);
     }
@@ -226,7 +299,7 @@ public record ViewChange(
     List<Bytes> revoked = View.identities(body);
     Limits limits = known.limits.withLater(body, version);
     List<Integer> order =
-        version == VERSION ? body.list(Long.SIZE, 4, "leaders", Decoder::i32) : List.of();
+        version >= POLICY_VERSION ? body.list(Long.SIZE, 4, "leaders", Decoder::i32) : List.of();
     ViewChange change =
         new ViewChange(
             known.base,
@@ -237,7 +310,8 @@ public record ViewChange(
             known.managers,
             leader,
             revoked,
-            order);
+            order,
+            version == VERSION);
     body.end();
     return change;
   }

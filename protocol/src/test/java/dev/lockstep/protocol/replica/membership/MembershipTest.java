@@ -222,6 +222,31 @@ class MembershipTest implements ViewListener {
     assertThat(facts.halted).contains("version 99").contains("start this replica with a newer one");
   }
 
+  @Test
+  void upgradedRulesBeginWithTheViewAndNeverGoBack() {
+    ViewChange upgrade = ViewChange.of(first).withUpgradedRules();
+    assertThat(upgrade.isKnownToAllReleases()).isFalse();
+    assertThat(approved(upgrade).encode().array()[0]).as("version").isEqualTo((byte) 5);
+    assertThat(execute(9, new ViewChange.Request(upgrade, List.of(), List.of())))
+        .isEqualTo(execute(9, Bytes.EMPTY));
+
+    assertThat(execute(10, approved(upgrade)).isDone()).isTrue();
+    deliver(12);
+    View second = facts.views.newest();
+    ViewChange withoutMark =
+        new ViewChange(
+            1, first.members(), List.of(), 1, first.limits(), first.managers(), 2, List.of());
+    assertThat(execute(13, approved(withoutMark)).isDone()).isTrue();
+
+    assertThat(facts.views.at(12).rulesVersion()).isEqualTo(1);
+    assertThat(facts.views.at(13).rulesVersion()).isEqualTo(2);
+    assertThat(facts.views.newest().rulesVersion()).isEqualTo(2);
+    assertThat(second.revokedIdentities()).isEmpty();
+    Encoder bytes = new Encoder();
+    second.encodeTo(bytes);
+    assertThat(bytes.toByteArray()[0]).as("a version that old clients read").isEqualTo((byte) 2);
+  }
+
   private static Bytes later(Bytes change, Signed... approvals) {
     Encoder out = new Encoder().u8(99).bytes(change).i32(approvals.length);
     List.of(approvals).forEach(each -> out.i32(each.by()).bytes(each.signature()));
