@@ -12,4 +12,11 @@ public interface PushListener {
    * @param index number of the push among those of that command to this client, from 0
    */
   void onPush(long instance, int position, int index, byte[] message);
+
+  /**
+   * Pushes of commands that were ordered before this call may have been missed, for example because
+   * connections broke. Query the service for what they would have said. Called on the same thread as
+   * {@link #onPush}, and also when the first connections are made.
+   */
+  default void onPushesMissed() {}
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.client;
 
+import dev.lockstep.protocol.replica.membership.Membership;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ViewRules;
@@ -103,7 +105,8 @@ public final class GroupManager {
   }
 
   /**
-   * Changes the group, and waits until the new view is in force.
+   * Changes the group, and waits until the new view is in force. Tries again if requests of clients
+   * without a manager's key got in the way.
    *
    * @return the new view
    * @throws IllegalStateException with the group's own sentence if it refuses, or if a new limit or
@@ -123,8 +126,31 @@ public final class GroupManager {
   public View change(
       UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals, int seconds)
       throws InterruptedException, TimeoutException {
-    refresh(seconds); // others may have changed it
-    View base = view();
+    long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    while (true) {
+      View base = refresh(seconds); // others may have changed it
+      ViewChange.Result result = submit(base, change, approvals);
+      await(
+          () -> view().id() >= result.view(), seconds, "view " + result.view() + " is not in force");
+      if (result.isDone()) {
+        return view();
+      }
+      if (!wasDisplaced(base, result) || System.nanoTime() > until) {
+        throw new IllegalStateException(result.refusal());
+      }
+    }
+  }
+
+  /** Whether clients without a manager's key caused the refusal, by their number or by tuning. */
+  private boolean wasDisplaced(View base, ViewChange.Result result) {
+    Policy before = base.limits().policy();
+    Policy now = view().limits().policy();
+    return result.refusal().equals(Membership.TOO_MANY)
+        || (now.tuning() && now.tunedUntilMicros() > before.tunedUntilMicros());
+  }
+
+  private ViewChange.Result submit(
+      View base, UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals) {
     ViewChange wanted = change.apply(ViewChange.of(base));
     try {
       ViewRules.check(base, wanted);
@@ -141,12 +167,10 @@ public final class GroupManager {
     } catch (CompletionException e) {
       throw e.getCause() instanceof InvocationException failed ? failed : e;
     }
-    if (result == null || !result.isDone()) {
-      throw new IllegalStateException(result == null ? "no answer" : result.refusal());
+    if (result == null) {
+      throw new IllegalStateException("no answer");
     }
-    await(
-        () -> view().id() >= result.view(), seconds, "view " + result.view() + " is not in force");
-    return view();
+    return result;
   }
 
   /** Signs a change with each key of this manager that the view names. */

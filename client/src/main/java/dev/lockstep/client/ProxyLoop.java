@@ -68,7 +68,6 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private Bundler bundler;
   private ReplicaLinks links;
   private DirectCalls direct;
-  private PushListener pushListener;
 
   private final Set<Long> handles = new HashSet<>();
   private final Set<Long> lost = new HashSet<>();
@@ -76,6 +75,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   private boolean inBundle;
 
   private final Callbacks callbacks;
+  private final PushDelivery pushes;
   private final ExceptionVotes exceptions = new ExceptionVotes();
 
   /** Why the calls end that end now, if their callers cannot know. */
@@ -106,6 +106,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
     limits = group.view().codecLimits();
     this.onDone = onDone;
     callbacks = new Callbacks(onDone);
+    pushes = new PushDelivery(callbacks);
   }
 
   void start(Function<ClientActions, Client> core, ReplicaLinks replicaLinks, DirectCalls calls) {
@@ -147,11 +148,11 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   /** Whether it is open and has a push listener. On the loop. */
   boolean isListening() {
-    return pushListener != null && !closed;
+    return pushes.hasListener() && !closed;
   }
 
   private void listen(PushListener listener) {
-    pushListener = listener;
+    pushes.listen(listener);
     enter();
     client.listenForPushes();
   }
@@ -420,13 +421,12 @@ final class ProxyLoop implements ClientActions, LinkHandler {
 
   @Override
   public void pushed(Message.Push push) {
-    if (pushListener != null) {
-      PushListener listener = pushListener;
-      callbacks.add(
-          () ->
-              listener.onPush(
-                  push.instance(), push.position(), push.index(), push.payload().array()));
-    }
+    pushes.onPush(push);
+  }
+
+  @Override
+  public void pushesMissed() {
+    pushes.onMissed();
   }
 
   /**

@@ -87,6 +87,11 @@ final class ClientRoutes {
     }
   }
 
+  /** To every connection of every client. */
+  void replyToAll(Message.ToClient message) {
+    routes.keySet().forEach(client -> reply(client, message, null));
+  }
+
   /** End of a turn of the protocol loop: one hand-over for each client loop. */
   void flush() {
     if (!replies.isEmpty()) {

@@ -152,6 +152,11 @@ final class LoopPorts implements Actions {
   }
 
   @Override
+  public void replyToAll(Message.ToClient message) {
+    clients.replyToAll(message);
+  }
+
+  @Override
   public void persist(long ticket, Record record) {
     log.append(ticket, record);
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.micro;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Request;
@@ -79,7 +80,7 @@ public class PoolBenchmark {
             new QuorumSystem(view, QuorumRule.STANDARD),
             0,
             new Work(),
-            RequestRule.STANDARD,
+            RequestRule.STANDARD, ProgressRule.STANDARD,
             sessions,
             RequestBudgets.of(limits, 1 << 16, 1 << 26));
     for (int i = 0; i < Requests.COUNT; i += WAVE) {

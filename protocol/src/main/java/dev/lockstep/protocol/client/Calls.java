@@ -150,10 +150,11 @@ final class Calls {
     return session.hasWindow(sender.view().limits().sessionWindow());
   }
 
-  private void enqueue(Session session, Pending.Call call) {
+  private Pending enqueue(Session session, Pending.Call call) {
     Pending pending = sender.make(session, Request.Kind.ORDERED, call);
     session.queue.add(pending);
     sender.schedule(pending);
+    return pending;
   }
 
   /** Sends what is queued as far as the window, and the other sessions, allow. */
@@ -261,7 +262,7 @@ final class Calls {
       complete(read, ClientResult.of(Status.NOT_EXECUTED));
       return;
     }
-    enqueue(session, read.call);
+    enqueue(session, read.call).wasRead = true;
     sendQueued(session);
   }
 

@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.client;
 
+import dev.lockstep.protocol.message.SkippedPushes;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.crypto.Signer;
@@ -47,6 +49,7 @@ public final class Client {
   private final Calls calls;
   private final ClientSessions sessions;
   private final PushVotes pushes;
+  private final PushGaps gaps;
   private final ViewFollower follower;
   private final long usualTimeout;
 
@@ -62,13 +65,20 @@ public final class Client {
       Signer signer,
       Verifier verifier,
       ClientActions actions) {
+    this(config, rule, ProgressRule.STANDARD, signer, verifier, actions);
+  }
+
+  /** The same with another rule for waiting. */
+  public Client(
+      ClientConfig config, QuorumRule rule, ProgressRule progress, Signer signer, Verifier verifier, ClientActions actions) {
     this.actions = actions;
     usualTimeout = config.timing().callTimeoutMicros();
-    sender = new RequestSender(config, rule, signer, actions);
+    sender = new RequestSender(config, rule, progress, signer, actions);
     quorum = new ReplyQuorum(sender, actions);
     calls = new Calls(config, sender, quorum, actions);
     sessions = new ClientSessions(config, sender, quorum, calls, actions);
-    pushes = new PushVotes(sender.view(), rule);
+    gaps = new PushGaps(sender.view(), progress, actions);
+    pushes = new PushVotes(sender.view(), rule, gaps::onInterrupted);
     follower = new ViewFollower(config, sender, rule, verifier, actions);
   }
 
@@ -304,6 +314,7 @@ public final class Client {
   /** The channel to the replica was made anew; what was sent on the old one may be lost. */
   public void onReconnect(int replica) {
     sender.resendTo(replica);
+    gaps.onInterrupted(replica);
   }
 
   /**
@@ -325,11 +336,14 @@ public final class Client {
     sender.install(next);
     sessions.all().forEach(calls::sendQueued);
     pushes.enter(next).forEach(actions::pushed);
+    gaps.enter(next);
   }
 
   /** A message on the authenticated channel of a replica. */
   public void onReply(int replica, Message.ToClient message) {
-    if (message instanceof Message.Reply reply) {
+    if (SkippedPushes.isNotice(message)) {
+      gaps.onInterrupted(replica);
+    } else if (message instanceof Message.Reply reply) {
       onReply(replica, view().indexOf(replica), reply);
       calls.sendWaiting();
     } else if (message instanceof TentativeReply tentative) {

@@ -79,6 +79,9 @@ public interface ClientActions {
   /** At least one correct replica pushed this; told once. */
   default void pushed(Message.Push push) {}
 
+  /** Pushes of commands that were ordered before now may have been missed. */
+  default void pushesMissed() {}
+
   /**
    * The group has closed the session of a handle that was given to {@link Client#closeSession}, or
    * nothing can be said of it: it was not open, had calls under way, or nobody answered in time.

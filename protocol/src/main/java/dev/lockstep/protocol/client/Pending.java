@@ -79,6 +79,9 @@ final class Pending {
   /** A quorum has answered, if only with digests. */
   boolean answered;
 
+  /** It is a read that found no quorum, and is ordered instead. */
+  boolean wasRead;
+
   /** A quorum has refused it. */
   boolean refused;
 

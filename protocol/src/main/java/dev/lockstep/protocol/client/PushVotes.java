@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.client;
 
+import java.util.function.IntConsumer;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.QuorumRule;
@@ -51,14 +52,18 @@ final class PushVotes {
       bytes -= removed == null ? 0 : removed.payload().length();
     }
 
-    void makeRoom() {
+    /** Returns whether it had to evict a vote. */
+    boolean makeRoom() {
+      int before = pushes.size();
       while (pushes.size() > PLACES || bytes > BYTES) {
         remove(pushes.keySet().iterator().next());
       }
+      return pushes.size() < before;
     }
   }
 
   private final QuorumRule rule;
+  private final IntConsumer onEvicted;
   private QuorumSystem quorums;
 
   /** By replica id. */
@@ -74,8 +79,12 @@ final class PushVotes {
         }
       };
 
-  PushVotes(View view, QuorumRule rule) {
+  /**
+   * @param onEvicted gets the replica whose oldest open vote was dropped
+   */
+  PushVotes(View view, QuorumRule rule, IntConsumer onEvicted) {
     this.rule = rule;
+    this.onEvicted = onEvicted;
     quorums = new QuorumSystem(view, rule);
   }
 
@@ -92,7 +101,9 @@ final class PushVotes {
     }
     votes.bytes += push.payload().length();
     boolean accepted = accept(place, push.payload());
-    votes.makeRoom();
+    if (votes.makeRoom()) {
+      onEvicted.accept(replica);
+    }
     return accepted;
   }
 

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.client;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
@@ -27,6 +28,7 @@ final class ReadTimes {
   private record Abandoned(long sentAt, VoteSet answered) {}
 
   private final ClientConfig.Timing timing;
+  private final ProgressRule rule;
   private final AnswerTimes times = new AnswerTimes();
 
   /** By request digest, the oldest first. */
@@ -35,8 +37,12 @@ final class ReadTimes {
   /** How long the last OPEN took, which is no less than a read takes. */
   private long openMicros = Long.MAX_VALUE;
 
-  ReadTimes(ClientConfig.Timing timing) {
+  /** How long reads took once they were ordered: the last one, or half of an earlier value. */
+  private long orderedMicros;
+
+  ReadTimes(ClientConfig.Timing timing, ProgressRule rule) {
     this.timing = timing;
+    this.rule = rule;
   }
 
   long timeoutMicros() {
@@ -45,16 +51,24 @@ final class ReadTimes {
         times.isKnown()
             ? times.usualMicros() + times.meanMicros()
             : FIRST_FACTOR * Math.min(openMicros / FIRST_FACTOR, setting);
-    return Math.max(setting, Math.min(expected, timing.retransmitCapMicros()));
+    // A faulty leader can delay reads at will, but ordered calls only until it is replaced.
+    long ordered = Math.min(Math.max(openMicros, orderedMicros), timing.retransmitCapMicros());
+    long longest = Math.min(rule.longestReadTimeout(ordered), timing.retransmitCapMicros());
+    return Math.max(setting, Math.min(expected, longest));
   }
 
   /** Nearly every read is answered within this; 0 before the first answer. */
   long usualMicros() {
-    return times.usualMicros();
+    return Math.min(times.usualMicros(), timeoutMicros());
   }
 
   void onOpened(long micros) {
     openMicros = micros;
+  }
+
+  /** A read was ordered, and took so long from then on. */
+  void onOrdered(long micros) {
+    orderedMicros = Math.max(micros, orderedMicros / 2);
   }
 
   void onAnswered(long micros) {

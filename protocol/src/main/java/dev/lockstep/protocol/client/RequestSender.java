@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.client;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
@@ -66,12 +67,12 @@ final class RequestSender {
    * @param signer may be null unless the view has signed requests
    * @throws IllegalArgumentException if the view has signed requests and there is no signer
    */
-  RequestSender(ClientConfig config, QuorumRule rule, Signer signer, ClientActions actions) {
+  RequestSender(ClientConfig config, QuorumRule rule, ProgressRule progress, Signer signer, ClientActions actions) {
     this.config = config;
     this.rule = rule;
     this.signer = signer;
     this.actions = actions;
-    readTimes = new ReadTimes(config.timing());
+    readTimes = new ReadTimes(config.timing(), progress);
     enter(config.view());
   }
 
@@ -248,6 +249,9 @@ final class RequestSender {
     if (pending.kind == Request.Kind.UNORDERED) {
       readTimes.onAnswered(now - pending.launchedAt);
       return;
+    }
+    if (pending.wasRead) {
+      readTimes.onOrdered(now - pending.launchedAt);
     }
     answerTimes.add(now - pending.launchedAt);
     answeredAt = now;

@@ -105,8 +105,8 @@ abstract class AbstractConsensus implements Consensus {
   }
 
   @Override
-  public final boolean isLocked() {
-    return !lock.isNone();
+  public final long lockedIn() {
+    return lock.isNone() ? -1 : lock.regency();
   }
 
   @Override

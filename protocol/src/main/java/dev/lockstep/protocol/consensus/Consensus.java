@@ -77,8 +77,8 @@ public interface Consensus {
   /** Regency of this replica's last first vote here, or -1. */
   long votedIn();
 
-  /** Whether this replica holds a lock here, in any regency: it may have sent an ACCEPT. */
-  boolean isLocked();
+  /** The regency of this replica's lock here, or -1. With one, it may have sent an ACCEPT. */
+  long lockedIn();
 
   /** Digest that it voted for then. */
   Digest votedFor();

@@ -16,4 +16,7 @@ public interface Transport {
 
   /** Send to a client, if it is connected here. */
   void reply(ClientId client, Message.ToClient message);
+
+  /** Send to every client that is connected here. */
+  default void replyToAll(Message.ToClient message) {}
 }

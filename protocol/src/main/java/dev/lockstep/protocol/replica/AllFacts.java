@@ -90,7 +90,7 @@ abstract class AllFacts {
     regency = new Regency(self, views);
     out = new Outbox(self, views, ports, ports, regency::installed, log::last);
     durable = new Durable(ports);
-    peers = new Peers(self, genesis, views, log, clock, timing.statusPeriod());
+    peers = new Peers(self, genesis, views, log, clock, rules.progress(), timing.statusPeriod());
     voice = new Voice(genesis, log, regency, peers, rules.voting(), rules.restart(), ports, work);
     incarnations = new Incarnations(views);
     costs = new PeerCosts(views, clock, out, config.budgets().transferBytes());
@@ -115,8 +115,8 @@ abstract class AllFacts {
     List<ReplicatedPart> delivered =
         views.isChangeable() ? List.of(sessions, schedule, views) : List.of(sessions, schedule);
     protocolState = new ReplicatedState(genesis.window(), log, views, delivered, List.of(held));
-    pool = new RequestPool(views, self, work, rules.requests(), sessions, config.requestBudgets());
-    trial = new LeaderTrial(pool);
+    pool = new RequestPool(views, self, work, rules.requests(), rules.progress(), sessions, config.requestBudgets());
+    trial = new LeaderTrial(pool, rules.progress());
     values = new Values(pool, work);
     InstanceHost host =
         new InstanceHost(

@@ -1,5 +1,8 @@
 package dev.lockstep.protocol.replica;
 
+import dev.lockstep.protocol.replica.requests.ChangeAllowance;
+import dev.lockstep.protocol.replica.ordering.InstanceWatch;
+import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Request;
@@ -50,17 +53,7 @@ import java.util.List;
  * each given the facts that it names. The table of contents of the protocol. {@link Occasions} says
  * who hears of which event, {@link Schedule} who does what when time passes.
  */
-final class Assembly extends AllFacts {
-  /** STATUS periods for which a checkpoint is kept after somebody asked for a piece of it. */
-  private static final int PINNED_PERIODS = 64;
-
-  private final ReplicaConfig config;
-  private final ReplicaConfig.Timing timing;
-  private final Rules rules;
-  private final Signer signer;
-  private final Verifier verifier;
-  private final Actions ports;
-
+final class Assembly extends CatchUpAssembly {
   final Stops stops;
   final LeaderWatch leaderWatch;
   final LeaderLink leaderLink;
@@ -83,6 +76,7 @@ final class Assembly extends AllFacts {
   final CheckpointServer checkpointServer;
   final Transfer transfer;
   final Replies replies;
+  final Pushes pushes;
   final LostRequests lost;
   final ReadBarrier readBarrier;
   final Admission admission;
@@ -90,6 +84,7 @@ final class Assembly extends AllFacts {
   final ValueFetcher valueFetcher;
   final Voter voter;
   final Proposer proposer;
+  final InstanceWatch instanceWatch;
   final Decisions decisions;
   final ExecutionQueue executing;
   final RunAhead runAhead;
@@ -99,17 +94,11 @@ final class Assembly extends AllFacts {
   final Inbox inbox;
 
   Assembly(ReplicaConfig config, Rules rules, Signer signer, Verifier verifier, Actions ports) {
-    super(config, rules, verifier, ports);
-    this.config = config;
-    timing = config.timing();
-    this.rules = rules;
-    this.signer = signer;
-    this.verifier = verifier;
-    this.ports = ports;
+    super(config, rules, signer, verifier, ports);
 
     // A change of leader.
     stops = new Stops(self, views, clock, out, log, regency, voice, timeouts, life);
-    leaderWatch = new LeaderWatch(clock, regency, timeouts, trial, pool, stops);
+    leaderWatch = new LeaderWatch(clock, regency, timeouts, trial, pool, stops, rules.progress());
     entries = entries();
     syncFollower = syncFollower();
     syncLeader = syncLeader();
@@ -117,7 +106,7 @@ final class Assembly extends AllFacts {
 
     // Another membership.
     membership =
-        new Membership(genesis, views, out, voice, verifier, rules.views(), rules.tuning(), life);
+        new Membership(genesis, views, out, voice, verifier, rules.views(), rules.tuning(), rules.progress(), life, stops::onDisplacedChange);
     sessions.on(Request.Kind.RECONFIGURE, membership);
     certifier = certifier();
     retirement = new Retirement(self, views, peers, ports);
@@ -147,10 +136,11 @@ final class Assembly extends AllFacts {
 
     // States: own ones, and those of others.
     checkpoints = checkpoints();
-    checkpointServer = checkpointServer();
+    checkpointServer = checkpointServer(checkpoints);
 
     // The normal phase: a request comes in, is ordered, delivered, answered.
     replies = new Replies(self, views, log, voice, held, ports);
+    pushes = new Pushes(voice, ports);
     lost = new LostRequests(out, sessions, replies);
     readBarrier =
         new ReadBarrier(
@@ -164,7 +154,7 @@ final class Assembly extends AllFacts {
             config.requestBudgets(),
             rules.tentative(),
             ports);
-    executing = new ExecutionQueue(views, held, replies);
+    executing = new ExecutionQueue(views, held, replies, pushes);
     runAhead =
         new RunAhead(
             views,
@@ -186,6 +176,7 @@ final class Assembly extends AllFacts {
     valueFetcher = valueFetcher();
     voter = voter();
     proposer = proposer();
+    instanceWatch = new InstanceWatch(clock, window, regency, timeouts, pool, stops, rules.progress());
     decisions = decisions();
 
     deliverer = deliverer();
@@ -258,22 +249,6 @@ final class Assembly extends AllFacts {
         life);
   }
 
-  private DecisionFetcher fetcher() {
-    return new DecisionFetcher(
-        self,
-        genesis,
-        views,
-        clock,
-        out,
-        log,
-        window,
-        early,
-        pool,
-        timeouts,
-        timing.fetchPeriod(),
-        timing.statusPeriod());
-  }
-
   private StatusExchange status() {
     return new StatusExchange(
         views,
@@ -290,65 +265,6 @@ final class Assembly extends AllFacts {
         new VoteResender(genesis, out, window, regency, pool, costs),
         server,
         timing.statusPeriod());
-  }
-
-  private Recovery recovery() {
-    return new Recovery(
-        self,
-        genesis,
-        views,
-        clock,
-        out,
-        durable,
-        log,
-        window,
-        regency,
-        voice,
-        incarnations,
-        costs,
-        certificates,
-        claims,
-        signer,
-        rules.restart(),
-        config.entropy(),
-        timing.statusPeriod());
-  }
-
-  private ReadGate reads() {
-    return new ReadGate(
-        self,
-        views,
-        clock,
-        out,
-        log,
-        voice,
-        rules.restart(),
-        config.entropy(),
-        timing.statusPeriod());
-  }
-
-  private Checkpoints checkpoints() {
-    return new Checkpoints(
-        self,
-        views,
-        clock,
-        out,
-        log,
-        voice,
-        protocolState,
-        ports,
-        ports,
-        ports,
-        codecLimits,
-        schedule,
-        rules.transfer(),
-        config.checkpointing().pieceBytes(),
-        PINNED_PERIODS * timing.statusPeriod());
-  }
-
-  private CheckpointServer checkpointServer() {
-    return new CheckpointServer(
-        views, clock, out, log, costs, ports, checkpoints, config.checkpointing().pieceBytes());
   }
 
   private Transfer transfer() {
@@ -392,7 +308,8 @@ final class Assembly extends AllFacts {
         replies,
         stops,
         new RequestChecks(genesis, views, out, costs, ports, config.budgets().peerBytes()),
-        readBarrier);
+        readBarrier,
+        new ChangeAllowance(pool, sessions, request -> membership.hasPriority(request, log.last() + 1)));
   }
 
   private ValueFetcher valueFetcher() {
@@ -436,6 +353,7 @@ final class Assembly extends AllFacts {
         voter,
         stops,
         new DurableLead(regency, durable, rules.restart(), config.view().id()),
+        membership::inSafeOrder,
         config.entropy(),
         timing.batchPause(),
         timing.fetchPeriod());

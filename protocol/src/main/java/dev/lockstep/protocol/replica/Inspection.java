@@ -51,7 +51,7 @@ public final class Inspection {
    * delivered, and rests neither on an unverified transfer nor on the keys of a past view.
    */
   public boolean mayAttest(long instance) {
-    return !parts.voice.isHalted() && instance <= parts.log.last() && parts.voice.mayPush(instance);
+    return !parts.voice.isHalted() && instance <= parts.log.last() && parts.voice.mayPush();
   }
 
   /** Number of requests held on the word of a peer alone. */

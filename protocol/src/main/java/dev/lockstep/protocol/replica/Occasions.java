@@ -23,7 +23,8 @@ final class Occasions {
     life.add(parts.startup);
     life.add(parts.recovery);
     life.add(parts.reads);
-    life.add(parts.readBarrier);
+    life.add((DeliveryListener) parts.readBarrier);
+    life.add(parts.pushes);
     life.add((DeliveryListener) parts.status);
     life.add(parts.fetcher);
     life.add(parts.checkpoints);
@@ -37,6 +38,7 @@ final class Occasions {
     life.add((RegencyListener) parts.proposer);
     life.add(parts.decisions);
     life.add(parts.leaderWatch);
+    life.add((RegencyListener) parts.readBarrier);
     life.add((RegencyListener) parts.status);
     life.add((RegencyListener) parts.testimony);
     life.add((RegencyListener) parts.syncLeader);

@@ -62,6 +62,7 @@ final class Schedule {
         VOUCHED_TIMEOUTS * parts.timeouts.longest(),
         parts.lost);
     parts.proposer.watchFillers();
+    parts.instanceWatch.onTime();
     parts.leaderWatch.onTime();
     parts.retirement.onTime();
   }

@@ -18,7 +18,8 @@ public record Rules(
     TransferRule transfer,
     ViewChangeRule views,
     TentativeRule tentative,
-    TuningRule tuning) {
+    TuningRule tuning,
+    ProgressRule progress) {
 
   private static final Rules STANDARD =
       new Rules(
@@ -33,7 +34,16 @@ public record Rules(
           TransferRule.STANDARD,
           ViewChangeRule.STANDARD,
           TentativeRule.STANDARD,
-          TuningRule.STANDARD);
+          TuningRule.STANDARD,
+          ProgressRule.STANDARD);
+
+  /** With the standard {@link ProgressRule}. */
+  public Rules(QuorumRule quorum, VotingRule voting, SelectionRule selection, EntryRule entries, ValidityRule validity,
+      DeliveryRule delivery, RequestRule requests, RestartRule restart, TransferRule transfer, ViewChangeRule views,
+      TentativeRule tentative, TuningRule tuning) {
+    this(quorum, voting, selection, entries, validity, delivery, requests, restart, transfer, views, tentative, tuning,
+        ProgressRule.STANDARD);
+  }
 
   public static Rules standard() {
     return STANDARD;
@@ -53,6 +63,7 @@ public record Rules(
         transfer,
         views,
         tentative,
-        tuning);
+        tuning,
+        progress);
   }
 }

@@ -34,6 +34,16 @@ public interface TransferRule {
     return views.isCertified(newest.id());
   }
 
+  /**
+   * Whether the checkpoints that were tried come up again while a state waits for its proof. One
+   * that failed may be the only one that can be proved (trace F61).
+   *
+   * @param hasUntried whether there is another checkpoint, which cannot be proved either
+   */
+  default boolean triesAgain(boolean hasUntried) {
+    return true;
+  }
+
   /** Whose word proves or refutes a state: nothing that came with the state has a say in it. */
   default QuorumSystem provers(ViewHistory views) {
     return views.ofCertified();

@@ -49,6 +49,16 @@ public interface VotingRule {
   }
 
   /**
+   * Whether the SYNC of the installed regency has freed a lock. A quorum without any lock there has
+   * promised that regency, so no older value can be decided (trace F59).
+   *
+   * @param horizon of that SYNC
+   */
+  default boolean isFreed(long lockRegency, long installed, long instance, long horizon) {
+    return lockRegency < installed && instance > horizon;
+  }
+
+  /**
    * Whether a regency may vote on the instances of a view that a change has made (RULES 33). It
    * must know what lower regencies have decided there: a single fresh vote can outrank a decided
    * value in the next SYNC (traces F28, F35). The regency in which the change was proposed knows

@@ -54,6 +54,11 @@ public final class Line<T> implements Iterable<T> {
     return end.before.holder;
   }
 
+  /** The one behind this place of the line, or null. */
+  public T afterOrNull(Place<T> place) {
+    return place.after.holder;
+  }
+
   /** Adds it behind the last, unless it is here; returns whether it was not. */
   public boolean add(Place<T> place) {
     if (place.line == this) {

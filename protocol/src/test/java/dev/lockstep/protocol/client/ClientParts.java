@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.client;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
@@ -30,7 +31,7 @@ final class ClientParts implements ClientActions {
     config =
         new ClientConfig(
             ClientHarness.ID, ClientHarness.CLUSTER, view, ClientHarness.TIMING, Digest.ZERO, 2);
-    sender = new RequestSender(config, QuorumRule.STANDARD, signer, this);
+    sender = new RequestSender(config, QuorumRule.STANDARD, ProgressRule.STANDARD, signer, this);
     quorum = new ReplyQuorum(sender, this);
     calls = new Calls(config, sender, quorum, this);
     sessions = new ClientSessions(config, sender, quorum, calls, this);

@@ -19,7 +19,7 @@ class PushVotesTest {
               List.of(1, 1, 1, 1),
               1,
               Limits.defaults(View.RequestAuthentication.VOUCHED)),
-          Rules.standard().quorum());
+          Rules.standard().quorum(), replica -> {});
 
   private static Message.Push push(long instance, int payload) {
     return new Message.Push(instance, 0, 0, new Bytes(new byte[] {(byte) payload}));

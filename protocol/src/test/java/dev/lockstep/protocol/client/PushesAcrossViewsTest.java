@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.client;
 
+import dev.lockstep.protocol.message.SkippedPushes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Digest;
@@ -18,6 +19,7 @@ class PushesAcrossViewsTest implements ClientActions {
 
   private final List<Message.Push> told = new ArrayList<>();
   private final List<Integer> askedForViews = new ArrayList<>();
+  private int notices;
   private final View first = ClientHarness.byzantine(4);
 
   private static Message.Push push(long instance) {
@@ -48,6 +50,43 @@ class PushesAcrossViewsTest implements ClientActions {
         List.of(new View.Member(learner, 1)),
         view.managers(),
         view.revoked());
+  }
+
+  @Override
+  public void pushesMissed() {
+    notices++;
+  }
+
+  @Test
+  void oneMemberAloneCausesNoNoticeOfMissedPushes() {
+    Client client = client(first);
+    client.onReconnect(3);
+    client.onReply(3, SkippedPushes.NOTICE);
+    client.onReply(9, SkippedPushes.NOTICE);
+    assertThat(notices).isZero();
+
+    client.onReply(2, SkippedPushes.NOTICE);
+    client.onReconnect(2);
+
+    assertThat(notices).isOne();
+  }
+
+  @Test
+  void newMembersCountAsInterrupted() {
+    client(first).installView(ClientHarness.next(first, List.of(2, 3, 4, 5)));
+
+    assertThat(notices).isOne();
+  }
+
+  @Test
+  void evictedVotesCountAsInterruptions() {
+    Client client = client(first);
+    for (int instance = 0; instance <= 4096; instance++) {
+      client.onReply(0, push(instance));
+    }
+    client.onReconnect(1);
+
+    assertThat(notices).isOne();
   }
 
   @Test

@@ -271,8 +271,8 @@ public final class PartFixture implements Actions {
     public boolean locked;
 
     @Override
-    public boolean isLocked() {
-      return locked;
+    public long lockedIn() {
+      return locked ? 0 : -1;
     }
 
     @Override
@@ -350,6 +350,11 @@ public final class PartFixture implements Actions {
   @Override
   public void broadcast(Iterable<Integer> others, Message.ReplicaMessage message) {
     sent.add(new Sent(ALL, message));
+  }
+
+  @Override
+  public void replyToAll(Message.ToClient message) {
+    replies.add(message);
   }
 
   @Override

@@ -95,6 +95,13 @@ final class ReplicaPorts implements Actions {
     }
   }
 
+  @Override
+  public void replyToAll(Message.ToClient message) {
+    for (int place = 0; place < world.clientPlaces(); place++) {
+      reply(World.clientId(place), message);
+    }
+  }
+
   // ---- signatures
 
   @Override

@@ -33,6 +33,7 @@ class CertifiedDuringTransferTest {
     Scenario.serve(cluster, alice, 30);
     Scenario.settle(cluster);
     // Only so that the liar's honest core takes checkpoints in which the view is pending.
+    cluster.drop(m -> m.message() instanceof Message.Status said && said.othersLearnUntil() > 0);
     long c = Scenario.last(cluster) + 1;
     MessageRule late = cluster.drop(m -> m.isTo(B) && m.instance() >= c);
     cluster.change(now -> now.withLeader(2));

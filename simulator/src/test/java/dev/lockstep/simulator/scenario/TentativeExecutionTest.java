@@ -100,6 +100,8 @@ class TentativeExecutionTest {
   private static Call readOfThreeLoneLocks(Variant variant) {
     SimCluster cluster = start(variant);
     ScriptedClient bob = Scenario.client(cluster, "bob");
+    // Replicas 0 and 1 do not learn that their locks are freed.
+    cluster.drop(said -> said.is(Message.Sync.class) && said.to() < Scenario.regency(said));
     lockInThreeRegencies(cluster);
     Call read = bob.read(1);
     cluster.runFor(Scenario.TIMEOUT / 4);

@@ -38,6 +38,11 @@ abstract class Passing implements Actions {
   }
 
   @Override
+  public final void replyToAll(Message.ToClient message) {
+    world.replyToAll(message);
+  }
+
+  @Override
   public final void persist(long ticket, Record record) {
     world.persist(ticket, record);
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.admission;
 
+import dev.lockstep.protocol.replica.requests.ChangeAllowance;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
@@ -55,6 +56,7 @@ public final class Admission implements BodyIntake {
   private final Suspicion suspicion;
   private final RequestChecks checks;
   private final ReadBarrier reads;
+  private final ChangeAllowance changes;
 
   public Admission(
       ViewHistory views,
@@ -73,7 +75,8 @@ public final class Admission implements BodyIntake {
       Replies replies,
       Suspicion suspicion,
       RequestChecks checks,
-      ReadBarrier reads) {
+      ReadBarrier reads,
+      ChangeAllowance changes) {
     this.views = views;
     this.clock = clock;
     this.out = out;
@@ -91,6 +94,7 @@ public final class Admission implements BodyIntake {
     this.suspicion = suspicion;
     this.checks = checks;
     this.reads = reads;
+    this.changes = changes;
   }
 
   /**
@@ -114,7 +118,7 @@ public final class Admission implements BodyIntake {
     if (pool.isHalfFull(client) && peers.isLagging()) {
       pool.onAnswered(client, request.session(), message.answered(), clock.now());
     }
-    if (answers.isInvented(client, message)) {
+    if (answers.isInvented(client, message) || !changes.admits(request, clock.now())) {
       out.count(Event.OVER_BUDGET);
       replies.refuse(request, message.replier(), Outcome.BUSY);
       return;
@@ -146,6 +150,9 @@ public final class Admission implements BodyIntake {
       return;
     }
     forwarded.requests().forEach(request -> onVouch(from, request));
+    if (regency.isLeader() && !forwarded.requests().isEmpty()) {
+      pool.urge(from, forwarded.requests().get(0).digest());
+    }
   }
 
   /**
@@ -170,6 +177,9 @@ public final class Admission implements BodyIntake {
       } else if (wanted.size() < CodecLimits.CARRIED_REQUESTS) {
         wanted.add(named.digest());
       }
+    }
+    if (regency.isLeader() && !vouched.requests().isEmpty()) {
+      pool.urge(from, vouched.requests().get(0).digest());
     }
     if (!wanted.isEmpty() && costs.charge(from, Cost.QUESTION)) {
       out.send(from, new Message.FetchRequests(List.copyOf(wanted), false));
@@ -287,7 +297,7 @@ public final class Admission implements BodyIntake {
             .late
             .computeIfAbsent(from, any -> new LinkedHashSet<>())
             .add(proposed.client());
-        if (pool.isSigned() && pool.isGreylisted(proposed.client(), clock.now())) {
+        if (pool.isSigned() && pool.greylisting().isGreylisted(proposed.client(), clock.now())) {
           slot.proposal
               .owed
               .computeIfAbsent(from, any -> new LinkedHashSet<>())
@@ -303,7 +313,7 @@ public final class Admission implements BodyIntake {
       return;
     }
     for (Reference proposed : slot.proposal.batch().references()) {
-      if (digests.contains(proposed.digest()) && pool.complain(proposed, from)) {
+      if (digests.contains(proposed.digest()) && pool.greylisting().complain(proposed, from)) {
         out.count(Event.GREYLISTED_CLIENT, from);
       }
     }

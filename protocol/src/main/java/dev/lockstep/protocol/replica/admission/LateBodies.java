@@ -40,7 +40,7 @@ public final class LateBodies {
   /** When {@link #onTime} has something to give, in microseconds. */
   public long nextDeadline() {
     long next = Timers.NEVER;
-    if (pool.hasGreylisted()) {
+    if (pool.greylisting().hasGreylisted()) {
       for (Slot slot : window.slots()) {
         next = Math.min(next, due(slot));
       }

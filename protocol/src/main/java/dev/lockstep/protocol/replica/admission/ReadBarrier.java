@@ -1,5 +1,8 @@
 package dev.lockstep.protocol.replica.admission;
 
+import dev.lockstep.protocol.replica.kernel.RegencyListener;
+import dev.lockstep.protocol.message.Batch;
+import java.util.List;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
  * delivery, and it is executed again if they are rolled back (RULES 42).
  */
 @NullMarked
-public final class ReadBarrier implements DeliveryListener {
+public final class ReadBarrier implements DeliveryListener, RegencyListener {
   private record Waiting(Request read, int replier, long instance, long sinceMicros) {}
 
   private final Clock clock;
@@ -145,13 +148,31 @@ public final class ReadBarrier implements DeliveryListener {
   }
 
   private void repeat(Request read, int replier) {
-    waiting.addFirst(new Waiting(read, replier, undone, clock.now()));
+    waiting.addFirst(new Waiting(read, replier, redone(), clock.now()));
+  }
+
+  /** What a read must see of the instances that were undone: those that no SYNC has freed. */
+  private long redone() {
+    return Math.min(undone, window.readBarrier());
+  }
+
+  /** Reads wait no longer for the locks that the SYNC has freed. */
+  @Override
+  public void onSynced(List<Batch> values) {
+    long barrier = window.readBarrier();
+    for (int left = waiting.size(); left > 0; left--) {
+      Waiting each = waiting.removeFirst();
+      waiting.add(
+          new Waiting(
+              each.read(), each.replier(), Math.min(each.instance(), barrier), each.sinceMicros()));
+    }
+    release();
   }
 
   /** The service executed a read on its state as it was. */
   public void onDone(Request read, int replier, ServiceResult result) {
     long seen = Math.max(executed.lastInstance(), ranAhead);
-    if (seen < undone) {
+    if (seen < undone && seen < redone()) {
       repeat(read, replier);
       release();
     } else if (!rule.holdsRead(seen, executed.lastInstance())) {

@@ -15,6 +15,9 @@ final class Reads {
   /** So many times the budget of one client is that of all together. */
   static final int CLIENTS = 8;
 
+  /** A client's only read is exempt from that up to this weight, or others could shut it out. */
+  static final int FIRST_BYTES = 4096;
+
   private static final class OfClient {
     int count;
     long bytes;
@@ -37,9 +40,10 @@ final class Reads {
         client != null
             && (client.count >= budgets.clientRequests()
                 || client.bytes + weight > budgets.clientBytes());
-    if (isFull
-        || count >= (long) CLIENTS * budgets.clientRequests()
-        || bytes + weight > CLIENTS * budgets.clientBytes()) {
+    boolean isCrowded =
+        count >= (long) CLIENTS * budgets.clientRequests()
+            || bytes + weight > CLIENTS * budgets.clientBytes();
+    if (isFull || (isCrowded && (client != null || weight > FIRST_BYTES))) {
       return false;
     }
     if (client == null) {

@@ -105,15 +105,6 @@ public final class Replies implements ViewListener {
     }
   }
 
-  /**
-   * Sends a push of the service. One that may not leave now is dropped: pushes are not repeated.
-   */
-  public void push(ClientPush push) {
-    if (voice.mayPush(push.message().instance())) {
-      transport.reply(push.client(), push.message());
-    }
-  }
-
   /** Answers what was executed, or can never be, from what is held. */
   public void again(Request request, int replier) {
     Message.Reply reply = held.answer(viewNow(), request);

@@ -177,6 +177,7 @@ public final class Deliverer implements DeliveryListener {
     }
     if (serviceBusySince != Long.MAX_VALUE) {
       timeouts.onServiceBusy(clock.now() - serviceBusySince);
+      pool.excuse(clock.now() - serviceBusySince);
       serviceBusySince = Long.MAX_VALUE;
     }
     return false;

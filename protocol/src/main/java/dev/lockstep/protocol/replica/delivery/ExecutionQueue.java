@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.delivery;
 
+import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.replica.admission.Replies;
@@ -31,14 +32,16 @@ public final class ExecutionQueue {
   private final ViewHistory views;
   private final ReplyCache held;
   private final Replies replies;
+  private final Pushes pusher;
 
   /** Up to here answers were sent before a restart; they are not sent again. */
   private long replayedUpTo;
 
-  public ExecutionQueue(ViewHistory views, ReplyCache held, Replies replies) {
+  public ExecutionQueue(ViewHistory views, ReplyCache held, Replies replies, Pushes pusher) {
     this.views = views;
     this.held = held;
     this.replies = replies;
+    this.pusher = pusher;
   }
 
   public boolean isFull() {
@@ -78,7 +81,7 @@ public final class ExecutionQueue {
     return () -> {
       if (instance > replayedUpTo) {
         send(done, answers.iterator());
-        pushes.forEach(replies::push);
+        pushes.forEach(pusher::push);
       }
     };
   }

@@ -49,7 +49,7 @@ final class LateClients {
       return;
     }
     for (ClientId client : slot.proposal.late.getOrDefault(slot.proposal.awaited, Set.of())) {
-      if (pool.heldUp(client, heldUp, now)) {
+      if (pool.greylisting().heldUp(client, heldUp, now)) {
         out.count(Event.LATE_CLIENT);
       }
     }

@@ -52,7 +52,7 @@ public final class ResultComparison {
     } else if (instance != last + 1) {
       whole = false;
     }
-    whole &= voice.mayPush(instance);
+    whole &= voice.mayPush();
     last = instance;
     for (ServiceResult result : results) {
       checksum = 31 * checksum + result.digest().a();

@@ -165,11 +165,12 @@ public final class RunAhead implements Execution {
   }
 
   /**
-   * Whether another value is locked or decided in its place. A new regency alone changes nothing.
+   * Whether another value is locked or decided in its place, or a SYNC has freed it. A new regency
+   * alone changes nothing.
    */
   private boolean isSuperseded(Run run) {
     Slot slot = window.slotOrNull(run.batch.instance());
-    return slot == null || !isOnly(slot, run.batch.digest());
+    return slot == null || !isOnly(slot, run.batch.digest()) || window.isFreed(slot);
   }
 
   private static boolean isOnly(Slot slot, Digest digest) {

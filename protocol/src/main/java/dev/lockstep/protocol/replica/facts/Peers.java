@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.facts;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.view.Genesis;
@@ -14,6 +15,8 @@ public final class Peers {
 
   /** In place of a replica's id. */
   public static final int NOBODY = -1;
+
+  private static final long UNHEARD = Long.MIN_VALUE / 2;
 
   private static final class Peer {
     /** The last instance that it has delivered. */
@@ -32,7 +35,7 @@ public final class Peers {
     long othersLearnUntil;
 
     /** When it said so, in microseconds. */
-    long heardAt = Long.MIN_VALUE / 2;
+    long heardAt = UNHEARD;
   }
 
   private final int self;
@@ -40,6 +43,7 @@ public final class Peers {
   private final ViewHistory views;
   private final DecisionLog log;
   private final Clock clock;
+  private final ProgressRule rule;
   private final long freshMicros;
   private final PeerTable<Peer> peers;
 
@@ -47,6 +51,9 @@ public final class Peers {
   private long waitingSince;
 
   private int lostLeader = NOBODY;
+
+  /** The instance whose delivery confirms what this replica replayed of past views (RULES 35). */
+  private long confirming;
 
   /**
    * @param statusPeriodMicros how often STATUS is sent
@@ -57,29 +64,39 @@ public final class Peers {
       ViewHistory views,
       DecisionLog log,
       Clock clock,
+      ProgressRule rule,
       long statusPeriodMicros) {
     this.self = self;
     this.genesis = genesis;
     this.views = views;
     this.log = log;
     this.clock = clock;
+    this.rule = rule;
     freshMicros = FRESH_PERIODS * statusPeriodMicros;
     peers = views.perPeer(id -> new Peer());
   }
 
   /** A peer speaks of itself. */
   public void onStatus(int from, Message.Status status) {
-    boolean nobodyWaited = highestWish() == 0;
     Peer peer = peers.of(from);
+    boolean waitBegins =
+        peer.heardAt == UNHEARD
+            || !rule.isAwaitingInstances(highestWish() > 0, views.pendingOrNull() != null);
     peer.lastDelivered = status.lastDelivered();
     peer.view = status.view();
     boolean removed = views.isRemoved(from);
     peer.learnUntil = removed ? 0 : status.learnUntil();
     peer.othersLearnUntil = removed ? 0 : status.othersLearnUntil();
     peer.heardAt = clock.now();
-    if (nobodyWaited) {
+    if (waitBegins) {
       waitingSince = clock.now();
     }
+  }
+
+  /** This replica asks for empty batches up to the instance, as if for a learner. */
+  public void awaitConfirmation(long instance) {
+    confirming = instance;
+    waitingSince = clock.now();
   }
 
   /** Something was delivered: nobody waits in vain. */
@@ -168,9 +185,13 @@ public final class Peers {
 
   // -------- who learns
 
-  /** The highest wish that learners said themselves, or 0: else it would echo for ever. */
+  private long ownWish() {
+    return rule.awaitedConfirmation(confirming, log.last());
+  }
+
+  /** The highest wish of this replica and of learners themselves, or 0: others would echo. */
   public long highestWish() {
-    long highest = 0;
+    long highest = ownWish();
     for (int i = 0; i < peers.size(); i++) {
       Peer peer = peers.at(i);
       if (isWish(peer, peer.learnUntil)) {
@@ -186,7 +207,7 @@ public final class Peers {
    * 27).
    */
   public boolean somebodyWaits() {
-    if (views.pendingOrNull() != null) {
+    if (views.pendingOrNull() != null || ownWish() > 0) {
       return true;
     }
     for (int i = 0; i < peers.size(); i++) {

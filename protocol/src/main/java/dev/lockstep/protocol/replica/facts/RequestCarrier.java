@@ -68,18 +68,22 @@ public final class RequestCarrier {
 
   /**
    * Vouches for requests that the others probably have: for long ones by their names. What is late
-   * on busy machines would be made later still by a copy from each replica to each.
+   * on busy machines would be made later still by a copy from each replica to each. The first
+   * request stays the first, because the leader gives it priority.
    */
   public void vouchToAll(List<Request> requests) {
     List<Request> whole = requests.stream().filter(Request::isShort).toList();
+    List<Message.ReplicaMessage> messages = new ArrayList<>(2);
     if (!whole.isEmpty()) {
-      out.broadcast(new Message.Forwarded(whole));
+      messages.add(new Message.Forwarded(whole));
     }
     if (whole.size() < requests.size()) {
-      out.broadcast(
+      messages.add(
+          requests.get(0).isShort() ? 1 : 0,
           new Message.Vouched(
               requests.stream().filter(each -> !each.isShort()).map(Request::reference).toList()));
     }
+    messages.forEach(out::broadcast);
   }
 
   private boolean send(

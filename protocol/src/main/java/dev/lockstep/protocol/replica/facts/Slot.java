@@ -38,6 +38,9 @@ public final class Slot {
   /** When the current proposal or bound value became known, in microseconds, or -1. */
   public long openSince = -1;
 
+  /** When this replica last cast a first vote here since its start, in microseconds, or -1. */
+  public long votedSince = -1;
+
   /** When this replica's last ACCEPT was made, in microseconds, or -1. */
   public long acceptedSince = -1;
 

@@ -47,6 +47,7 @@ public final class Timeouts {
   /** A leader without links gets this part of the timeout. */
   private static final int LOST_LEADER_DIVISOR = 16;
 
+  private final Clock clock;
   private final LongSupplier baseMicros;
 
   private final int maxDoublings;
@@ -59,6 +60,8 @@ public final class Timeouts {
 
   /** Whether anything was executed in this regency. */
   private boolean progressed = true;
+
+  private long progressAt = Long.MIN_VALUE / 2;
 
   private final RecentPeak slowest;
   private final RecentPeak waited;
@@ -79,6 +82,7 @@ public final class Timeouts {
     roundTrip = new RecentPeak(clock, HALVED_MICROS);
     disk = new RecentPeak(clock, HALVED_MICROS);
     service = new RecentPeak(clock, HALVED_MICROS);
+    this.clock = clock;
     this.baseMicros = baseMicros;
     this.maxDoublings = maxDoublings;
   }
@@ -221,6 +225,24 @@ public final class Timeouts {
     doublings = Math.max(0, doublings - 1);
   }
 
+  /** Whether failed regencies have made the timeout longer. */
+  public boolean isDoubled() {
+    return doublings > 0;
+  }
+
+  /** Nothing has waited for a while: undoes one doubling, unless the round trips need it. */
+  public void onIdle() {
+    if (doublings > 0
+        && PER_REACH * Math.max(distances.reach(), roundTrip.micros()) <= current() / 2) {
+      doublings--;
+    }
+  }
+
+  /** When a request was last executed, in microseconds. */
+  public long progressAt() {
+    return progressAt;
+  }
+
   /** The next leader has its turn. */
   public void onRegencyInstalled() {
     if (!progressed && doublings < maxDoublings) {
@@ -234,6 +256,7 @@ public final class Timeouts {
   /** A batch with executed requests was delivered; empty batches are no progress. */
   public void onProgress() {
     progressed = true;
+    progressAt = clock.now();
     if (++progress >= DECISIONS_PER_STEP && doublings > 0) {
       progress = 0;
       doublings--;

@@ -57,7 +57,7 @@ public final class Voice {
   /** No word about votes before this instance is delivered (RULES 26). */
   private long silentUntil;
 
-  /** Results below this instance may follow from a past that old keys have forged (RULES 35). */
+  /** Until this instance is delivered, results may follow from a past that old keys have forged (RULES 35). */
   private long authenticFrom;
 
   /** Highest instance voted on before a restart: reads wait for its delivery. */
@@ -167,11 +167,11 @@ public final class Voice {
   }
 
   /**
-   * Whether what came of the instance may be pushed or compared. Such a message names no view, and
+   * Whether what came of the delivered instances may be pushed or compared. Such a message names no view, and
    * f+1 of them are believed.
    */
-  public boolean mayPush(long instance) {
-    return mayReply() && instance >= authenticFrom;
+  public boolean mayPush() {
+    return mayReply() && log.last() >= authenticFrom;
   }
 
   /**
@@ -267,6 +267,7 @@ public final class Voice {
    */
   public void onDeliveredInPastView(long instance) {
     authenticFrom = instance + window;
+    peers.awaitConfirmation(authenticFrom);
   }
 
   /** It lost its votes. */

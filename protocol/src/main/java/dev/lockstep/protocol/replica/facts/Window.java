@@ -177,11 +177,24 @@ public final class Window {
   /** The instance that must be executed here before a read that arrives now is (RULES 29). */
   public long readBarrier() {
     for (Slot slot : slots.descendingMap().values()) {
-      if (slot.consensus.isLocked() && rule.holdsReads(slot.lock.regency(), regency.installed())) {
+      long locked = slot.consensus.lockedIn();
+      if (locked >= 0 && rule.holdsReads(locked, regency.installed()) && !isFreed(slot)) {
         return rule.readBarrier(log.last(), slot.instance);
       }
     }
     return rule.readBarrier(log.last(), 0);
+  }
+
+  /** Whether the SYNC of the installed regency has freed this replica's lock in the slot. */
+  public boolean isFreed(Slot slot) {
+    return regency.isSynced()
+        && slot.consensus.lockedIn() >= 0
+        && regency.speaksFor(slot.view)
+        && rule.isFreed(
+            slot.consensus.lockedIn(),
+            regency.installed(),
+            slot.instance,
+            regency.selection().horizon());
   }
 
   /** The certificate of a decision, delivered or not, or null. */

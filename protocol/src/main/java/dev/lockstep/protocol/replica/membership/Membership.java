@@ -1,5 +1,12 @@
 package dev.lockstep.protocol.replica.membership;
 
+import java.util.HashMap;
+import java.util.Map;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.rules.ProgressRule;
+import java.util.function.LongConsumer;
+import java.util.Comparator;
+import java.util.ArrayList;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
@@ -30,10 +37,13 @@ import java.util.Set;
  */
 public final class Membership implements SystemOperation, DeliveryListener, ViewListener {
   /**
-   * Requests of one instance whose signatures are checked. Anybody may send one, so there must be
-   * an end to what they cost; whoever is turned away asks again.
+   * Rationed requests of one instance whose signatures are checked. Anybody may send one, so there
+   * must be an end to what they cost; whoever is turned away asks again.
    */
   private static final int CHECKED = 4;
+
+  /** The refusal of a request that was not examined. */
+  public static final String TOO_MANY = "too many ask for another view at once: try again";
 
   private static final String UNKNOWN = "it is no change of a view";
 
@@ -44,12 +54,23 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   private final Verifier verifier;
   private final ViewChangeRule rule;
   private final TuningRule tuningRule;
+  private final ProgressRule progress;
   private final ViewListener life;
+  private final LongConsumer onDisplaced;
 
   /** The instance that {@link #checked} counts for. */
   private long checkedAt;
 
   private int checked;
+
+  /** The RECONFIGUREs of that instance by session. No leader can reorder those of one session. */
+  private final Map<Long, Integer> bySession = new HashMap<>();
+
+  /** The clients whose tuning requests were checked in that instance. */
+  private final Set<ClientId> tuners = new HashSet<>();
+
+  /** The regency that proposed that instance if it displaced an acceptable change, else -1. */
+  private long displacedIn = -1;
 
   /** The view that ordered the next instance when it was looked at last. */
   private View current;
@@ -57,6 +78,9 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   /** The last view that others were told of. */
   private int known;
 
+  /**
+   * @param onDisplaced gets the regency whose leader placed an acceptable change behind the ration
+   */
   public Membership(
       Genesis genesis,
       ViewHistory views,
@@ -65,7 +89,9 @@ public final class Membership implements SystemOperation, DeliveryListener, View
       Verifier verifier,
       ViewChangeRule rule,
       TuningRule tuningRule,
-      ViewListener life) {
+      ProgressRule progress,
+      ViewListener life,
+      LongConsumer onDisplaced) {
     this.genesis = genesis;
     this.views = views;
     this.out = out;
@@ -73,7 +99,9 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     this.verifier = verifier;
     this.rule = rule;
     this.tuningRule = tuningRule;
+    this.progress = progress;
     this.life = life;
+    this.onDisplaced = onDisplaced;
     current = views.newest();
     known = current.id();
   }
@@ -84,20 +112,86 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     View base = views.newestDecided();
     if (checkedAt != instance) {
       checkedAt = instance;
-      checked = 0;
+      resetRation();
     }
-    if (++checked > CHECKED) {
-      return refused("too many ask for another view at once: try again", base);
+    boolean isRationed = progress.rationsChanges(views.at(instance));
+    boolean couldFit = bySession.merge(request.session(), 1, Integer::sum) <= CHECKED;
+    if (isRationed && ++checked > CHECKED) {
+      if (displacedIn < 0 && couldFit && hasPriority(request, instance)) {
+        displacedIn = header.proposedInRegency();
+      }
+      return refused(TOO_MANY, base);
     }
     // Without that policy the answer must be the one of older replicas.
     TuningRequest tuning =
         base.limits().policy().tuning() ? TuningRequest.decodeOrNull(request.operation()) : null;
     if (tuning != null) {
-      return tune(tuning, base, header, timeMicros);
+      boolean isChecked = isRationed || (tuners.size() < CHECKED && tuners.add(request.client()));
+      return isChecked
+          ? tune(tuning, base, header, timeMicros)
+          : refused(TOO_MANY, base);
     }
     ViewChange.Request asked = ViewChange.Request.decodeOrNull(request.operation());
-    String refusal = refusalOrNull(request, asked, base, instance);
+    if (asked == null) {
+      stopIfLater(ViewChange.Later.decodeOrNull(request.operation()), base, instance);
+      return refused(UNKNOWN, base);
+    }
+    if (!isRationed && asked.change().base() != base.id()) {
+      // Anybody can replay such a change, with many genuine signatures.
+      return refused("it was made for view "
+              + asked.change().base()
+              + ", but view "
+              + base.id()
+              + (base.firstInstance() > instance ? " is decided" : " is in force"), base);
+    }
+    String refusal = refusalOrNull(asked, base, instance);
     return refusal == null ? decide(asked.change(), base, header) : refused(refusal, base);
+  }
+
+  private void resetRation() {
+    checked = 0;
+    bySession.clear();
+    tuners.clear();
+    displacedIn = -1;
+  }
+
+  /**
+   * Whether the request is a managers' change that the delivered state would accept at the instance.
+   * Such a request must never wait for, or give way to, the RECONFIGUREs of others.
+   */
+  public boolean hasPriority(Request request, long instance) {
+    View base = views.newestDecided();
+    ViewChange.Request asked = ViewChange.Request.decodeOrNull(request.operation());
+    return progress.hasPriority(
+        asked != null
+            && asked.change().base() == base.id()
+            && refusalOrNull(asked, base, instance) == null);
+  }
+
+  /**
+   * Orders a fresh batch so that the ration of its instance cannot displace a change with priority.
+   * That change's session comes first, since the change must stay behind its predecessors.
+   */
+  public List<Request> inSafeOrder(List<Request> batch, long instance) {
+    if (!progress.rationsChanges(views.at(instance))) {
+      return batch;
+    }
+    int changes = 0;
+    for (Request each : batch) {
+      changes += each.kind() == Request.Kind.RECONFIGURE ? 1 : 0;
+    }
+    Map<Long, Integer> earlier = new HashMap<>();
+    for (int i = 0; changes > CHECKED && i < batch.size(); i++) {
+      Request first = batch.get(i);
+      if (first.kind() == Request.Kind.RECONFIGURE
+          && earlier.merge(first.session(), 1, Integer::sum) <= CHECKED
+          && hasPriority(first, instance)) {
+        List<Request> ordered = new ArrayList<>(batch);
+        ordered.sort(Comparator.comparing(each -> each.session() != first.session()));
+        return ordered;
+      }
+    }
+    return batch;
   }
 
   private Bytes tune(TuningRequest tuning, View base, Batch.Header header, long timeMicros) {
@@ -143,11 +237,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     return new ViewChange.Result("", next.id(), next.firstInstance()).encode();
   }
 
-  private String refusalOrNull(Request request, ViewChange.Request asked, View base, long now) {
-    if (asked == null) {
-      stopIfLater(ViewChange.Later.decodeOrNull(request.operation()), base, now);
-      return UNKNOWN;
-    }
+  private String refusalOrNull(ViewChange.Request asked, View base, long now) {
     int approvals = approvals(asked.change().hash(), asked.approvals(), base, now);
     if (!asked.change().isKnownToAllReleases() && !rule.isApproved(approvals, base.managers())) {
       // Any client can send this, and the answer is replicated state: older replicas must agree.
@@ -223,13 +313,16 @@ public final class Membership implements SystemOperation, DeliveryListener, View
 
   @Override
   public void onInstance(long instance) {
+    if (displacedIn >= 0 && checkedAt == instance) {
+      onDisplaced.accept(displacedIn);
+    }
     review();
   }
 
   /** The count is in no checkpoint, and the same instance may be delivered again. */
   @Override
   public void onAdopted(long instance) {
-    checked = 0;
+    resetRation();
   }
 
   @Override

@@ -87,6 +87,7 @@ public final class InstanceHost implements Instances {
 
     @Override
     public void persistWrote(long instance, long inRegency, Batch batch, Runnable then) {
+      slot.votedSince = clock.now();
       if (!genesis.byzantine()) {
         slot.acceptedSince = clock.now();
       }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.ordering;
 
+import java.util.function.BiFunction;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.Batch;
@@ -53,6 +54,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   private final Voter voter;
   private final Suspicion suspicion;
   private final DurableLead lead;
+  private final BiFunction<List<Request>, Long, List<Request>> order;
   private final Digest entropy;
   private final BatchPace pace;
   private final long fetchMicros;
@@ -74,6 +76,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
 
   /**
    * @param voter takes this replica's own proposals, as it takes those of others
+   * @param order gives the requests of a batch their order for an instance
    * @param entropy secret bytes from which nonce seeds are made
    * @param pauseMicros how long a batch may fill after the one before, see {@code batchPause}
    * @param fetchMicros between two empty batches, and between two questions for vouches
@@ -93,6 +96,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
       Voter voter,
       Suspicion suspicion,
       DurableLead lead,
+      BiFunction<List<Request>, Long, List<Request>> order,
       Digest entropy,
       long pauseMicros,
       long fetchMicros) {
@@ -110,6 +114,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     this.voter = voter;
     this.suspicion = suspicion;
     this.lead = lead;
+    this.order = order;
     this.entropy = entropy;
     pace = new BatchPace(pauseMicros);
     this.fetchMicros = fetchMicros;
@@ -218,8 +223,9 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     List<Request> inlined = new ArrayList<>();
     long bytes = 0;
     int commands = 0;
-    for (PooledRequest each : chosen) {
-      Request request = each.requestOrNull();
+    List<Request> requests = new ArrayList<>(chosen.size());
+    chosen.forEach(each -> requests.add(each.requestOrNull()));
+    for (Request request : order.apply(requests, instance)) {
       bytes += request.operation().length();
       commands += request.commands();
       references.add(request.reference());
@@ -305,19 +311,19 @@ public final class Proposer implements RegencyListener, DeliveryListener {
 
   /** When vouches may be asked for again, in microseconds. */
   public long vouchesDue() {
-    if (!regency.isLeader() || !pool.hasGreylisted()) {
+    if (!regency.isLeader() || !pool.greylisting().hasGreylisted()) {
       return Timers.NEVER;
     }
-    return pool.hasUnasked() ? Math.min(nextFirstVouches, nextVouches) : nextVouches;
+    return pool.greylisting().hasUnasked() ? Math.min(nextFirstVouches, nextVouches) : nextVouches;
   }
 
   /** Asks for vouches without which requests of greylisted clients cannot be proposed. */
   public void askForVouches() {
     nextFirstVouches = clock.now() + fetchMicros / FIRST_QUESTIONS;
-    ask(pool.takeUnasked());
+    ask(pool.greylisting().takeUnasked());
     if (nextVouches <= clock.now()) {
       nextVouches = clock.now() + fetchMicros + timeouts.reach();
-      ask(pool.lackingVouches(limits().batchRequests(), clock.now(), timeouts.reach()));
+      ask(pool.greylisting().lackingVouches(limits().batchRequests(), clock.now(), timeouts.reach()));
     }
   }
 

@@ -193,7 +193,7 @@ public final class ValueFetcher implements Lacking {
     Set<Digest> lacked = new HashSet<>(lacking);
     for (Reference proposed : propose.batch().references()) {
       if (lacked.remove(proposed.digest())) {
-        pool.complain(proposed, self);
+        pool.greylisting().complain(proposed, self);
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.regency;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.Clock;
@@ -26,7 +27,7 @@ public final class LeaderWatch implements RegencyListener {
    */
   private static final int SLOW_SCORE = 6;
 
-  /** So many timely periods in a row reset the pause. Clients can cause late ones at will. */
+  /** So many timely or idle periods in a row reset the pause. Clients can cause late ones at will. */
   static final int CALM_PERIODS = 600;
 
   /** The least time between two complaints. It doubles with each one. */
@@ -40,6 +41,7 @@ public final class LeaderWatch implements RegencyListener {
   private final LeaderTrial trial;
   private final RequestPool pool;
   private final Stops stops;
+  private final ProgressRule rule;
 
   private long judgedAt = Long.MIN_VALUE / 2;
   private int score;
@@ -56,13 +58,15 @@ public final class LeaderWatch implements RegencyListener {
       Timeouts timeouts,
       LeaderTrial trial,
       RequestPool pool,
-      Stops stops) {
+      Stops stops,
+      ProgressRule rule) {
     this.clock = clock;
     this.regency = regency;
     this.timeouts = timeouts;
     this.trial = trial;
     this.pool = pool;
     this.stops = stops;
+    this.rule = rule;
   }
 
   /** To be called several times per second. */
@@ -77,9 +81,14 @@ public final class LeaderWatch implements RegencyListener {
 
   private void judge() {
     ClientWaits waits = trial.all();
-    if (waits.isEmpty()) {
+    if (waits.isEmpty() && score > 0 && pool.isLeaderAwaited()) {
       // A leader may hold each batch for longer than a period.
-      score = score > 0 && pool.pendingCount() > 0 ? Math.min(SLOW_SCORE, score + 2) : 0;
+      score = Math.min(SLOW_SCORE, score + 2);
+    } else if (waits.isEmpty()) {
+      score = rule.scoreAfterIdle(score);
+      if (score == 0) {
+        noteCalm();
+      }
     } else if (waits.areMostLate()) {
       timelyPeriods = 0;
       score = Math.min(SLOW_SCORE, score + 2);
@@ -88,9 +97,13 @@ public final class LeaderWatch implements RegencyListener {
       }
     } else {
       score = Math.max(0, score - 1);
-      if (++timelyPeriods == CALM_PERIODS) {
-        pause = PAUSE_MICROS / 2;
-      }
+      noteCalm();
+    }
+  }
+
+  private void noteCalm() {
+    if (++timelyPeriods == CALM_PERIODS) {
+      pause = PAUSE_MICROS / 2;
     }
   }
 

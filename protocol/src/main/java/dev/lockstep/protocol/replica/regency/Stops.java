@@ -102,6 +102,13 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     return suspectedAt.getOrDefault(replica, Long.MIN_VALUE / 2);
   }
 
+  /** The leader of this regency let others' RECONFIGUREs displace a signed change (RULES 32). */
+  public void onDisplacedChange(long proposedIn) {
+    if (proposedIn == regency.installed()) {
+      suspect("it displaced a change that the managers signed");
+    }
+  }
+
   private void replaceLeader(String reason) {
     if (regency.isAsking() || !voice.maySuspect()) {
       return;

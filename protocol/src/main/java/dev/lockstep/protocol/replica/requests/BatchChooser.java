@@ -1,5 +1,8 @@
 package dev.lockstep.protocol.replica.requests;
 
+import dev.lockstep.protocol.bytes.Digest;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import dev.lockstep.protocol.state.Line;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
@@ -24,6 +27,7 @@ final class BatchChooser {
   private static final int LATER_MOST = 128;
 
   private final Sessions sessions;
+  private final RequestIndex index;
   private final Vouches vouches;
   private final Greylist greylist;
 
@@ -38,8 +42,12 @@ final class BatchChooser {
    */
   private boolean lateWereFirst;
 
-  BatchChooser(Sessions sessions, Vouches vouches, Greylist greylist) {
+  /** By peer, the oldest first: the request that is overdue there. It precedes even the late. */
+  private final Map<Integer, Digest> urgent = new LinkedHashMap<>();
+
+  BatchChooser(Sessions sessions, RequestIndex index, Vouches vouches, Greylist greylist) {
     this.sessions = sessions;
+    this.index = index;
     this.vouches = vouches;
     this.greylist = greylist;
   }
@@ -65,6 +73,18 @@ final class BatchChooser {
     }
   }
 
+  /** The peer has forwarded the request first. It has one such request at a time. */
+  void urge(int peer, Digest request) {
+    if (waitingOrNull(urgent.get(peer)) == null) {
+      urgent.put(peer, request);
+    }
+  }
+
+  private PooledRequest waitingOrNull(Digest digestOrNull) {
+    PooledRequest request = index.getOrNull(digestOrNull);
+    return request != null && request.isReady() && !request.inFlight ? request : null;
+  }
+
   void remove(ClientQueue queue) {
     line.remove(queue.turn);
     late.remove(queue.turn);
@@ -78,7 +98,10 @@ final class BatchChooser {
   List<PooledRequest> choose(Limits limits, long nowMicros, List<PooledRequest> over) {
     BatchInTheMaking batch = new BatchInTheMaking(limits, line.size() + late.size());
     List<ClientQueue> served = new ArrayList<>();
-    lateWereFirst = !lateWereFirst && !late.isEmpty();
+    lateWereFirst = !lateWereFirst && !(late.isEmpty() && urgent.isEmpty());
+    if (lateWereFirst) {
+      chooseUrgent(nowMicros, batch);
+    }
     chooseFrom(lateWereFirst ? late : line, nowMicros, batch, over, served);
     chooseFrom(lateWereFirst ? line : late, nowMicros, batch, over, served);
     for (ClientQueue queue : served) {
@@ -86,6 +109,26 @@ final class BatchChooser {
       line.add(queue.turn);
     }
     return batch.requests();
+  }
+
+  /** Otherwise a client could bury the overdue request under others that only the leader has. */
+  private void chooseUrgent(long nowMicros, BatchInTheMaking batch) {
+    for (Iterator<Digest> each = urgent.values().iterator(); each.hasNext() && !batch.isFull(); ) {
+      PooledRequest request = waitingOrNull(each.next());
+      if (request != null) {
+        batch.beginClient();
+        choose(request, greylist.contains(request.queue.client(), nowMicros), batch);
+      }
+      if (request == null || request.inFlight) {
+        each.remove();
+      }
+    }
+  }
+
+  private Remainder choose(PooledRequest ready, boolean greylisted, BatchInTheMaking batch) {
+    return ready.lane == null
+        ? chooseOpen(ready, greylisted, batch)
+        : chooseFromLane(ready, greylisted, batch);
   }
 
   private void chooseFrom(
@@ -100,7 +143,7 @@ final class BatchChooser {
       chooseFrom(queue, greylist.contains(queue.client(), nowMicros), batch, over);
       if (queue.available.isEmpty()) {
         queues.remove();
-      } else if (batch.hasSomeOfClient()) {
+      } else if (batch.hasServedClient()) {
         served.add(queue);
       }
     }
@@ -113,11 +156,7 @@ final class BatchChooser {
     Iterator<PooledRequest> available = queue.available.iterator();
     while (room && available.hasNext()) {
       PooledRequest ready = available.next();
-      Remainder remainder =
-          ready.lane == null
-              ? chooseOpen(ready, greylisted, batch)
-              : chooseFromLane(ready, greylisted, batch);
-      switch (remainder) {
+      switch (choose(ready, greylisted, batch)) {
         case EXHAUSTED -> available.remove();
         case OVER -> {
           available.remove();

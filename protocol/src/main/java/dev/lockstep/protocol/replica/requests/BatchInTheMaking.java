@@ -8,18 +8,21 @@ import java.util.List;
 final class BatchInTheMaking {
   private final List<PooledRequest> requests = new ArrayList<>();
   private final Limits limits;
+  private final Portions portions;
   private final int requestsPerClient;
   private final int commandsPerClient;
   private long bytes;
   private int commands;
   private int requestsOfClient;
   private int commandsOfClient;
+  private long workOfClient;
 
   /**
    * @param clients that have something for it; one alone has nobody to leave room for
    */
   BatchInTheMaking(Limits limits, int clients) {
     this.limits = limits;
+    portions = new Portions(limits);
     int shares = clients == 1 ? 1 : 2;
     requestsPerClient = Math.max(1, limits.batchRequests() / shares);
     commandsPerClient = limits.batchCommands() / shares;
@@ -32,10 +35,12 @@ final class BatchInTheMaking {
   void beginClient() {
     requestsOfClient = 0;
     commandsOfClient = 0;
+    workOfClient = 0;
   }
 
-  boolean hasSomeOfClient() {
-    return requestsOfClient > 0;
+  /** Whether the client has had its turn. Less than a portion at the end of a batch is none. */
+  boolean hasServedClient() {
+    return requestsOfClient > 0 && (!isFull() || workOfClient >= Portions.ONE);
   }
 
   boolean isFull() {
@@ -61,6 +66,7 @@ final class BatchInTheMaking {
     commands += more;
     requestsOfClient++;
     commandsOfClient += more;
+    workOfClient += portions.of(request.request);
     request.inFlight = true;
     requests.add(request);
     return true;

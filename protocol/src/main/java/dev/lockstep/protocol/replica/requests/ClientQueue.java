@@ -32,8 +32,11 @@ final class ClientQueue {
   private int count;
   private long bytes;
 
-  /** Requests of the client that were executed while the one with the deadline waited. */
-  int served;
+  /** Its wait for the leader. */
+  final ClientWait wait = new ClientWait(this);
+
+  /** Its pending RECONFIGUREs. */
+  private int reconfigurations;
 
   ClientQueue(ClientId client) {
     this.client = client;
@@ -45,6 +48,10 @@ final class ClientQueue {
 
   int count() {
     return count;
+  }
+
+  int reconfigurations() {
+    return reconfigurations;
   }
 
   boolean isEmpty() {
@@ -75,6 +82,7 @@ final class ClientQueue {
     request.queue = this;
     request.lane = laneOrNull;
     count++;
+    reconfigurations += request.request.kind() == Request.Kind.RECONFIGURE ? 1 : 0;
     bytes += request.request.weight();
     return true;
   }
@@ -92,6 +100,7 @@ final class ClientQueue {
     ready.remove(request.readyPlace);
     available.remove(request.availablePlace);
     count--;
+    reconfigurations -= request.request.kind() == Request.Kind.RECONFIGURE ? 1 : 0;
     bytes -= request.request.weight();
   }
 

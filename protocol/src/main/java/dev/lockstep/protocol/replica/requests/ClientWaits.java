@@ -8,12 +8,12 @@ import org.jspecify.annotations.NullMarked;
 /** Which clients have recently waited longer than expected for their requests (RULES 43). */
 @NullMarked
 public final class ClientWaits {
-  /** By client: its late requests minus its timely ones. */
-  private final Map<ClientId, Integer> balances = new HashMap<>();
+  /** By client: the weight of its late requests minus that of its timely ones. */
+  private final Map<ClientId, Long> balances = new HashMap<>();
 
   /** A request of the client was delivered. */
-  public void add(ClientId client, boolean isLate) {
-    balances.merge(client, isLate ? 1 : -1, Integer::sum);
+  public void add(ClientId client, boolean isLate, long weight) {
+    balances.merge(client, isLate ? weight : -weight, Long::sum);
   }
 
   /** Whether nothing was delivered since {@link #clear}. */
@@ -21,7 +21,7 @@ public final class ClientWaits {
     return balances.isEmpty();
   }
 
-  /** Whether most clients had mostly late requests. A client counts once, however much it sends. */
+  /** Whether most clients spent most of their waiting on late requests. A client counts once, however much it sends. */
   public boolean areMostLate() {
     return 2 * balances.values().stream().filter(balance -> balance > 0).count() > balances.size();
   }

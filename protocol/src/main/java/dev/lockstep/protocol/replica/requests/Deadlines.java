@@ -1,25 +1,25 @@
 package dev.lockstep.protocol.replica.requests;
 
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.RequestRule;
 import dev.lockstep.protocol.state.Line;
+import dev.lockstep.protocol.view.Limits;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /**
  * How long requests wait for the leader (RULES 10, 36): when one waits too long, it is passed on to
  * the others; as long again, and the leader is suspected.
  *
- * <p>Only the first ready request of each client has a deadline: a client that floods the group
- * waits for itself, not for the leader. When what has waited longest is done with, the deadlines of
- * all others begin anew: a leader that works off a long queue in its order is not slow.
+ * <p>Each client has one {@link ClientWait}: a client that floods the group waits for itself, not
+ * for the leader. Serving the longest wait extends all others, so that a leader that works off a
+ * long queue in its order is not slow. The extension is limited by the work that was delivered, so
+ * that a leader cannot buy time with single requests.
  */
 final class Deadlines {
-  /** Most requests and bytes forwarded in one message. */
-  private static final int FORWARD_REQUESTS = 64;
-
-  private static final int FORWARD_BYTES = 256 << 10;
+  /** So many ready requests of a client are searched for one that its wait still covers. */
+  private static final int SEARCHED = 64;
 
   /** What the pool says about a request whose deadline passed. */
   interface Review {
@@ -28,173 +28,217 @@ final class Deadlines {
   }
 
   private final RequestRule rule;
+  private final ProgressRule progress;
   private final Vouches vouches;
   private final Review review;
-  private final int clientRequests;
+  private Portions portions;
 
-  /** The first ready request of each client, the longest waiting one first. */
-  private final Line<PooledRequest> timed = new Line<>();
+  /** The longest first. */
+  private final Line<ClientWait> waits = new Line<>();
 
-  /** When the request that had waited longest was done with, or all waiting began anew. */
+  /** When the longest wait was last served. */
   private long headProgressMicros;
 
-  /**
-   * @param clientRequests most requests that one client may have pending
-   */
-  Deadlines(RequestRule rule, Vouches vouches, Review review, int clientRequests) {
+  /** The credit of the last wait: the sum over all. */
+  private long lastCredit;
+
+  /** All time so far in which this replica's own service held deliveries back. */
+  private long excusedMicros;
+
+  Deadlines(RequestRule rule, ProgressRule progress, Vouches vouches, Review review, Limits limits) {
     this.rule = rule;
+    this.progress = progress;
     this.vouches = vouches;
     this.review = review;
-    this.clientRequests = clientRequests;
+    enter(limits);
+  }
+
+  /** Batches have these limits from now on. */
+  void enter(Limits limits) {
+    portions = new Portions(limits);
   }
 
   int count() {
-    return timed.size();
+    return waits.size();
   }
 
   PooledRequest headOrNull() {
-    return timed.firstOrNull();
+    return waits.isEmpty() ? null : waits.firstOrNull().timed;
   }
 
-  /** The deadline of a client's first ready request begins when it becomes the first. */
-  void timeFirst(ClientQueue queue, long nowMicros) {
-    PooledRequest first = queue.firstReadyOrNull();
-    if (first != null && timed.add(first.timedPlace)) {
-      first.timedSinceMicros = nowMicros;
-      queue.served = 0;
+  /** Whether a request waits that could become a reason for a STOP. */
+  boolean isAnyBinding() {
+    for (ClientWait wait : waits) {
+      if (vouches.mayStop(wait.timed)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Begins, continues or ends the client's wait. Due after each change of its ready requests. */
+  void update(ClientQueue queue, long nowMicros) {
+    ClientWait wait = queue.wait;
+    if (wait.timed != null) {
+      return;
+    }
+    if (waits.contains(wait.place) && wait.served < Portions.ONE) {
+      wait.timed = coveredOrNull(wait);
+    }
+    if (wait.timed == null) {
+      begin(wait, queue.firstReadyOrNull(), nowMicros);
+    }
+  }
+
+  private static PooledRequest coveredOrNull(ClientWait wait) {
+    int searched = 0;
+    for (PooledRequest ready : wait.queue.ready) {
+      if (ready.pendingSinceMicros <= wait.since) {
+        return ready;
+      } else if (++searched == SEARCHED) {
+        break;
+      }
+    }
+    return null;
+  }
+
+  /** Ends the wait, and begins a new one at the end of the line if there is a request. */
+  private void begin(ClientWait wait, PooledRequest timedOrNull, long nowMicros) {
+    if (waits.contains(wait.place)) {
+      creditLater(wait, wait.credit);
+      lastCredit -= wait.credit;
+      waits.remove(wait.place);
+    }
+    wait.timed = timedOrNull;
+    if (timedOrNull != null) {
+      waits.add(wait.place);
+      reset(wait, nowMicros);
+      wait.credit = -lastCredit;
+      lastCredit = 0;
+    }
+  }
+
+  private void reset(ClientWait wait, long nowMicros) {
+    wait.since = nowMicros;
+    wait.servedAt = nowMicros;
+    wait.served = 0;
+    wait.credit = 0;
+    wait.excusedBefore = excusedMicros;
+  }
+
+  private void creditLater(ClientWait wait, long work) {
+    ClientWait next = waits.afterOrNull(wait.place);
+    if (next != null) {
+      next.credit += work;
+      lastCredit += work;
     }
   }
 
   /**
-   * A request of the client was executed. Its next one waits anew, also if that was another's
-   * successor: who sends each replica other requests waits for itself, since the leader has them
-   * all. As many may come first as a client may have.
+   * A request of the client was delivered, and is no longer in its queue. That may restart the wait
+   * of another one: a client that sends each replica other requests waits for itself.
    */
-  void served(ClientQueue queue, long nowMicros) {
-    PooledRequest first = queue.firstReadyOrNull();
-    if (first != null && queue.served < clientRequests && timed.contains(first.timedPlace)) {
-      queue.served++;
-      first.timedSinceMicros = nowMicros;
-      timed.moveToEnd(first.timedPlace);
+  void served(ClientQueue queue, Request request, long nowMicros) {
+    ClientWait wait = queue.wait;
+    if (!waits.contains(wait.place) || wait.since == nowMicros) {
+      return;
+    }
+    long work = Math.min(portions.of(request), Portions.ONE - wait.served);
+    wait.served += work;
+    wait.servedAt = nowMicros;
+    creditLater(wait, work);
+    PooledRequest passed = wait.timed;
+    if (passed != null && progress.restartsWait(wait.served == Portions.ONE, passed.restarts)) {
+      passed.restarts++;
+      noteProgress(passed, nowMicros);
+      begin(wait, passed, nowMicros);
     }
   }
 
   /** The request waits no longer. */
-  void remove(PooledRequest request) {
-    timed.remove(request.timedPlace);
+  void remove(PooledRequest request, long nowMicros) {
+    ClientWait wait = request.queue.wait;
+    if (wait.timed == request) {
+      wait.timed = null;
+      wait.servedAt = nowMicros;
+    }
   }
 
   /** The request is done with, which may extend the deadlines of all others (RULES 36). */
   void removeAnswered(PooledRequest request, long nowMicros) {
+    noteProgress(request, nowMicros);
+    remove(request, nowMicros);
+  }
+
+  private void noteProgress(PooledRequest request, long nowMicros) {
     if (rule.extendsDeadline(request == headOrNull())) {
       headProgressMicros = nowMicros;
     }
-    timed.remove(request.timedPlace);
+  }
+
+  /** This replica's service held a decision back for so long, which is not the leader's doing. */
+  void excuse(long micros) {
+    excusedMicros += micros;
   }
 
   /** All waiting starts anew. */
   void restart(long nowMicros) {
-    headProgressMicros = nowMicros;
+    waits.forEach(wait -> reset(wait, nowMicros));
+    lastCredit = 0;
   }
 
   void clear() {
-    timed.clear();
+    waits.forEach(wait -> wait.timed = null);
+    waits.clear();
+    lastCredit = 0;
   }
 
-  /**
-   * When the request that waits longest wants attention, in microseconds. Later ones never want it
-   * earlier: what extends the first extends them too (RULES 36).
-   */
+  /** When the request that waits longest wants attention, in microseconds. */
   long next(long timeoutMicros) {
-    PooledRequest head = headOrNull();
-    return head == null ? Long.MAX_VALUE : due(head, timeoutMicros);
+    ClientWait head = waits.firstOrNull();
+    if (head == null) {
+      return Long.MAX_VALUE;
+    }
+    long extended =
+        Math.min(Math.max(head.servedAt, headProgressMicros), limit(head, timeoutMicros));
+    return Math.max(extended, head.timed.forwardedAtMicros) + timeoutMicros;
   }
 
-  private long due(PooledRequest request, long timeoutMicros) {
-    return Math.max(
-            Math.max(request.timedSinceMicros, headProgressMicros), request.forwardedAtMicros)
-        + timeoutMicros;
+  /** Deliveries after this time extend the first wait no more. */
+  private long limit(ClientWait head, long timeoutMicros) {
+    return head.since
+        + (excusedMicros - head.excusedBefore)
+        + progress.extension(timeoutMicros, Portions.micros(head.credit, timeoutMicros));
   }
 
   /** Handles expired deadlines; the caller forwards and suspects as told. */
   Overdue onDeadline(long nowMicros, long timeoutMicros) {
-    boolean any = false;
-    for (int turns = timed.size(); turns > 0; turns--) {
-      PooledRequest head = headOrNull();
-      if (head == null || due(head, timeoutMicros) > nowMicros) {
-        break;
-      }
+    PooledRequest unvouched = null;
+    for (int turns = waits.size(); turns > 0 && next(timeoutMicros) <= nowMicros; turns--) {
+      ClientWait wait = waits.firstOrNull();
+      PooledRequest head = wait.timed;
       if (review.isDropped(head, nowMicros)) {
         continue;
       }
-      any = true;
-      if (head.forwardedAtMicros < 0) {
-        break;
-      }
-      if (vouches.mayStop(head)) {
-        return new Overdue(forwardable(nowMicros, timeoutMicros), true);
+      boolean wasForwarded = head.forwardedAtMicros >= 0;
+      if (!wasForwarded || vouches.mayStop(head)) {
+        boolean isTrickle = Math.max(wait.servedAt, headProgressMicros) > limit(wait, timeoutMicros);
+        return new Overdue(forwardable(head, isTrickle, nowMicros, timeoutMicros), wasForwarded);
       }
       // Cannot be a reason for a STOP now, so it must not shield the ones behind it.
-      timed.remove(head.timedPlace);
-      head.queue.ready.moveToEnd(head.readyPlace);
-      timeFirst(head.queue, nowMicros);
+      unvouched = unvouched == null ? head : unvouched;
+      wait.queue.ready.moveToEnd(head.readyPlace);
+      begin(wait, wait.queue.firstReadyOrNull(), nowMicros);
     }
-    return any ? new Overdue(forwardable(nowMicros, timeoutMicros), false) : Overdue.NOTHING;
+    return unvouched == null
+        ? Overdue.NOTHING
+        : new Overdue(forwardable(unvouched, false, nowMicros, timeoutMicros), false);
   }
 
-  /**
-   * What has waited since it was forwarded last, or since it came. The first of each client goes
-   * before all else, those that have waited longest before the others: a client that floods the
-   * group keeps nobody else's from being passed on. Last come their successors, which would else
-   * wait for a timeout each.
-   */
-  private List<Request> forwardable(long nowMicros, long timeoutMicros) {
-    List<Request> forward = new ArrayList<>();
-    long bytes = 0;
-    List<PooledRequest> late = new ArrayList<>();
-    List<PooledRequest> firsts = new ArrayList<>(timed.size());
-    timed.forEach(firsts::add);
-    firsts.sort(Comparator.comparingLong(Deadlines::waitsSince));
-    for (boolean all : new boolean[] {false, true}) {
-      for (PooledRequest first : firsts) {
-        for (PooledRequest each : all ? first.queue.ready : List.of(first)) {
-          if (nowMicros - waitsSince(each) < timeoutMicros) {
-            continue;
-          }
-          bytes += each.request.weight();
-          // A single request may be larger than what is meant to fit.
-          if (!forward.isEmpty() && (forward.size() >= FORWARD_REQUESTS || bytes > FORWARD_BYTES)) {
-            return forward;
-          }
-          each.forwardedAtMicros = nowMicros;
-          forward.add(each.request);
-          late.add(each);
-        }
-      }
-    }
-    addSuccessors(late, forward, FORWARD_BYTES - bytes);
-    return forward;
-  }
-
-  /** They do not count as passed on: each still has both timeouts when its turn comes. */
-  private static void addSuccessors(List<PooledRequest> late, List<Request> forward, long bytes) {
-    long left = bytes;
-    for (PooledRequest each : late) {
-      for (PooledRequest next = successorOrNull(each); next != null; next = successorOrNull(next)) {
-        left -= next.request.weight();
-        if (forward.size() >= FORWARD_REQUESTS || left < 0) {
-          return;
-        }
-        forward.add(next.request);
-      }
-    }
-  }
-
-  private static PooledRequest successorOrNull(PooledRequest of) {
-    return of.lane == null ? null : of.lane.at(of.request.sequence() + 1);
-  }
-
-  private static long waitsSince(PooledRequest request) {
-    return request.forwardedAtMicros >= 0 ? request.forwardedAtMicros : request.readySinceMicros;
+  private List<Request> forwardable(
+      PooledRequest overdue, boolean isTrickle, long nowMicros, long timeoutMicros) {
+    List<PooledRequest> timed = new ArrayList<>(waits.size());
+    waits.forEach(wait -> timed.add(wait.timed));
+    return new Forwarding(vouches, nowMicros, timeoutMicros).choose(overdue, isTrickle, timed);
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.requests;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Request;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ public final class LeaderTrial {
   static final int PERIODS = 10;
 
   private final RequestPool pool;
+  private final ProgressRule rule;
   private final ClientWaits all = new ClientWaits();
   private final ClientWaits proven = new ClientWaits();
 
@@ -40,8 +42,9 @@ public final class LeaderTrial {
 
   private int allowance;
 
-  public LeaderTrial(RequestPool pool) {
+  public LeaderTrial(RequestPool pool, ProgressRule rule) {
     this.pool = pool;
+    this.rule = rule;
   }
 
   /** This period's waits since the requests arrived here. */
@@ -98,7 +101,8 @@ public final class LeaderTrial {
    */
   public void onDelivery(PooledRequest entry, long now, long expected) {
     Request request = entry.request;
-    all.add(request.client(), entry.isPending() && entry.pendingSinceMicros < now - expected);
+    long waited = entry.isPending() ? now - entry.pendingSinceMicros : 0;
+    all.add(request.client(), waited > expected, rule.weight(waited));
     if (periods == 0) {
       return;
     }
@@ -108,8 +112,8 @@ public final class LeaderTrial {
       since = prefixSince.merge(request.session(), since, Math::max);
     }
     // A greylisted client waits for more vouches, which is not the leader's doing.
-    if (known != null && !pool.isGreylisted(request.client(), now)) {
-      proven.add(request.client(), since < now - expected);
+    if (known != null && !pool.greylisting().isGreylisted(request.client(), now)) {
+      proven.add(request.client(), now - since > expected, rule.weight(now - since));
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.replica.requests;
 
+import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Reference;
@@ -22,9 +24,6 @@ import java.util.function.Consumer;
  * to date with it.
  */
 final class PendingRequests {
-  /** Requests of a client that floods for which vouches are asked at a time. */
-  static final int FLOODER_VOUCHES = 64;
-
   private final Sessions sessions;
   private final int sessionWindow;
   private final RequestBudgets budgets;
@@ -51,30 +50,28 @@ final class PendingRequests {
   /** See {@link #proposable}. */
   private int proposable;
 
-  /** Which of the greylisted clients came first when vouches were asked for last. */
-  private int firstVouched;
-
   /**
-   * @param sessionWindow requests that a client may have under way in a session
+   * @param limits of the first view
    */
   PendingRequests(
       Sessions sessions,
-      int sessionWindow,
+      Limits limits,
       RequestBudgets budgets,
       RequestRule rule,
+      ProgressRule progress,
       RequestIndex index,
       Vouches vouches,
       Greylist greylist,
       BatchChooser chooser) {
     this.sessions = sessions;
-    this.sessionWindow = sessionWindow;
+    sessionWindow = limits.sessionWindow();
     this.budgets = budgets;
     this.rule = rule;
     this.index = index;
     this.vouches = vouches;
     this.greylist = greylist;
     this.chooser = chooser;
-    deadlines = new Deadlines(rule, vouches, this::discardIfOver, budgets.clientRequests());
+    deadlines = new Deadlines(rule, progress, vouches, this::discardIfOver, limits);
   }
 
   int count() {
@@ -97,6 +94,10 @@ final class PendingRequests {
   boolean isFull(Request request, int factor) {
     ClientQueue queue = queues.get(request.client());
     return queue != null && queue.isFull(request, budgets, factor);
+  }
+
+  ClientQueue queueOrNull(ClientId client) {
+    return queues.get(client);
   }
 
   /** Whether half of the client's budget is taken. */
@@ -127,7 +128,7 @@ final class PendingRequests {
       removed(entry, true, false, nowMicros);
     }
     recount(lane);
-    deadlines.timeFirst(lane.queue(), nowMicros);
+    deadlines.update(lane.queue(), nowMicros);
     prune(lane.queue(), lane);
   }
 
@@ -163,6 +164,7 @@ final class PendingRequests {
     }
     if (rule.hasDeadline(standing == Standing.NEXT)) {
       becomeReady(entry, nowMicros);
+      deadlines.update(queue, nowMicros);
     }
     if (lane != null) {
       makeAvailable(lane);
@@ -175,7 +177,6 @@ final class PendingRequests {
     if (entry.queue.ready.add(entry.readyPlace)) {
       entry.readySinceMicros = nowMicros;
       chooser.makeAvailable(entry);
-      deadlines.timeFirst(entry.queue, nowMicros);
     }
   }
 
@@ -218,7 +219,7 @@ final class PendingRequests {
     if (lane == null) {
       ClientQueue waiting = queues.get(reference.client());
       if (waiting != null) {
-        deadlines.served(waiting, nowMicros);
+        served(waiting, executed, nowMicros);
       }
       return;
     }
@@ -235,9 +236,15 @@ final class PendingRequests {
     recount(lane);
     SessionLane.forEachAt(
         lane.at(reference.sequence() + 1), successor -> becomeReady(successor, nowMicros));
-    deadlines.timeFirst(queue, nowMicros);
-    deadlines.served(queue, nowMicros);
+    served(queue, executed, nowMicros);
     prune(queue, lane);
+  }
+
+  private void served(ClientQueue queue, PooledRequest deliveredOrNull, long nowMicros) {
+    if (deliveredOrNull != null && deliveredOrNull.request != null) {
+      deadlines.served(queue, deliveredOrNull.request, nowMicros);
+    }
+    deadlines.update(queue, nowMicros);
   }
 
   /** The request was answered otherwise (opened, expired, a duplicate, refused): it goes. */
@@ -252,7 +259,7 @@ final class PendingRequests {
     ClientQueue queue = entry.queue;
     SessionLane lane = entry.lane;
     removed(entry, false, isProgress, nowMicros);
-    deadlines.timeFirst(queue, nowMicros);
+    served(queue, isProgress ? entry : null, nowMicros);
     prune(queue, lane);
   }
 
@@ -307,6 +314,7 @@ final class PendingRequests {
       early.remove(lane);
       recount(lane);
       SessionLane.forEachAt(lane.at(1), first -> becomeReady(first, nowMicros));
+      deadlines.update(lane.queue(), nowMicros);
     }
   }
 
@@ -352,7 +360,7 @@ final class PendingRequests {
     if (isProgress) {
       deadlines.removeAnswered(entry, nowMicros);
     } else {
-      deadlines.remove(entry);
+      deadlines.remove(entry, nowMicros);
     }
     ClientQueue queue = entry.queue;
     SessionLane lane = entry.lane;
@@ -396,6 +404,7 @@ final class PendingRequests {
         }
       }
       queue.lanes.forEach(lane -> rebase(lane, nowMicros));
+      deadlines.update(queue, nowMicros);
     }
     deadlines.restart(nowMicros);
   }
@@ -419,61 +428,4 @@ final class PendingRequests {
     queues.values().forEach(chooser::makeAllAvailable);
   }
 
-  /** See {@link RequestPool#lackingVouches}. */
-  List<Digest> lackingVouches(int atMost, long nowMicros, long reachMicros) {
-    List<ClientId> clients = new ArrayList<>(greylist.clients(nowMicros));
-    if (clients.size() > atMost) {
-      // There is no room for all, and the first may always lack something.
-      firstVouched = (firstVouched + atMost) % clients.size();
-      Collections.rotate(clients, -firstVouched);
-    }
-    List<Digest> lacking = new ArrayList<>();
-    for (ClientId client : clients) {
-      // Vouches cannot be here sooner than the reach.
-      if (waitsLongForVouches(client, nowMicros - reachMicros)) {
-        greylist.prolong(client, nowMicros);
-      }
-      int most = greylist.isFlooding(client, nowMicros) ? FLOODER_VOUCHES : atMost;
-      int part = Math.max(1, Math.min(most, atMost / clients.size()));
-      lacking.addAll(lackingVouches(client, Math.min(part, atMost - lacking.size())));
-    }
-    return lacking;
-  }
-
-  private boolean waitsLongForVouches(ClientId client, long nowMicros) {
-    ClientQueue queue = queues.get(client);
-    PooledRequest first = queue == null ? null : queue.firstReadyOrNull();
-    return first != null
-        && !vouches.mayStop(first)
-        && nowMicros - first.readySinceMicros > Greylist.HELD_UP_MICROS;
-  }
-
-  /**
-   * Requests of the client that lack vouches, in the order in which they would be proposed; so many
-   * at most.
-   */
-  private List<Digest> lackingVouches(ClientId client, int most) {
-    List<Digest> lacking = new ArrayList<>();
-    ClientQueue queue = queues.get(client);
-    if (queue == null) {
-      return lacking;
-    }
-    BooleanSupplier enough = () -> lacking.size() >= most;
-    Consumer<PooledRequest> add =
-        request -> {
-          if (!enough.getAsBoolean() && !vouches.mayStop(request)) {
-            lacking.add(request.digest());
-          }
-        };
-    for (PooledRequest ready : queue.ready) {
-      if (enough.getAsBoolean()) {
-        break;
-      } else if (ready.lane == null) {
-        add.accept(ready);
-      } else if (ready == ready.lane.at(ready.request.sequence())) {
-        ready.lane.forEachFrom(ready.request.sequence(), enough, add);
-      }
-    }
-    return lacking;
-  }
 }

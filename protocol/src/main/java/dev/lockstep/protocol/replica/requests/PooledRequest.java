@@ -90,11 +90,10 @@ public final class PooledRequest {
 
   // -------- written by Deadlines
 
-  /** Among those that have a deadline: the first of each client. */
-  final Line.Place<PooledRequest> timedPlace = new Line.Place<>(this);
+  /** How often other requests of its client have restarted its wait. */
+  int restarts;
 
-  /** Since when its deadline runs. */
-  long timedSinceMicros;
+  // -------- written by Forwarding
 
   /** When it was last passed on to the others, or -1. */
   long forwardedAtMicros = -1;

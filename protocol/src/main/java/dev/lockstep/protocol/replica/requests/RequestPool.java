@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.requests;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
@@ -34,8 +35,9 @@ public final class RequestPool implements ViewListener {
   private final Sponsors sponsors;
   private final Greylist greylist;
   private final BatchChooser chooser;
-  private final PendingRequests pending;
+  final PendingRequests pending;
   private final Deadlines deadlines;
+  private final Greylisting greylisting;
 
   /**
    * Digests of requests that came from their clients and can have no effect any more. A leader that
@@ -54,6 +56,7 @@ public final class RequestPool implements ViewListener {
       int self,
       Work work,
       RequestRule rule,
+      ProgressRule progress,
       Sessions sessions,
       RequestBudgets budgets) {
     this.views = views;
@@ -65,18 +68,24 @@ public final class RequestPool implements ViewListener {
     vouches = new Vouches(quorums, self, view.byzantine() && !signed);
     sponsors = new Sponsors(budgets, index, vouches);
     greylist = new Greylist(quorums);
-    chooser = new BatchChooser(sessions, vouches, greylist);
+    chooser = new BatchChooser(sessions, index, vouches, greylist);
     pending =
         new PendingRequests(
             sessions,
-            view.limits().sessionWindow(),
+            view.limits(),
             budgets,
             rule,
+            progress,
             index,
             vouches,
             greylist,
             chooser);
     deadlines = pending.deadlines();
+    greylisting = new Greylisting(signed, greylist, vouches, pending);
+  }
+
+  public Greylisting greylisting() {
+    return greylisting;
   }
 
   @Override
@@ -84,6 +93,7 @@ public final class RequestPool implements ViewListener {
     QuorumSystem next = views.quorums(view.firstInstance());
     vouches.enter(next, index.all());
     greylist.enter(next);
+    deadlines.enter(view.limits());
   }
 
   /** Whether requests are authentic by their client's signature, else by vouches. */
@@ -146,6 +156,13 @@ public final class RequestPool implements ViewListener {
   /** The client says that it has answers up to there. A replica that lags will be given that. */
   public void onAnswered(ClientId client, long session, long sequence, long nowMicros) {
     pending.onAnswered(client, session, sequence, nowMicros);
+  }
+
+  /** The request is not taken. A leader may have taken it, so it stays known as authentic. */
+  void turnAway(Request request, long nowMicros) {
+    supply(request, true);
+    authenticButOver.put(request.digest(), true);
+    greylist.refused(request.client(), nowMicros);
   }
 
   /** A request from its client, authenticated by the channel or its verified signature. */
@@ -434,6 +451,21 @@ public final class RequestPool implements ViewListener {
     pending.restart(nowMicros);
   }
 
+  /** Whether a request waits that could become a reason for a STOP. */
+  public boolean isLeaderAwaited() {
+    return deadlines.isAnyBinding();
+  }
+
+  /** This replica's own service held a decision back for so long. */
+  public void excuse(long micros) {
+    deadlines.excuse(micros);
+  }
+
+  /** This request is overdue at the peer, so this leader proposes it soon (RULES 10). */
+  public void urge(int peer, Digest request) {
+    chooser.urge(peer, request);
+  }
+
   /** When {@link #onDeadline} should be called, in microseconds. */
   public long nextDeadline(long timeoutMicros) {
     return deadlines.next(timeoutMicros);
@@ -454,46 +486,4 @@ public final class RequestPool implements ViewListener {
     return vouches.takeAskers(digest);
   }
 
-  /**
-   * A member lacks an authentic copy of a proposed request for longer than a request timeout.
-   * Returns true when enough members say so that the client was greylisted now. A leader that
-   * invents requests can have an honest client greylisted; that costs the client a round trip,
-   * because the replicas that have its requests vouch for them.
-   */
-  public boolean complain(Reference reference, int replica) {
-    return !signed && greylist.complain(reference, replica);
-  }
-
-  /** A proposal waited so long for a client. Returns true if that client was greylisted now. */
-  public boolean heldUp(ClientId client, long micros, long nowMicros) {
-    return greylist.heldUp(client, micros, nowMicros);
-  }
-
-  /** Whether the others probably lack what the client has given to this replica (RULES 13). */
-  public boolean isGreylisted(ClientId client, long nowMicros) {
-    return greylist.contains(client, nowMicros);
-  }
-
-  /** Whether requests of greylisted clients came, for which no vouches were asked yet. */
-  public boolean hasUnasked() {
-    return vouches.hasUnasked();
-  }
-
-  /** Those requests, a batch of them at most; none of a client that floods. */
-  public List<Digest> takeUnasked() {
-    return vouches.takeUnasked();
-  }
-
-  /** Whether a client was ever greylisted, so that vouches may be lacking. */
-  public boolean hasGreylisted() {
-    return !greylist.isEmpty();
-  }
-
-  /**
-   * Pending requests of greylisted clients for which vouches are to be asked; a part of each. One
-   * that floods gets few, and so is served slowly. One that lacks them for long stays greylisted.
-   */
-  public List<Digest> lackingVouches(int atMost, long nowMicros, long reachMicros) {
-    return pending.lackingVouches(atMost, nowMicros, reachMicros);
-  }
 }

@@ -32,7 +32,7 @@
  * waits behind a request that is ready or in flight may be in flight together with it.
  *
  * <p>Apart from these a request may be <em>pinned</em>, by any number of values that this replica
- * must be able to deliver; then it stays known, as HELD, after it is done with. The first READY one
+ * must be able to deliver; then it stays known, as HELD, after it is done with. One READY request
  * of each client is <em>timed</em>: it alone has a deadline.
  *
  * <h2>Who answers for what</h2>
@@ -48,8 +48,9 @@
  *   <li>{@code Vouches}: whose word is enough for what. {@code Sponsors}: in whose budget is held
  *       what is not authentic yet.
  *   <li>{@code BatchChooser}: what a leader proposes next.
- *   <li>{@code Deadlines}: what waits too long, and what follows.
- *   <li>{@code Greylist}: whose requests wait for vouches, because they cost others too much.
+ *   <li>{@code Deadlines}, {@code ClientWait}, {@code Portions}: what waits too long, and what
+ *       follows. {@code Forwarding}: what is passed on then.
+ *   <li>{@code Greylist}, {@code Greylisting}: whose requests wait for vouches, because they cost others too much.
  * </ul>
  *
  * <h2>Bounds</h2>

@@ -238,12 +238,12 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       return;
     }
     Candidate other = candidates.nextOrNull(lowest());
-    if (other == null) {
-      candidates.forgetTried();
-      candidates.markTried(candidate);
-    } else if (candidates.canBeProved(other)) {
+    if (other != null && candidates.canBeProved(other)) {
       patience.lengthen();
       giveUp("nobody proves it");
+    } else if (rule.triesAgain(other != null)) {
+      candidates.forgetTried();
+      candidates.markTried(candidate);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.replica.admission;
 
+import dev.lockstep.protocol.replica.requests.ChangeAllowance;
+import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -49,7 +51,7 @@ class AdmissionTest {
             new RequestCarrier(facts.out, facts.costs),
             facts.timeouts,
             facts.pool,
-            new LeaderTrial(facts.pool),
+            new LeaderTrial(facts.pool, ProgressRule.STANDARD),
             facts.sessions,
             replies,
             facts.suspicions::add,
@@ -64,7 +66,7 @@ class AdmissionTest {
                 replies,
                 new RequestBudgets(2, 1 << 20, 1, 1),
                 TentativeRule.STANDARD,
-                facts));
+                facts), new ChangeAllowance(facts.pool, facts.sessions, request -> false));
     return admission;
   }
 

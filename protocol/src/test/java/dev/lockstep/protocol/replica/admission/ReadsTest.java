@@ -51,15 +51,16 @@ class ReadsTest {
 
   /** Identities are cheap where anybody may be a client. */
   @Test
-  void manyClientsTogetherHaveABoundToo() {
-    int taken = 0;
-    for (int client = 0; client < 100; client++) {
-      taken += reads.begin(read(client, 0)) ? 1 : 0;
+  void manyClientsTogetherHaveABoundTooBeyondTheirFirstSmallRead() {
+    for (int client = 0; client < Reads.CLIENTS * EACH; client++) {
+      assertThat(reads.begin(read(client, 0))).isTrue();
     }
-    assertThat(taken).isEqualTo(Reads.CLIENTS * EACH);
-    for (int client = 0; client < taken; client++) {
-      reads.end(read(client, 0));
-    }
+    assertThat(reads.begin(read(0, 0))).isFalse();
+    assertThat(reads.begin(read(99, Reads.FIRST_BYTES))).isFalse();
+
     assertThat(reads.begin(read(99, 0))).isTrue();
+    reads.end(read(1, 0));
+    reads.end(read(2, 0));
+    assertThat(reads.begin(read(0, 0))).isTrue();
   }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.replica.delivery;
 
+import dev.lockstep.protocol.replica.admission.Pushes;
+import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +24,7 @@ class DelivererTest implements DeliveryListener {
   private final PartFixture facts = PartFixture.voting(1, Views.byzantine(4, 1, 4));
   private final ReplyCache held = new ReplyCache(facts.view.limits());
   private final Replies replies = new Replies(1, facts.views, facts.log, facts.voice, held, facts);
-  private final ExecutionQueue executing = new ExecutionQueue(facts.views, held, replies);
+  private final ExecutionQueue executing = new ExecutionQueue(facts.views, held, replies, new Pushes(facts.voice, facts));
   private final List<Slot> lacking = new ArrayList<>();
   private final List<Long> instances = new ArrayList<>();
   private int runs;
@@ -39,7 +41,7 @@ class DelivererTest implements DeliveryListener {
           facts.window,
           facts.voice,
           facts.timeouts,
-          new LeaderTrial(facts.pool),
+          new LeaderTrial(facts.pool, ProgressRule.STANDARD),
           facts.values,
           facts.pool,
           facts.sessions,

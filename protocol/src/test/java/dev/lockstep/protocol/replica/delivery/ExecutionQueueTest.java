@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.delivery;
 
+import dev.lockstep.protocol.replica.admission.Pushes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -26,7 +27,7 @@ class ExecutionQueueTest {
   private final ReplyCache held = new ReplyCache(facts.view.limits());
   private final ExecutionQueue executing =
       new ExecutionQueue(
-          facts.views, held, new Replies(1, facts.views, facts.log, facts.voice, held, facts));
+          facts.views, held, new Replies(1, facts.views, facts.log, facts.voice, held, facts), new Pushes(facts.voice, facts));
 
   /** A session was opened; the turn of the other request had not come. */
   private void deliver(long instance) {

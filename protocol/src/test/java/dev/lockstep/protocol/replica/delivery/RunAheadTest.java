@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.delivery;
 
+import dev.lockstep.protocol.replica.admission.Pushes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -56,7 +57,7 @@ class RunAheadTest implements Execution {
           facts.voice,
           facts.pool,
           facts.sessions,
-          new ExecutionQueue(facts.views, held, replies),
+          new ExecutionQueue(facts.views, held, replies, new Pushes(facts.voice, facts)),
           replies,
           new ReadBarrier(
               facts.clock,

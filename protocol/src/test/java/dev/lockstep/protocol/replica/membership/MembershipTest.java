@@ -1,5 +1,9 @@
 package dev.lockstep.protocol.replica.membership;
 
+import dev.lockstep.protocol.message.TuningRequest;
+import dev.lockstep.protocol.view.Policy;
+import java.util.stream.LongStream;
+import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -36,6 +40,7 @@ class MembershipTest implements ViewListener {
   private final View first =
       Views.byzantine(4, 1, PartFixture.W).managedBy(new Managers(List.of(ANN, BOB, CAT), 2));
   private final PartFixture facts = new PartFixture(0, first);
+  private final List<Long> displaced = new ArrayList<>();
   private Membership membership =
       new Membership(
           facts.genesis,
@@ -44,8 +49,8 @@ class MembershipTest implements ViewListener {
           facts.voice,
           facts.crypto,
           ViewChangeRule.STANDARD,
-          TuningRule.STANDARD,
-          this);
+          TuningRule.STANDARD, ProgressRule.STANDARD,
+          this, displaced::add);
   private final ViewChange addFour = ViewChange.of(first).withLearner(new Member(4, 1));
   private final List<String> told = new ArrayList<>();
 
@@ -78,10 +83,17 @@ class MembershipTest implements ViewListener {
     return new Signed(replica, facts.crypto.signer(replica).sign(statement));
   }
 
+  private static Request request(long client, long session, Bytes operation) {
+    return new Request(
+        Request.Kind.RECONFIGURE, new ClientId(1, client), session, 1, operation, Bytes.EMPTY);
+  }
+
   private ViewChange.Result execute(long instance, Bytes operation) {
+    return execute(instance, request(1, 1, operation));
+  }
+
+  private ViewChange.Result execute(long instance, Request request) {
     Batch.Header header = new Batch.Header(0, instance, 1, Digest.ZERO, 5, Digest.ZERO);
-    Request request =
-        new Request(Request.Kind.RECONFIGURE, new ClientId(1, 1), 1, 1, operation, Bytes.EMPTY);
     return ViewChange.Result.decodeOrNull(membership.execute(request, header, 1));
   }
 
@@ -122,8 +134,8 @@ class MembershipTest implements ViewListener {
             facts.voice,
             facts.crypto,
             ViewChangeRule.STANDARD,
-            TuningRule.STANDARD,
-            this);
+            TuningRule.STANDARD, ProgressRule.STANDARD,
+            this, displaced::add);
 
     assertThat(execute(10, approved(addFour)).isDone()).isTrue();
     deliver(12);
@@ -188,6 +200,56 @@ class MembershipTest implements ViewListener {
     }
     assertThat(execute(10, approved(addFour)).refusal()).contains("too many");
     assertThat(execute(11, approved(addFour)).isDone()).isTrue();
+  }
+
+  @Test
+  void leaderThatDisplacesAnAcceptableChangeIsReported() {
+    for (long instance = 10; instance <= 11; instance++) {
+      for (int i = 0; i < 4; i++) {
+        execute(instance, Bytes.EMPTY);
+      }
+      // No leader can move a change before the junk of its own session.
+      execute(instance, request(1, instance == 10 ? 1 : 2, approved(addFour).encode()));
+      execute(instance, request(1, 3, Bytes.EMPTY));
+      deliver(instance);
+      assertThat(displaced).isEqualTo(instance == 10 ? List.of() : List.of(5L));
+    }
+  }
+
+  @Test
+  void leaderMovesAnAcceptableChangeWithItsPredecessorsToTheFront() {
+    Request junk = request(2, 2, Bytes.EMPTY);
+    Request copy = request(2, 2, approved(addFour).encode());
+    Request predecessor = request(1, 1, Bytes.EMPTY);
+    Request change = request(1, 1, approved(addFour).encode());
+
+    assertThat(membership.inSafeOrder(List.of(junk, junk, junk, junk, copy, predecessor, change), 10))
+        .containsExactly(predecessor, change, junk, junk, junk, junk, copy);
+  }
+
+  @Test
+  void secondRulesDoNotRationTheManagersChanges() {
+    execute(10, approved(ViewChange.of(first).withUpgradedRules()));
+    deliver(12);
+    for (int i = 0; i < 20; i++) {
+      assertThat(execute(13, approved(addFour)).refusal()).startsWith("it was made for view 0");
+    }
+
+    assertThat(execute(13, approved(ViewChange.of(facts.views.newest()))).isDone()).isTrue();
+  }
+
+  @Test
+  void secondRulesRationTuningByClient() {
+    ViewChange tuned = ViewChange.of(first).withPolicy(Policy.DEFAULT.withTuning(true));
+    execute(10, approved(tuned.withUpgradedRules()));
+    deliver(12);
+    Bytes tuning = new TuningRequest(List.of(1, 1, 1, 1), 0, List.of()).encode();
+
+    assertThat(
+            LongStream.of(1, 1, 2, 3, 4, 5)
+                .mapToObj(client -> execute(13, request(client, client, tuning)).refusal())
+                .map(Membership.TOO_MANY::equals))
+        .containsExactly(false, true, false, false, false, true);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.regency;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.ClientId;
@@ -39,8 +40,8 @@ class LeaderWatchTest {
             facts.voice,
             facts.timeouts,
             facts.life);
-    trial = new LeaderTrial(facts.pool);
-    watch = new LeaderWatch(facts.clock, facts.regency, facts.timeouts, trial, facts.pool, stops);
+    trial = new LeaderTrial(facts.pool, ProgressRule.STANDARD);
+    watch = new LeaderWatch(facts.clock, facts.regency, facts.timeouts, trial, facts.pool, stops, ProgressRule.STANDARD);
     facts.life.add(watch);
   }
 
@@ -48,8 +49,8 @@ class LeaderWatchTest {
   private void pass(int periods, boolean... late) {
     for (int period = 0; period < periods; period++) {
       for (int client = 0; client < late.length; client++) {
-        trial.all().add(new ClientId(0, client), late[client]);
-        trial.proven().add(new ClientId(0, client), late[client]);
+        trial.all().add(new ClientId(0, client), late[client], 1);
+        trial.proven().add(new ClientId(0, client), late[client], 1);
       }
       facts.advance(LeaderWatch.PERIOD_MICROS);
       watch.onTime();
@@ -61,13 +62,24 @@ class LeaderWatchTest {
     start(3, 0, 1, 1, 1, 1);
     pass(5, true, false);
     pass(2, true, true, false);
-    pass(1);
+    pass(4, false);
     pass(2, true, true, false);
+    pass(30);
     assertThat(facts.regency.isAsking()).isFalse();
 
     pass(1, true, true, false);
 
     assertThat(facts.regency.asked()).isEqualTo(1);
+  }
+
+  @Test
+  void idleTimeResetsThePauseToo() {
+    start(9, 0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+    assertThat(List.of(secondsToComplain(), secondsToComplain())).containsExactly(3, 10);
+
+    pass(LeaderWatch.CALM_PERIODS);
+
+    assertThat(List.of(secondsToComplain(), secondsToComplain())).containsExactly(3, 10);
   }
 
   @Test

@@ -86,12 +86,12 @@ class DeadlinesTest {
     assertThat(pool.pendingCount()).isZero();
   }
 
-  /** F16: a queue longer than the timeout, under a leader that works it off in order. */
+  /** F16: a queue longer than the timeout, under a leader that works it off in full batches. */
   @Test
   void aLongQueueIsNoReasonToSuspect() {
     use(
         new PoolFixture(
-            Views.with(Views.byzantine(4, 1, 2), Views.limits(RequestAuthentication.SIGNED)),
+            Views.with(Views.crash(3, 1, 2), PoolFixture.limits(1, 1 << 20, 1000)),
             new RequestBudgets(1000, 1_000_000, 3, 1000)));
     List<Request> queue = new ArrayList<>();
     for (int i = 0; i < 12; i++) {

@@ -28,17 +28,17 @@ class GreylistTest {
     Request bob = request(BOB, fixture.session(BOB), 1);
     fixture.offer(one, 0);
     fixture.offer(bob, 0);
-    assertThat(pool.complain(one.reference(), 1)).isFalse();
-    assertThat(pool.complain(one.reference(), 1)).isFalse();
-    assertThat(pool.lackingVouches(10, 0, 0)).isEmpty();
-    assertThat(pool.complain(one.reference(), 2)).isTrue();
+    assertThat(pool.greylisting().complain(one.reference(), 1)).isFalse();
+    assertThat(pool.greylisting().complain(one.reference(), 1)).isFalse();
+    assertThat(pool.greylisting().lackingVouches(10, 0, 0)).isEmpty();
+    assertThat(pool.greylisting().complain(one.reference(), 2)).isTrue();
 
     assertThat(fixture.propose()).containsExactly(bob);
-    assertThat(pool.lackingVouches(10, 0, 0)).containsExactly(one.digest());
-    assertThat(pool.lackingVouches(0, 0, 0)).isEmpty();
+    assertThat(pool.greylisting().lackingVouches(10, 0, 0)).containsExactly(one.digest());
+    assertThat(pool.greylisting().lackingVouches(0, 0, 0)).isEmpty();
     pool.vouch(1, one, 0);
     pool.vouch(2, one, 0);
-    assertThat(pool.lackingVouches(10, 0, 0)).isEmpty();
+    assertThat(pool.greylisting().lackingVouches(10, 0, 0)).isEmpty();
     assertThat(fixture.propose()).containsExactly(one);
   }
 
@@ -47,8 +47,8 @@ class GreylistTest {
     long s = fixture.session(BOB);
     Request one = request(ALICE, fixture.session(ALICE), 1);
     fixture.offer(one, 0);
-    pool.complain(one.reference(), 1);
-    pool.complain(one.reference(), 2);
+    pool.greylisting().complain(one.reference(), 1);
+    pool.greylisting().complain(one.reference(), 2);
     long sequence = 0;
     while (sequence < Greylist.REQUESTS - 1) {
       fixture.deliver(0, request(BOB, s, ++sequence));
@@ -59,8 +59,8 @@ class GreylistTest {
 
     // The second time it takes longer: a client must not cost a regency change every second.
     pool.restartTimers(0);
-    pool.complain(one.reference(), 1);
-    pool.complain(one.reference(), 2);
+    pool.greylisting().complain(one.reference(), 1);
+    pool.greylisting().complain(one.reference(), 2);
     long end = sequence + Greylist.GROWTH * Greylist.REQUESTS;
     while (sequence < end - 1) {
       fixture.deliver(0, request(BOB, s, ++sequence));
@@ -98,7 +98,7 @@ class GreylistTest {
   /** It keeps a share, but has not what is left of the group. */
   @Test
   void whoFloodsIsVouchedForSlowly() {
-    int most = 10 * PendingRequests.FLOODER_VOUCHES;
+    int most = 10 * Greylisting.FLOODER_VOUCHES;
     use(new PoolFixture(fixture.view, new RequestBudgets(most, Long.MAX_VALUE, 3, 10_000)));
     for (int nonce = 0; nonce < most; nonce++) {
       fixture.offer(fixture.open(ALICE, nonce), 0);
@@ -107,8 +107,8 @@ class GreylistTest {
     for (int i = 0; i < Greylist.REFUSALS; i++) {
       assertThat(fixture.offer(more, 0)).isEqualTo(Admitted.BUSY);
     }
-    assertThat(pool.lackingVouches(most, 0, 0)).hasSize(PendingRequests.FLOODER_VOUCHES);
-    assertThat(pool.lackingVouches(10, 0, 0)).hasSize(10);
+    assertThat(pool.greylisting().lackingVouches(most, 0, 0)).hasSize(Greylisting.FLOODER_VOUCHES);
+    assertThat(pool.greylisting().lackingVouches(10, 0, 0)).hasSize(10);
   }
 
   /** Each of its requests may have lost a race; that is no flood. */
@@ -131,19 +131,19 @@ class GreylistTest {
       pool.refused(fixture.open(ALICE, nonce).reference(), 0);
     }
     assertThat(fixture.propose()).isEmpty();
-    assertThat(pool.lackingVouches(10, 0, 0)).containsExactly(waiting.digest());
+    assertThat(pool.greylisting().lackingVouches(10, 0, 0)).containsExactly(waiting.digest());
   }
 
   @Test
   void whoHoldsUpTheGroupIsGreylistedUntilThatIsMadeGood() {
-    assertThat(pool.heldUp(ALICE, Greylist.HELD_UP_MICROS, 0)).isFalse();
-    assertThat(pool.heldUp(ALICE, 1000, 0)).isTrue();
+    assertThat(pool.greylisting().heldUp(ALICE, Greylist.HELD_UP_MICROS, 0)).isFalse();
+    assertThat(pool.greylisting().heldUp(ALICE, 1000, 0)).isTrue();
     Request late = fixture.open(ALICE, 1);
     Request other = fixture.open(BOB, 1);
     fixture.offer(late, 0);
     fixture.offer(other, 0);
-    assertThat(pool.takeUnasked()).containsExactly(late.digest());
-    assertThat(pool.hasUnasked()).isFalse();
+    assertThat(pool.greylisting().takeUnasked()).containsExactly(late.digest());
+    assertThat(pool.greylisting().hasUnasked()).isFalse();
     assertThat(fixture.propose(Greylist.HELD_UP_PART * 1000 - 1)).containsExactly(other);
     assertThat(fixture.propose(Greylist.HELD_UP_PART * 1000)).containsExactly(late);
   }
@@ -151,7 +151,7 @@ class GreylistTest {
   @Test
   void whoIsLateNowAndThenIsNot() {
     for (long now = 0; now < 100_000_000; now += Greylist.HELD_UP_PART * 10_000) {
-      assertThat(pool.heldUp(ALICE, 10_000, now)).isFalse();
+      assertThat(pool.greylisting().heldUp(ALICE, 10_000, now)).isFalse();
     }
   }
 
@@ -161,7 +161,7 @@ class GreylistTest {
     use(PoolFixture.signed());
     fixture.offer(one, 0);
     for (int member = 1; member < 4; member++) {
-      assertThat(pool.complain(one.reference(), member)).isFalse();
+      assertThat(pool.greylisting().complain(one.reference(), member)).isFalse();
     }
   }
 
@@ -200,10 +200,10 @@ class GreylistTest {
     Request bob = request(BOB, fixture.session(BOB), 1);
     for (Request each : List.of(alice, bob)) {
       fixture.offer(each, 0);
-      pool.complain(each.reference(), 1);
-      pool.complain(each.reference(), 2);
+      pool.greylisting().complain(each.reference(), 1);
+      pool.greylisting().complain(each.reference(), 2);
     }
-    assertThat(List.of(pool.lackingVouches(1, 0, 0), pool.lackingVouches(1, 0, 0)))
+    assertThat(List.of(pool.greylisting().lackingVouches(1, 0, 0), pool.greylisting().lackingVouches(1, 0, 0)))
         .containsExactlyInAnyOrder(List.of(alice.digest()), List.of(bob.digest()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.requests;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
@@ -65,7 +66,7 @@ final class PoolFixture {
   PoolFixture(View view, RequestBudgets budgets) {
     this.view = view;
     sessions = new Sessions(view.limits(), DeliveryRule.STANDARD);
-    pool = new RequestPool(Views.quorums(view), 0, work, RequestRule.STANDARD, sessions, budgets);
+    pool = new RequestPool(Views.quorums(view), 0, work, RequestRule.STANDARD, ProgressRule.STANDARD, sessions, budgets);
   }
 
   /** Four replicas, one fault, requests by vouching. */

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.requests;
 
+import dev.lockstep.protocol.rules.ProgressRule;
 import static dev.lockstep.protocol.replica.requests.PoolFixture.ALICE;
 import static dev.lockstep.protocol.replica.requests.PoolFixture.BOB;
 import static dev.lockstep.protocol.replica.requests.PoolFixture.BUDGETS;
@@ -118,7 +119,7 @@ class PoolRegressionTest {
   void aLongQueueOfOpensIsNoReasonToSuspect() {
     PoolFixture fixture =
         new PoolFixture(
-            Views.with(Views.byzantine(4, 1, 2), Views.limits(View.RequestAuthentication.SIGNED)),
+            Views.with(Views.crash(3, 1, 2), PoolFixture.limits(16, 1 << 20, 1000)),
             LARGE);
     List<Request> queue = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
@@ -173,25 +174,27 @@ class PoolRegressionTest {
 
   /**
    * A client sends each replica another of its requests, and the leader all of them. It serves them
-   * one by one: the one that is timed here waits for the others, not for the leader. That ends when
-   * as many have come first as a client may have.
+   * in portions: the one that is timed here waits for the others, not for the leader. That ends when
+   * the leader has had time to hear that this one is overdue.
    */
   @Test
   void whoSendsEachReplicaOtherRequestsWaitsForItself() {
-    int most = 20;
+    int most = ProgressRule.RESTARTS + 2;
     PoolFixture fixture =
-        new PoolFixture(Views.crash(3, 1, 1), new RequestBudgets(most, 1 << 20, 10, 1 << 20));
+        new PoolFixture(Views.with(Views.crash(3, 1, 1), PoolFixture.limits(16, 1 << 20, 1000)), LARGE);
     long elsewhere = fixture.session(ALICE);
     fixture.offer(request(ALICE, fixture.session(ALICE), 1), 0);
     long now = 0;
     for (int i = 1; i <= most; i++) {
       now += TIMEOUT - 1;
+      fixture.offer(request(ALICE, elsewhere, i), now);
       fixture.deliver(now, request(ALICE, elsewhere, i));
       assertThat(fixture.pool.onDeadline(now + 1, TIMEOUT).suspect()).isFalse();
     }
     boolean suspected = false;
     for (int i = most + 1; i < most + 5; i++) {
       now += TIMEOUT - 1;
+      fixture.offer(request(ALICE, elsewhere, i), now);
       fixture.deliver(now, request(ALICE, elsewhere, i));
       suspected |= fixture.pool.onDeadline(now + 1, TIMEOUT).suspect();
     }

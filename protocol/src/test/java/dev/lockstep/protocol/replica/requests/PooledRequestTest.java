@@ -25,7 +25,8 @@ class PooledRequestTest {
           "queues",
               Set.of(
                   "queue", "lane", "variant", "inFlight", "pendingSinceMicros", "readySinceMicros"),
-          "Deadlines", Set.of("timedSinceMicros", "forwardedAtMicros"));
+          "Deadlines", Set.of("restarts"),
+          "Forwarding", Set.of("forwardedAtMicros"));
 
   @Test
   void eachFieldHasItsWriter() {

@@ -65,7 +65,7 @@ class RoomForClientsTest {
       most = Math.max(most, pool.pendingCount());
     }
     assertThat(most).isLessThan(4 * Views.byzantine(4, 1, 2).limits().clientInFlight());
-    assertThat(pool.hasGreylisted()).isFalse();
+    assertThat(pool.greylisting().hasGreylisted()).isFalse();
 
     // The decisions of the others come, and this replica leads.
     for (int s = 0; s < SESSIONS; s++) {
@@ -113,12 +113,12 @@ class RoomForClientsTest {
   @Test
   void whoIsGreylistedIsVouchedForInBulk() {
     Request one = request(ALICE, ids[0], 1);
-    pool.complain(one.reference(), 1);
-    pool.complain(one.reference(), 2);
+    pool.greylisting().complain(one.reference(), 1);
+    pool.greylisting().complain(one.reference(), 2);
     assertThat(fixture.propose()).isEmpty();
     int proposed = 0;
     for (int period = 0; period < 4; period++) {
-      List<Digest> asked = pool.lackingVouches(1000, 0, 0);
+      List<Digest> asked = pool.greylisting().lackingVouches(1000, 0, 0);
       assertThat(asked).doesNotHaveDuplicates().hasSize(1000);
       for (Digest digest : asked) {
         for (int member = 1; member < 4; member++) {

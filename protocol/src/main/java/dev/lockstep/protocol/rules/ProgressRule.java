@@ -1,0 +1,104 @@
+package dev.lockstep.protocol.rules;
+
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How long a member or a client may keep others waiting without breaking a rule (RULES 29, 32, 35,
+ * 36, 41, 43). Times are in microseconds.
+ */
+@NullMarked
+public interface ProgressRule {
+  ProgressRule STANDARD = new ProgressRule() {};
+
+  /** How often the other requests of its client may restart the wait of one request. */
+  int RESTARTS = 4;
+
+  /**
+   * The most by which deliveries may extend a deadline (trace F53). Two timeouts are granted for any
+   * delivery, because a busy leader's batches can be small.
+   *
+   * @param earned one timeout for each portion of work that was ahead of the request
+   */
+  default long extension(long timeout, long earned) {
+    return 2 * timeout + earned;
+  }
+
+  /**
+   * Whether other requests of the same client restart the wait of a request (trace F54).
+   *
+   * @param isPortion whether they add up to a portion of work
+   * @param restarts how often that has happened to this request
+   */
+  default boolean restartsWait(boolean isPortion, int restarts) {
+    return isPortion && restarts < RESTARTS;
+  }
+
+  /** Whether an instance that this replica voted on has been open for too long (trace F52). */
+  default boolean isOverdue(long openFor, long timeout) {
+    return openFor > 2 * timeout;
+  }
+
+  /** Whether a STATUS leaves the timer for empty batches running (trace F60). */
+  default boolean isAwaitingInstances(boolean somebodyAsks, boolean viewIsPending) {
+    return somebodyAsks || viewIsPending;
+  }
+
+  /** Whether the group has been idle for long enough to undo one doubling (trace F58). */
+  default boolean undoesDoubling(long idleFor, long baseTimeout) {
+    return idleFor >= 4 * baseTimeout;
+  }
+
+  /**
+   * How much a request counts when a leader is judged. A stalled client makes few requests, so they
+   * count by their time (trace F55).
+   */
+  default long weight(long waited) {
+    return Math.max(1, waited);
+  }
+
+  /** The leader's score after an idle period, which says nothing about it (trace F56). */
+  default int scoreAfterIdle(int score) {
+    return score;
+  }
+
+  /**
+   * Whether the RECONFIGUREs that managers may have signed share the few checks of an instance with
+   * all others (trace F51). The answer is replicated state.
+   */
+  default boolean rationsChanges(View view) {
+    return view.rulesVersion() == RulesVersion.FIRST;
+  }
+
+  /** Whether a RECONFIGURE must be placed where rationing cannot displace it. */
+  default boolean hasPriority(boolean wouldBeAccepted) {
+    return wouldBeAccepted;
+  }
+
+  /**
+   * The instance up to which a replica asks for empty batches to release its pushes, or 0 (trace
+   * F57).
+   *
+   * @param confirming the instance whose delivery confirms what it replayed of past views
+   */
+  default long awaitedConfirmation(long confirming, long lastDelivered) {
+    return confirming > lastDelivered ? confirming : 0;
+  }
+
+  /** The longest read timeout that a client learns, if ordering the read would take so long. */
+  default long longestReadTimeout(long orderedTime) {
+    return 2 * orderedTime;
+  }
+
+  /**
+   * Whether a client tells its application that it may have missed pushes. Up to f members may be
+   * silent anyway, so it does once the others that reached it throughout are too few.
+   *
+   * @param interrupted members whose pushes were interrupted
+   */
+  default boolean mayHaveMissedPushes(View view, int interrupted) {
+    int needed = view.byzantine() ? view.faults() + 1 : 1;
+    return view.size() - view.faults() - interrupted < needed;
+  }
+}
