@@ -15,8 +15,8 @@ public interface PushListener {
 
   /**
    * Pushes of commands that were ordered before this call may have been missed, for example because
-   * connections broke. Query the service for what they would have said. Called on the same thread as
-   * {@link #onPush}, and also when the first connections are made.
+   * connections broke. Query the service for what they would have said. Called on the same thread
+   * as {@link #onPush}, and also when the first connections are made.
    */
   default void onPushesMissed() {}
 }

@@ -1,7 +1,5 @@
 package dev.lockstep.client;
 
-import dev.lockstep.protocol.replica.membership.Membership;
-import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ViewRules;
@@ -10,6 +8,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.Signed;
@@ -131,7 +130,9 @@ public final class GroupManager {
       View base = refresh(seconds); // others may have changed it
       ViewChange.Result result = submit(base, change, approvals);
       await(
-          () -> view().id() >= result.view(), seconds, "view " + result.view() + " is not in force");
+          () -> view().id() >= result.view(),
+          seconds,
+          "view " + result.view() + " is not in force");
       if (result.isDone()) {
         return view();
       }
@@ -145,7 +146,7 @@ public final class GroupManager {
   private boolean wasDisplaced(View base, ViewChange.Result result) {
     Policy before = base.limits().policy();
     Policy now = view().limits().policy();
-    return result.refusal().equals(Membership.TOO_MANY)
+    return result.refusal().equals(ViewChange.Result.TOO_MANY)
         || (now.tuning() && now.tunedUntilMicros() > before.tunedUntilMicros());
   }
 

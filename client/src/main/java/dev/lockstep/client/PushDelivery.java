@@ -27,7 +27,8 @@ final class PushDelivery {
     PushListener told = listener;
     if (told != null) {
       callbacks.add(
-          () -> told.onPush(push.instance(), push.position(), push.index(), push.payload().array()));
+          () ->
+              told.onPush(push.instance(), push.position(), push.index(), push.payload().array()));
     }
   }
 

@@ -1,7 +1,5 @@
 package dev.lockstep.protocol.client;
 
-import dev.lockstep.protocol.message.SkippedPushes;
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.crypto.Signer;
@@ -10,7 +8,9 @@ import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.SkippedPushes;
 import dev.lockstep.protocol.message.TentativeReply;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.QuorumRule;
@@ -70,7 +70,12 @@ public final class Client {
 
   /** The same with another rule for waiting. */
   public Client(
-      ClientConfig config, QuorumRule rule, ProgressRule progress, Signer signer, Verifier verifier, ClientActions actions) {
+      ClientConfig config,
+      QuorumRule rule,
+      ProgressRule progress,
+      Signer signer,
+      Verifier verifier,
+      ClientActions actions) {
     this.actions = actions;
     usualTimeout = config.timing().callTimeoutMicros();
     sender = new RequestSender(config, rule, progress, signer, actions);

@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.client;
 
-import java.util.function.IntConsumer;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.QuorumRule;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 
 /**
  * Which replicas pushed what. A push is accepted once members of the current view, among which one

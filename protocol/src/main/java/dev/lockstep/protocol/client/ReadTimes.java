@@ -1,9 +1,9 @@
 package dev.lockstep.protocol.client;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.VoteSet;

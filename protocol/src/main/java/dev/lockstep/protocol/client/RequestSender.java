@@ -1,12 +1,12 @@
 package dev.lockstep.protocol.client;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
@@ -67,7 +67,12 @@ final class RequestSender {
    * @param signer may be null unless the view has signed requests
    * @throws IllegalArgumentException if the view has signed requests and there is no signer
    */
-  RequestSender(ClientConfig config, QuorumRule rule, ProgressRule progress, Signer signer, ClientActions actions) {
+  RequestSender(
+      ClientConfig config,
+      QuorumRule rule,
+      ProgressRule progress,
+      Signer signer,
+      ClientActions actions) {
     this.config = config;
     this.rule = rule;
     this.signer = signer;

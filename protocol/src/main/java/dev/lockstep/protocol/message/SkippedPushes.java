@@ -24,7 +24,7 @@ public final class SkippedPushes {
   /** Whether the message is that notice. */
   public static boolean isNotice(Message message) {
     return message instanceof Message.Reply reply
- && reply.outcome() == Outcome.FORGOTTEN
- && reply.requestDigest().equals(Digest.ZERO);
+        && reply.outcome() == Outcome.FORGOTTEN
+        && reply.requestDigest().equals(Digest.ZERO);
   }
 }

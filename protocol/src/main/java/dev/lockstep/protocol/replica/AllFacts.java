@@ -115,7 +115,15 @@ abstract class AllFacts {
     List<ReplicatedPart> delivered =
         views.isChangeable() ? List.of(sessions, schedule, views) : List.of(sessions, schedule);
     protocolState = new ReplicatedState(genesis.window(), log, views, delivered, List.of(held));
-    pool = new RequestPool(views, self, work, rules.requests(), rules.progress(), sessions, config.requestBudgets());
+    pool =
+        new RequestPool(
+            views,
+            self,
+            work,
+            rules.requests(),
+            rules.progress(),
+            sessions,
+            config.requestBudgets());
     trial = new LeaderTrial(pool, rules.progress());
     values = new Values(pool, work);
     InstanceHost host =

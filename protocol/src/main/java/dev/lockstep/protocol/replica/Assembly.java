@@ -1,8 +1,5 @@
 package dev.lockstep.protocol.replica;
 
-import dev.lockstep.protocol.replica.requests.ChangeAllowance;
-import dev.lockstep.protocol.replica.ordering.InstanceWatch;
-import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Request;
@@ -10,6 +7,7 @@ import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.admission.Admission;
 import dev.lockstep.protocol.replica.admission.LateBodies;
 import dev.lockstep.protocol.replica.admission.LostRequests;
+import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.replica.admission.ReadBarrier;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.replica.admission.RequestChecks;
@@ -31,6 +29,7 @@ import dev.lockstep.protocol.replica.membership.Retirement;
 import dev.lockstep.protocol.replica.membership.ViewCertifier;
 import dev.lockstep.protocol.replica.ordering.Decisions;
 import dev.lockstep.protocol.replica.ordering.DurableLead;
+import dev.lockstep.protocol.replica.ordering.InstanceWatch;
 import dev.lockstep.protocol.replica.ordering.Proposer;
 import dev.lockstep.protocol.replica.ordering.ValueFetcher;
 import dev.lockstep.protocol.replica.ordering.Voter;
@@ -43,6 +42,7 @@ import dev.lockstep.protocol.replica.regency.Stops;
 import dev.lockstep.protocol.replica.regency.SyncFollower;
 import dev.lockstep.protocol.replica.regency.SyncLeader;
 import dev.lockstep.protocol.replica.regency.Testifier;
+import dev.lockstep.protocol.replica.requests.ChangeAllowance;
 import dev.lockstep.protocol.replica.transfer.Adoption;
 import dev.lockstep.protocol.replica.transfer.Transfer;
 import dev.lockstep.protocol.rules.Rules;
@@ -106,7 +106,17 @@ final class Assembly extends CatchUpAssembly {
 
     // Another membership.
     membership =
-        new Membership(genesis, views, out, voice, verifier, rules.views(), rules.tuning(), rules.progress(), life, stops::onDisplacedChange);
+        new Membership(
+            genesis,
+            views,
+            out,
+            voice,
+            verifier,
+            rules.views(),
+            rules.tuning(),
+            rules.progress(),
+            life,
+            stops::onDisplacedChange);
     sessions.on(Request.Kind.RECONFIGURE, membership);
     certifier = certifier();
     retirement = new Retirement(self, views, peers, ports);
@@ -140,7 +150,7 @@ final class Assembly extends CatchUpAssembly {
 
     // The normal phase: a request comes in, is ordered, delivered, answered.
     replies = new Replies(self, views, log, voice, held, ports);
-    pushes = new Pushes(voice, ports);
+    pushes = new Pushes(voice, rules.progress(), ports);
     lost = new LostRequests(out, sessions, replies);
     readBarrier =
         new ReadBarrier(
@@ -176,7 +186,8 @@ final class Assembly extends CatchUpAssembly {
     valueFetcher = valueFetcher();
     voter = voter();
     proposer = proposer();
-    instanceWatch = new InstanceWatch(clock, window, regency, timeouts, pool, stops, rules.progress());
+    instanceWatch =
+        new InstanceWatch(clock, window, regency, timeouts, pool, stops, rules.progress());
     decisions = decisions();
 
     deliverer = deliverer();
@@ -309,7 +320,8 @@ final class Assembly extends CatchUpAssembly {
         stops,
         new RequestChecks(genesis, views, out, costs, ports, config.budgets().peerBytes()),
         readBarrier,
-        new ChangeAllowance(pool, sessions, request -> membership.hasPriority(request, log.last() + 1)));
+        new ChangeAllowance(
+            pool, sessions, request -> membership.hasPriority(request, log.last() + 1)));
   }
 
   private ValueFetcher valueFetcher() {

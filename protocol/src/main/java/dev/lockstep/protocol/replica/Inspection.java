@@ -54,6 +54,11 @@ public final class Inspection {
     return !parts.voice.isHalted() && instance <= parts.log.last() && parts.voice.mayPush();
   }
 
+  /** How long this replica waits for a leader now, in microseconds (RULES 36). */
+  public long timeoutMicros() {
+    return parts.timeouts.current();
+  }
+
   /** Number of requests held on the word of a peer alone. */
   public int sponsoredRequests(int peer) {
     return parts.pool.sponsoredBy(peer);

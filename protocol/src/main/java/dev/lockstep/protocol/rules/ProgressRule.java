@@ -16,8 +16,8 @@ public interface ProgressRule {
   int RESTARTS = 4;
 
   /**
-   * The most by which deliveries may extend a deadline (trace F53). Two timeouts are granted for any
-   * delivery, because a busy leader's batches can be small.
+   * The most by which deliveries may extend a deadline (trace F53). Two timeouts are granted for
+   * any delivery, because a busy leader's batches can be small.
    *
    * @param earned one timeout for each portion of work that was ahead of the request
    */
@@ -74,6 +74,11 @@ public interface ProgressRule {
   /** Whether a RECONFIGURE must be placed where rationing cannot displace it. */
   default boolean hasPriority(boolean wouldBeAccepted) {
     return wouldBeAccepted;
+  }
+
+  /** Whether a push that may not leave yet is kept. One of an unverified state may be false. */
+  default boolean holdsPush(boolean isStateVerified) {
+    return isStateVerified;
   }
 
   /**

@@ -38,10 +38,32 @@ public record Rules(
           ProgressRule.STANDARD);
 
   /** With the standard {@link ProgressRule}. */
-  public Rules(QuorumRule quorum, VotingRule voting, SelectionRule selection, EntryRule entries, ValidityRule validity,
-      DeliveryRule delivery, RequestRule requests, RestartRule restart, TransferRule transfer, ViewChangeRule views,
-      TentativeRule tentative, TuningRule tuning) {
-    this(quorum, voting, selection, entries, validity, delivery, requests, restart, transfer, views, tentative, tuning,
+  public Rules(
+      QuorumRule quorum,
+      VotingRule voting,
+      SelectionRule selection,
+      EntryRule entries,
+      ValidityRule validity,
+      DeliveryRule delivery,
+      RequestRule requests,
+      RestartRule restart,
+      TransferRule transfer,
+      ViewChangeRule views,
+      TentativeRule tentative,
+      TuningRule tuning) {
+    this(
+        quorum,
+        voting,
+        selection,
+        entries,
+        validity,
+        delivery,
+        requests,
+        restart,
+        transfer,
+        views,
+        tentative,
+        tuning,
         ProgressRule.STANDARD);
   }
 

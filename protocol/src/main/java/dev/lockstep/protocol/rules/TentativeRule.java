@@ -21,4 +21,9 @@ public interface TentativeRule {
   default boolean holdsRead(long seen, long delivered) {
     return seen > delivered;
   }
+
+  /** Whether a held read runs again after a rollback of this instance and all above it. */
+  default boolean repeatsRead(long seen, long rolledBack) {
+    return seen >= rolledBack;
+  }
 }

@@ -399,6 +399,9 @@ public record ViewChange(
    * @param firstInstance the first instance of that view
    */
   public record Result(String refusal, int view, long firstInstance) {
+    /** The refusal of a request that was not examined. */
+    public static final String TOO_MANY = "too many ask for another view at once: try again";
+
     private static final int MOST = 4096;
 
     public boolean isDone() {

@@ -19,7 +19,8 @@ class PushVotesTest {
               List.of(1, 1, 1, 1),
               1,
               Limits.defaults(View.RequestAuthentication.VOUCHED)),
-          Rules.standard().quorum(), replica -> {});
+          Rules.standard().quorum(),
+          replica -> {});
 
   private static Message.Push push(long instance, int payload) {
     return new Message.Push(instance, 0, 0, new Bytes(new byte[] {(byte) payload}));

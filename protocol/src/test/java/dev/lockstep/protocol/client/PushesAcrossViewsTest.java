@@ -1,11 +1,11 @@
 package dev.lockstep.protocol.client;
 
-import dev.lockstep.protocol.message.SkippedPushes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.SkippedPushes;
 import dev.lockstep.protocol.replica.TestCrypto;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.View;

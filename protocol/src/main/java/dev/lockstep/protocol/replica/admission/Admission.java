@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.admission;
 
-import dev.lockstep.protocol.replica.requests.ChangeAllowance;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
@@ -22,6 +21,7 @@ import dev.lockstep.protocol.replica.kernel.BodyIntake;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Suspicion;
+import dev.lockstep.protocol.replica.requests.ChangeAllowance;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.Overdue;
 import dev.lockstep.protocol.replica.requests.RequestPool;

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /** The results of reads that saw a tentative state. They wait for its delivery (RULES 42). */
@@ -59,9 +60,9 @@ final class HeldReads {
     }
   }
 
-  /** Removes the reads that saw the instance, the newest first. */
-  void takeFrom(long instance, Consumer<Held> action) {
-    while (!held.isEmpty() && held.getLast().seen() >= instance) {
+  /** Removes the newest reads while the predicate holds for the last instance that they saw. */
+  void takeNewest(LongPredicate seen, Consumer<Held> action) {
+    while (!held.isEmpty() && seen.test(held.getLast().seen())) {
       action.accept(account(held.removeLast(), -1));
     }
   }

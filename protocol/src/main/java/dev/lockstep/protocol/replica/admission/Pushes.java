@@ -5,12 +5,14 @@ import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
+import dev.lockstep.protocol.rules.ProgressRule;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Sends the service's pushes. They wait while the chain has not confirmed what this replica replayed
- * of past views (RULES 35). Clients are told when pushes are skipped, because none is repeated.
+ * Sends the service's pushes. They wait while the chain has not confirmed what this replica
+ * replayed of past views (RULES 35). Clients are told when pushes are skipped, because none is
+ * repeated.
  */
 @NullMarked
 public final class Pushes implements DeliveryListener {
@@ -18,12 +20,14 @@ public final class Pushes implements DeliveryListener {
   static final long MAX_HELD_BYTES = 16 << 20;
 
   private final Voice voice;
+  private final ProgressRule rule;
   private final Transport transport;
   private final ArrayDeque<ClientPush> held = new ArrayDeque<>();
   private long heldBytes;
   private boolean hasSkipped;
 
-  public Pushes(Voice voice, Transport transport) {
+  public Pushes(Voice voice, ProgressRule rule, Transport transport) {
+    this.rule = rule;
     this.voice = voice;
     this.transport = transport;
   }
@@ -33,7 +37,7 @@ public final class Pushes implements DeliveryListener {
     if (voice.mayPush()) {
       release();
       transport.reply(push.client(), push.message());
-    } else if (voice.mayReply()) {
+    } else if (rule.holdsPush(voice.mayReply())) {
       hold(push);
     }
   }

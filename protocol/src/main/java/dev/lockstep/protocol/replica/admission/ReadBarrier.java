@@ -1,8 +1,6 @@
 package dev.lockstep.protocol.replica.admission;
 
-import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.message.Batch;
-import java.util.List;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -14,10 +12,12 @@ import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.ReplyCache;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -143,7 +143,8 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
   public void onRolledBack(long instance) {
     undone = Math.max(undone, ranAhead);
     ranAhead = instance - 1;
-    held.takeFrom(instance, each -> repeat(each.read(), each.replier()));
+    held.takeNewest(
+        seen -> rule.repeatsRead(seen, instance), each -> repeat(each.read(), each.replier()));
     release();
   }
 

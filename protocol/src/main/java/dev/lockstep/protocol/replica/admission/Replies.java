@@ -10,7 +10,6 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.message.TentativeReply;
-import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Voice;

@@ -1,8 +1,8 @@
 package dev.lockstep.protocol.replica.delivery;
 
-import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.ClientPush;
+import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.state.Answer;
 import dev.lockstep.protocol.state.Effects;

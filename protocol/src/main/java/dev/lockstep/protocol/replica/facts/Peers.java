@@ -1,8 +1,8 @@
 package dev.lockstep.protocol.replica.facts;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.kernel.Clock;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.ViewHistory;

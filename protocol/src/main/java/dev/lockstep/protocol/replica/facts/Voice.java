@@ -57,7 +57,10 @@ public final class Voice {
   /** No word about votes before this instance is delivered (RULES 26). */
   private long silentUntil;
 
-  /** Until this instance is delivered, results may follow from a past that old keys have forged (RULES 35). */
+  /**
+   * Until this instance is delivered, results may follow from a past that old keys have forged
+   * (RULES 35).
+   */
   private long authenticFrom;
 
   /** Highest instance voted on before a restart: reads wait for its delivery. */
@@ -167,8 +170,8 @@ public final class Voice {
   }
 
   /**
-   * Whether what came of the delivered instances may be pushed or compared. Such a message names no view, and
-   * f+1 of them are believed.
+   * Whether what came of the delivered instances may be pushed or compared. Such a message names no
+   * view, and f+1 of them are believed.
    */
   public boolean mayPush() {
     return mayReply() && log.last() >= authenticFrom;

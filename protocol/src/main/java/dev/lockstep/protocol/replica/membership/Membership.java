@@ -1,17 +1,11 @@
 package dev.lockstep.protocol.replica.membership;
 
-import java.util.HashMap;
-import java.util.Map;
-import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.rules.ProgressRule;
-import java.util.function.LongConsumer;
-import java.util.Comparator;
-import java.util.ArrayList;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.ledger.Tuning;
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.TuningRequest;
@@ -19,6 +13,7 @@ import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.ViewListener;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TuningRule;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.state.SystemOperation;
@@ -27,9 +22,14 @@ import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.protocol.view.ViewHistory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /**
  * Executes RECONFIGURE: judges it by what was delivered and nothing else, so that all replicas come
@@ -41,9 +41,6 @@ public final class Membership implements SystemOperation, DeliveryListener, View
    * must be an end to what they cost; whoever is turned away asks again.
    */
   private static final int CHECKED = 4;
-
-  /** The refusal of a request that was not examined. */
-  public static final String TOO_MANY = "too many ask for another view at once: try again";
 
   private static final String UNKNOWN = "it is no change of a view";
 
@@ -120,7 +117,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
       if (displacedIn < 0 && couldFit && hasPriority(request, instance)) {
         displacedIn = header.proposedInRegency();
       }
-      return refused(TOO_MANY, base);
+      return refused(ViewChange.Result.TOO_MANY, base);
     }
     // Without that policy the answer must be the one of older replicas.
     TuningRequest tuning =
@@ -129,7 +126,7 @@ public final class Membership implements SystemOperation, DeliveryListener, View
       boolean isChecked = isRationed || (tuners.size() < CHECKED && tuners.add(request.client()));
       return isChecked
           ? tune(tuning, base, header, timeMicros)
-          : refused(TOO_MANY, base);
+          : refused(ViewChange.Result.TOO_MANY, base);
     }
     ViewChange.Request asked = ViewChange.Request.decodeOrNull(request.operation());
     if (asked == null) {
@@ -138,11 +135,13 @@ public final class Membership implements SystemOperation, DeliveryListener, View
     }
     if (!isRationed && asked.change().base() != base.id()) {
       // Anybody can replay such a change, with many genuine signatures.
-      return refused("it was made for view "
+      return refused(
+          "it was made for view "
               + asked.change().base()
               + ", but view "
               + base.id()
-              + (base.firstInstance() > instance ? " is decided" : " is in force"), base);
+              + (base.firstInstance() > instance ? " is decided" : " is in force"),
+          base);
     }
     String refusal = refusalOrNull(asked, base, instance);
     return refusal == null ? decide(asked.change(), base, header) : refused(refusal, base);
@@ -156,8 +155,8 @@ public final class Membership implements SystemOperation, DeliveryListener, View
   }
 
   /**
-   * Whether the request is a managers' change that the delivered state would accept at the instance.
-   * Such a request must never wait for, or give way to, the RECONFIGUREs of others.
+   * Whether the request is a managers' change that the delivered state would accept at the
+   * instance. Such a request must never wait for, or give way to, the RECONFIGUREs of others.
    */
   public boolean hasPriority(Request request, long instance) {
     View base = views.newestDecided();

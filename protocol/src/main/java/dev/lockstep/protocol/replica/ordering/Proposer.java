@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.ordering;
 
-import java.util.function.BiFunction;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.Batch;
@@ -31,6 +30,7 @@ import dev.lockstep.protocol.view.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
  * What this replica proposes while it leads, and when. One that does not lead watches, for
@@ -323,7 +323,9 @@ public final class Proposer implements RegencyListener, DeliveryListener {
     ask(pool.greylisting().takeUnasked());
     if (nextVouches <= clock.now()) {
       nextVouches = clock.now() + fetchMicros + timeouts.reach();
-      ask(pool.greylisting().lackingVouches(limits().batchRequests(), clock.now(), timeouts.reach()));
+      ask(
+          pool.greylisting()
+              .lackingVouches(limits().batchRequests(), clock.now(), timeouts.reach()));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.regency;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.Clock;
@@ -8,6 +7,7 @@ import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.requests.ClientWaits;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
 import java.util.List;
@@ -27,7 +27,9 @@ public final class LeaderWatch implements RegencyListener {
    */
   private static final int SLOW_SCORE = 6;
 
-  /** So many timely or idle periods in a row reset the pause. Clients can cause late ones at will. */
+  /**
+   * So many timely or idle periods in a row reset the pause. Clients can cause late ones at will.
+   */
   static final int CALM_PERIODS = 600;
 
   /** The least time between two complaints. It doubles with each one. */

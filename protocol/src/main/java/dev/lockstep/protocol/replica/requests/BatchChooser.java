@@ -1,15 +1,15 @@
 package dev.lockstep.protocol.replica.requests;
 
 import dev.lockstep.protocol.bytes.Digest;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import dev.lockstep.protocol.state.Line;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
 import dev.lockstep.protocol.view.Limits;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Which requests a leader proposes next: clients in turn, of each client those first whose turn

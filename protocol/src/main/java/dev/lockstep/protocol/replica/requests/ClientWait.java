@@ -5,9 +5,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's wait for the leader. It covers the requests that were pending when it began, and ends
- * when those are delivered or the client has had a portion of work. Only {@link Deadlines} writes
- * it. Times are in microseconds.
+ * One client's wait for the leader. It covers the requests that were pending when it began, and
+ * ends when those are delivered or the client has had a portion of work. Only {@link Deadlines}
+ * writes it. Times are in microseconds.
  */
 @NullMarked
 final class ClientWait {
@@ -26,8 +26,8 @@ final class ClientWait {
   long served;
 
   /**
-   * The work that was delivered ahead of this wait, minus that of the wait before it in the line. So
-   * the first wait holds its total, and crediting all later waits changes one number.
+   * The work that was delivered ahead of this wait, minus that of the wait before it in the line.
+   * So the first wait holds its total, and crediting all later waits changes one number.
    */
   long credit;
 

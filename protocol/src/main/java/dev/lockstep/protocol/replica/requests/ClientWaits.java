@@ -21,7 +21,10 @@ public final class ClientWaits {
     return balances.isEmpty();
   }
 
-  /** Whether most clients spent most of their waiting on late requests. A client counts once, however much it sends. */
+  /**
+   * Whether most clients spent most of their waiting on late requests. A client counts once,
+   * however much it sends.
+   */
   public boolean areMostLate() {
     return 2 * balances.values().stream().filter(balance -> balance > 0).count() > balances.size();
   }

@@ -45,7 +45,8 @@ final class Deadlines {
   /** All time so far in which this replica's own service held deliveries back. */
   private long excusedMicros;
 
-  Deadlines(RequestRule rule, ProgressRule progress, Vouches vouches, Review review, Limits limits) {
+  Deadlines(
+      RequestRule rule, ProgressRule progress, Vouches vouches, Review review, Limits limits) {
     this.rule = rule;
     this.progress = progress;
     this.vouches = vouches;
@@ -222,7 +223,8 @@ final class Deadlines {
       }
       boolean wasForwarded = head.forwardedAtMicros >= 0;
       if (!wasForwarded || vouches.mayStop(head)) {
-        boolean isTrickle = Math.max(wait.servedAt, headProgressMicros) > limit(wait, timeoutMicros);
+        boolean isTrickle =
+            Math.max(wait.servedAt, headProgressMicros) > limit(wait, timeoutMicros);
         return new Overdue(forwardable(head, isTrickle, nowMicros, timeoutMicros), wasForwarded);
       }
       // Cannot be a reason for a STOP now, so it must not shield the ones behind it.

@@ -1,8 +1,8 @@
 package dev.lockstep.protocol.replica.requests;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.rules.ProgressRule;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

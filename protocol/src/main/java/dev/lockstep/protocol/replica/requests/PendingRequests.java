@@ -1,22 +1,18 @@
 package dev.lockstep.protocol.replica.requests;
 
-import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.protocol.rules.ProgressRule;
-import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.RequestRule;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
+import dev.lockstep.protocol.view.Limits;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * What is authentic and waits for its delivery, by client and session; whose turn it is, and what a
@@ -427,5 +423,4 @@ final class PendingRequests {
     deadlines.restart(nowMicros);
     queues.values().forEach(chooser::makeAllAvailable);
   }
-
 }

@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.requests;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
@@ -8,6 +7,7 @@ import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.kernel.ViewListener;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.RequestRule;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
@@ -71,15 +71,7 @@ public final class RequestPool implements ViewListener {
     chooser = new BatchChooser(sessions, index, vouches, greylist);
     pending =
         new PendingRequests(
-            sessions,
-            view.limits(),
-            budgets,
-            rule,
-            progress,
-            index,
-            vouches,
-            greylist,
-            chooser);
+            sessions, view.limits(), budgets, rule, progress, index, vouches, greylist, chooser);
     deadlines = pending.deadlines();
     greylisting = new Greylisting(signed, greylist, vouches, pending);
   }
@@ -485,5 +477,4 @@ public final class RequestPool implements ViewListener {
   public List<Integer> takeAskers(Digest digest) {
     return vouches.takeAskers(digest);
   }
-
 }

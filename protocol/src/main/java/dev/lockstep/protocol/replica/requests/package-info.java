@@ -50,7 +50,8 @@
  *   <li>{@code BatchChooser}: what a leader proposes next.
  *   <li>{@code Deadlines}, {@code ClientWait}, {@code Portions}: what waits too long, and what
  *       follows. {@code Forwarding}: what is passed on then.
- *   <li>{@code Greylist}, {@code Greylisting}: whose requests wait for vouches, because they cost others too much.
+ *   <li>{@code Greylist}, {@code Greylisting}: whose requests wait for vouches, because they cost
+ *       others too much.
  * </ul>
  *
  * <h2>Bounds</h2>

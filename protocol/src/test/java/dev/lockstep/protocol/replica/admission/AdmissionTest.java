@@ -1,7 +1,5 @@
 package dev.lockstep.protocol.replica.admission;
 
-import dev.lockstep.protocol.replica.requests.ChangeAllowance;
-import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -13,8 +11,10 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.RequestCarrier;
+import dev.lockstep.protocol.replica.requests.ChangeAllowance;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.View;
@@ -66,7 +66,8 @@ class AdmissionTest {
                 replies,
                 new RequestBudgets(2, 1 << 20, 1, 1),
                 TentativeRule.STANDARD,
-                facts), new ChangeAllowance(facts.pool, facts.sessions, request -> false));
+                facts),
+            new ChangeAllowance(facts.pool, facts.sessions, request -> false));
     return admission;
   }
 

@@ -8,12 +8,13 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.SkippedPushes;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.rules.ProgressRule;
 import org.junit.jupiter.api.Test;
 
 /** No push is dropped silently (RULES 31, 35). */
 class PushesTest {
   private final PartFixture facts = new PartFixture(1);
-  private final Pushes pushes = new Pushes(facts.voice, facts);
+  private final Pushes pushes = new Pushes(facts.voice, ProgressRule.STANDARD, facts);
 
   private Message.Push push(int index, int bytes) {
     Message.Push push = new Message.Push(1, 0, index, new Bytes(new byte[bytes]));

@@ -1,7 +1,5 @@
 package dev.lockstep.protocol.replica.delivery;
 
-import dev.lockstep.protocol.replica.admission.Pushes;
-import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,10 +7,12 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.admission.LostRequests;
+import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.state.CheckpointSchedule;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.view.Views;
@@ -24,7 +24,9 @@ class DelivererTest implements DeliveryListener {
   private final PartFixture facts = PartFixture.voting(1, Views.byzantine(4, 1, 4));
   private final ReplyCache held = new ReplyCache(facts.view.limits());
   private final Replies replies = new Replies(1, facts.views, facts.log, facts.voice, held, facts);
-  private final ExecutionQueue executing = new ExecutionQueue(facts.views, held, replies, new Pushes(facts.voice, facts));
+  private final ExecutionQueue executing =
+      new ExecutionQueue(
+          facts.views, held, replies, new Pushes(facts.voice, ProgressRule.STANDARD, facts));
   private final List<Slot> lacking = new ArrayList<>();
   private final List<Long> instances = new ArrayList<>();
   private int runs;

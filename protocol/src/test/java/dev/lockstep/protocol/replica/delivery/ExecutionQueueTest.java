@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.delivery;
 
-import dev.lockstep.protocol.replica.admission.Pushes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -12,7 +11,9 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.replica.admission.Replies;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.state.Effects;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.state.Verdict;
@@ -27,7 +28,10 @@ class ExecutionQueueTest {
   private final ReplyCache held = new ReplyCache(facts.view.limits());
   private final ExecutionQueue executing =
       new ExecutionQueue(
-          facts.views, held, new Replies(1, facts.views, facts.log, facts.voice, held, facts), new Pushes(facts.voice, facts));
+          facts.views,
+          held,
+          new Replies(1, facts.views, facts.log, facts.voice, held, facts),
+          new Pushes(facts.voice, ProgressRule.STANDARD, facts));
 
   /** A session was opened; the turn of the other request had not come. */
   private void deliver(long instance) {

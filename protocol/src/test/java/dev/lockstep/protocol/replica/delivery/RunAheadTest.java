@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.delivery;
 
-import dev.lockstep.protocol.replica.admission.Pushes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -16,10 +15,12 @@ import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.Execution;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.replica.admission.ReadBarrier;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.state.ReplyCache;
 import dev.lockstep.protocol.state.SessionId;
@@ -57,7 +58,8 @@ class RunAheadTest implements Execution {
           facts.voice,
           facts.pool,
           facts.sessions,
-          new ExecutionQueue(facts.views, held, replies, new Pushes(facts.voice, facts)),
+          new ExecutionQueue(
+              facts.views, held, replies, new Pushes(facts.voice, ProgressRule.STANDARD, facts)),
           replies,
           new ReadBarrier(
               facts.clock,

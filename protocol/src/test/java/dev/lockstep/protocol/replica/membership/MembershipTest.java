@@ -1,9 +1,5 @@
 package dev.lockstep.protocol.replica.membership;
 
-import dev.lockstep.protocol.message.TuningRequest;
-import dev.lockstep.protocol.view.Policy;
-import java.util.stream.LongStream;
-import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Bytes;
@@ -13,13 +9,16 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.TestCrypto;
 import dev.lockstep.protocol.replica.kernel.ViewListener;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TuningRule;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Genesis;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Managers;
@@ -29,6 +28,7 @@ import dev.lockstep.protocol.view.Views;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** RULES 32 and 34: what a RECONFIGURE does, wherever it comes from. */
@@ -49,8 +49,10 @@ class MembershipTest implements ViewListener {
           facts.voice,
           facts.crypto,
           ViewChangeRule.STANDARD,
-          TuningRule.STANDARD, ProgressRule.STANDARD,
-          this, displaced::add);
+          TuningRule.STANDARD,
+          ProgressRule.STANDARD,
+          this,
+          displaced::add);
   private final ViewChange addFour = ViewChange.of(first).withLearner(new Member(4, 1));
   private final List<String> told = new ArrayList<>();
 
@@ -134,8 +136,10 @@ class MembershipTest implements ViewListener {
             facts.voice,
             facts.crypto,
             ViewChangeRule.STANDARD,
-            TuningRule.STANDARD, ProgressRule.STANDARD,
-            this, displaced::add);
+            TuningRule.STANDARD,
+            ProgressRule.STANDARD,
+            this,
+            displaced::add);
 
     assertThat(execute(10, approved(addFour)).isDone()).isTrue();
     deliver(12);
@@ -223,7 +227,8 @@ class MembershipTest implements ViewListener {
     Request predecessor = request(1, 1, Bytes.EMPTY);
     Request change = request(1, 1, approved(addFour).encode());
 
-    assertThat(membership.inSafeOrder(List.of(junk, junk, junk, junk, copy, predecessor, change), 10))
+    assertThat(
+            membership.inSafeOrder(List.of(junk, junk, junk, junk, copy, predecessor, change), 10))
         .containsExactly(predecessor, change, junk, junk, junk, junk, copy);
   }
 
@@ -248,7 +253,7 @@ class MembershipTest implements ViewListener {
     assertThat(
             LongStream.of(1, 1, 2, 3, 4, 5)
                 .mapToObj(client -> execute(13, request(client, client, tuning)).refusal())
-                .map(Membership.TOO_MANY::equals))
+                .map(ViewChange.Result.TOO_MANY::equals))
         .containsExactly(false, true, false, false, false, true);
   }
 

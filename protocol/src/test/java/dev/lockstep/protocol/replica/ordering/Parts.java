@@ -95,7 +95,8 @@ final class Parts {
             facts.pool,
             voter,
             facts.suspicions::add,
-            new DurableLead(facts.regency, facts.durable, RestartRule.STANDARD, 0), (requests, instance) -> requests,
+            new DurableLead(facts.regency, facts.durable, RestartRule.STANDARD, 0),
+            (requests, instance) -> requests,
             new Digest(1, 1, 1, 1),
             PAUSE_MICROS,
             FETCH_MICROS);

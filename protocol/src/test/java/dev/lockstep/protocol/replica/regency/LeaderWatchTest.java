@@ -1,11 +1,11 @@
 package dev.lockstep.protocol.replica.regency;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
@@ -41,7 +41,15 @@ class LeaderWatchTest {
             facts.timeouts,
             facts.life);
     trial = new LeaderTrial(facts.pool, ProgressRule.STANDARD);
-    watch = new LeaderWatch(facts.clock, facts.regency, facts.timeouts, trial, facts.pool, stops, ProgressRule.STANDARD);
+    watch =
+        new LeaderWatch(
+            facts.clock,
+            facts.regency,
+            facts.timeouts,
+            trial,
+            facts.pool,
+            stops,
+            ProgressRule.STANDARD);
     facts.life.add(watch);
   }
 

@@ -9,7 +9,6 @@ import static dev.lockstep.protocol.replica.requests.PoolFixture.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.view.View.RequestAuthentication;
 import dev.lockstep.protocol.view.Views;
 import java.util.ArrayList;
 import java.util.List;

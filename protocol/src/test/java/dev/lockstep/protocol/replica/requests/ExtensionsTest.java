@@ -17,7 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A leader earns time by work only (RULES 36). A batch holds 1,024 requests, so a portion is 64. */
+/**
+ * A leader earns time by work only (RULES 36). A batch holds 1,024 requests, so a portion is 64.
+ */
 class ExtensionsTest {
   private static final int PORTION = 64;
   private static final long NEVER = Long.MAX_VALUE;

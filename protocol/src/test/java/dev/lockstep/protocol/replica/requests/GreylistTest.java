@@ -203,7 +203,10 @@ class GreylistTest {
       pool.greylisting().complain(each.reference(), 1);
       pool.greylisting().complain(each.reference(), 2);
     }
-    assertThat(List.of(pool.greylisting().lackingVouches(1, 0, 0), pool.greylisting().lackingVouches(1, 0, 0)))
+    assertThat(
+            List.of(
+                pool.greylisting().lackingVouches(1, 0, 0),
+                pool.greylisting().lackingVouches(1, 0, 0)))
         .containsExactlyInAnyOrder(List.of(alice.digest()), List.of(bob.digest()));
   }
 }

@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.requests;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
@@ -11,6 +10,7 @@ import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.kernel.Work;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.RequestRule;
 import dev.lockstep.protocol.state.Effects;
 import dev.lockstep.protocol.state.Sessions;
@@ -66,7 +66,15 @@ final class PoolFixture {
   PoolFixture(View view, RequestBudgets budgets) {
     this.view = view;
     sessions = new Sessions(view.limits(), DeliveryRule.STANDARD);
-    pool = new RequestPool(Views.quorums(view), 0, work, RequestRule.STANDARD, ProgressRule.STANDARD, sessions, budgets);
+    pool =
+        new RequestPool(
+            Views.quorums(view),
+            0,
+            work,
+            RequestRule.STANDARD,
+            ProgressRule.STANDARD,
+            sessions,
+            budgets);
   }
 
   /** Four replicas, one fault, requests by vouching. */

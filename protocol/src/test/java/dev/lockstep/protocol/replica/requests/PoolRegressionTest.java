@@ -1,6 +1,5 @@
 package dev.lockstep.protocol.replica.requests;
 
-import dev.lockstep.protocol.rules.ProgressRule;
 import static dev.lockstep.protocol.replica.requests.PoolFixture.ALICE;
 import static dev.lockstep.protocol.replica.requests.PoolFixture.BOB;
 import static dev.lockstep.protocol.replica.requests.PoolFixture.BUDGETS;
@@ -13,7 +12,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Views;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,8 +118,7 @@ class PoolRegressionTest {
   void aLongQueueOfOpensIsNoReasonToSuspect() {
     PoolFixture fixture =
         new PoolFixture(
-            Views.with(Views.crash(3, 1, 2), PoolFixture.limits(16, 1 << 20, 1000)),
-            LARGE);
+            Views.with(Views.crash(3, 1, 2), PoolFixture.limits(16, 1 << 20, 1000)), LARGE);
     List<Request> queue = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       queue.add(fixture.open(new ClientId(1, i), i));
@@ -174,14 +172,15 @@ class PoolRegressionTest {
 
   /**
    * A client sends each replica another of its requests, and the leader all of them. It serves them
-   * in portions: the one that is timed here waits for the others, not for the leader. That ends when
-   * the leader has had time to hear that this one is overdue.
+   * in portions: the one that is timed here waits for the others, not for the leader. That ends
+   * when the leader has had time to hear that this one is overdue.
    */
   @Test
   void whoSendsEachReplicaOtherRequestsWaitsForItself() {
     int most = ProgressRule.RESTARTS + 2;
     PoolFixture fixture =
-        new PoolFixture(Views.with(Views.crash(3, 1, 1), PoolFixture.limits(16, 1 << 20, 1000)), LARGE);
+        new PoolFixture(
+            Views.with(Views.crash(3, 1, 1), PoolFixture.limits(16, 1 << 20, 1000)), LARGE);
     long elsewhere = fixture.session(ALICE);
     fixture.offer(request(ALICE, fixture.session(ALICE), 1), 0);
     long now = 0;
