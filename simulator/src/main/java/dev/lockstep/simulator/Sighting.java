@@ -113,6 +113,39 @@ public sealed interface Sighting {
   /** All transient faults are over from here on; Byzantine replicas go on. */
   record Healed() implements Sighting {}
 
+  /**
+   * The state of the group, several times per timeout after the network has healed.
+   *
+   * @param isCalm whether every correct member has recovered, and every earlier call has ended
+   * @param timeout the longest that a correct member waits for a leader now, in microseconds
+   */
+  record Polled(boolean isCalm, long timeout) implements Sighting {}
+
+  /** A correct replica has a reason of its own to replace this leader. */
+  record Suspected(int replica, long regency, int leader) implements Sighting {}
+
+  /** An unordered read reaches a correct replica. */
+  record ReadArrived(int replica, Digest request) implements Sighting {}
+
+  /** The service of a correct replica executes a read, on this state after this instance. */
+  record ReadServed(int replica, Digest request, Digest result, long instance, Digest stateHash)
+      implements Sighting {}
+
+  /** A message reaches a correct client, just before it handles it. */
+  record Heard(ClientId client, int replica, Message.ToClient message) implements Sighting {}
+
+  /** With this reply, a correct client has enough for the result of the request. */
+  record Completed(ClientId client, Message.Reply reply) implements Sighting {}
+
+  /** A process of a correct client begins to listen for pushes, and its predecessor has ended. */
+  record Listens(ClientId client) implements Sighting {}
+
+  /** A correct client tells its application that it may have missed pushes. */
+  record PushesMissed(ClientId client) implements Sighting {}
+
+  /** The managers have signed a valid change, or have seen its view in force. */
+  record Changing(boolean isDone) implements Sighting {}
+
   /** The run is over. */
   record Ended() implements Sighting {}
 }

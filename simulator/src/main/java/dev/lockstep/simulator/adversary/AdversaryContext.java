@@ -50,6 +50,12 @@ public interface AdversaryContext {
 
   void reply(ClientId client, Message.ToClient message);
 
+  /** Hands the wrapped core a message as if this peer had sent it. */
+  void tellCore(int from, Message.ReplicaMessage message);
+
+  /** Hands the wrapped core a client's request that was kept from it. */
+  void tellCore(Message.ClientRequest request);
+
   /** What the wrapped core's checkpoint at the instance is made of, or null. */
   Manifest manifestOrNull(long instance);
 

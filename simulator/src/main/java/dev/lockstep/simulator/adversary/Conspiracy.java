@@ -29,6 +29,12 @@ public final class Conspiracy {
   /** The first view once a later one is certified, else null. */
   public View pastView;
 
+  /** The base timeout of the replicas, in microseconds. */
+  public long timeoutMicros = 400_000;
+
+  /** When obstructing leaders begin. In a quiet run they wait until the network has healed. */
+  public long obstructsFrom;
+
   /** Values seen, by digest. */
   public final Map<Digest, Batch> batches = recent();
 

@@ -29,9 +29,19 @@ public final class Checkers {
         new NeedlessChangeChecker(context.settleMicros(), context.changeAllowance()),
         new ResultChecker(context),
         new ReplyChecker(context),
+        new ReadChecker(context),
+        new AnswerChecker(context),
         new PushChecker(),
         new NoteChecker(),
         new WorkChecker(),
         new LinearizabilityChecker());
+  }
+
+  /** Fresh checkers of delays, for a run that reports {@code Polled}. */
+  public static List<Observer> ofDelays(CheckContext context, Surroundings around) {
+    return List.of(
+        new DelayChecker(context, around),
+        new LeaderChecker(context, around),
+        new PushArrivalChecker(context));
   }
 }

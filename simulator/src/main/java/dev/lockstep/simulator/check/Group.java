@@ -90,4 +90,9 @@ final class Group {
     int needed = isByzantineMode() ? 2 * view.faults() + 1 : view.faults() + 1;
     return Long.bitCount(mask & members | byzantineMask) >= needed;
   }
+
+  /** Whether these are more members than may lie. */
+  boolean hasOneCorrect(long mask) {
+    return Long.bitCount(mask & members) > (isByzantineMode() ? view.faults() : 0);
+  }
 }

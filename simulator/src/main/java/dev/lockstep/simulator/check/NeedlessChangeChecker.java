@@ -24,6 +24,10 @@ public final class NeedlessChangeChecker implements Observer {
   private long highest;
   private int changes;
   private int total;
+  private long delivered;
+
+  /** Whether anything was decided since the network settled. */
+  private boolean hasDecided;
 
   /**
    * @param settleMicros how long after healing regencies may still change freely
@@ -38,6 +42,10 @@ public final class NeedlessChangeChecker implements Observer {
   public void saw(long now, Sighting sighting) {
     if (sighting instanceof Persisting seen) {
       persisting(now, seen.record());
+    } else if (sighting instanceof Sighting.Delivered seen
+        && seen.delivery().instance() > delivered) {
+      delivered = seen.delivery().instance();
+      hasDecided |= now >= settledAt;
     } else if (sighting instanceof Healed) {
       healed(now);
     }
@@ -67,7 +75,8 @@ public final class NeedlessChangeChecker implements Observer {
               + highest
               + ", but only "
               + allowance
-              + " are in order");
+              + " are in order"
+              + (hasDecided ? "" : "; nothing was decided meanwhile"));
     }
   }
 }

@@ -73,13 +73,20 @@ public final class PushChecker implements Observer {
   }
 
   private void execute(Bytes encoded, int position) {
-    KvOperation operation = KvOperation.decodeOrNull(encoded);
-    if (operation != null
-        && !operation.isRead()
-        && operation.key() < KvOperation.FIRST_BYZANTINE_KEY) {
-      ClientId client = new ClientId(0, operation.key() % 2 == 0 ? 1 : 2);
+    ClientId client = receiverOrNull(encoded);
+    if (client != null) {
       genuine.add(new Addressed(client, new Push(length, position, 0, service.execute(encoded))));
     }
+  }
+
+  /** The client to which the result of the operation is pushed, if any. */
+  static ClientId receiverOrNull(Bytes encoded) {
+    KvOperation operation = KvOperation.decodeOrNull(encoded);
+    boolean pushes =
+        operation != null
+            && !operation.isRead()
+            && operation.key() < KvOperation.FIRST_BYZANTINE_KEY;
+    return pushes ? new ClientId(0, operation.key() % 2 == 0 ? 1 : 2) : null;
   }
 
   private void check(Claim claim) {

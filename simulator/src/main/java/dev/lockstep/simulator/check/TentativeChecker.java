@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * I18: a tentative reply rests on durable locks of its regency, on its instance and on every
- * undelivered one before it, and on no older regency than its sender has promised. It also knows
- * which requests such replies have bound.
+ * undelivered one before it, and on no older regency than its sender has promised. Its view allows
+ * it, and no other is pending. The checker also knows which requests such replies have bound.
  */
 @NullMarked
 final class TentativeChecker implements Observer {
@@ -30,6 +31,9 @@ final class TentativeChecker implements Observer {
     final TreeMap<Long, Record.Locked> unconfirmed = new TreeMap<>();
     long promised;
     long delivered;
+
+    /** The newest view that it knows. */
+    int view;
   }
 
   private final Set<Integer> byzantine;
@@ -63,6 +67,7 @@ final class TentativeChecker implements Observer {
       durable.clear();
     } else if (sighting instanceof Sighting.ViewKnown seen) {
       groups.putIfAbsent(seen.view().id(), new Group(seen.view(), byzantine));
+      of(seen.replica()).view = seen.view().id();
     } else if (sighting instanceof Sighting.Replied seen
         && seen.message() instanceof TentativeReply reply) {
       replied(seen.replica(), reply.regency(), reply.reply());
@@ -83,6 +88,13 @@ final class TentativeChecker implements Observer {
 
   private void replied(int replica, long regency, Message.Reply reply) {
     Known known = of(replica);
+    Policy policy = Objects.requireNonNull(groups.get(reply.view())).view().limits().policy();
+    if (known.view > reply.view() || policy.replies() != Policy.Replies.TENTATIVE) {
+      throw new Violation(
+          "I18",
+          "replica %d answers tentatively in view %d, which forbids that or has a successor"
+              .formatted(replica, reply.view()));
+    }
     for (long t = known.delivered + 1; t <= reply.instance(); t++) {
       if (known.locks.getOrDefault(t, -1L) != regency || known.promised > regency) {
         throw new Violation(

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Member;
@@ -128,13 +129,14 @@ public final class ViewChecker implements Observer {
 
   private String faultOrNull(View view, View base, long decidedAt, ViewChange.Request asked) {
     ViewChange change = asked.change();
+    int rules = change.upgradesRules() ? RulesVersion.SECOND : base.rulesVersion();
     boolean same =
         change.members().equals(view.members())
             && change.learners().equals(view.learners())
             && change.faults() == view.faults()
             && change.limits().equals(view.limits())
             && change.managers().equals(view.managers())
-            && change.revoked().equals(view.revoked())
+            && RulesVersion.marked(change.revoked(), rules).equals(view.revoked())
             && (change.leader() == ViewChange.SAME
                 || change.leader() == view.leader(view.regencyBase()));
     if (!same || change.base() != base.id() || view.id() != base.id() + 1) {

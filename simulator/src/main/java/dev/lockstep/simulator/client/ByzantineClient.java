@@ -103,6 +103,13 @@ public final class ByzantineClient implements SimClient, ClientContext {
     }
   }
 
+  /** It watches the network, and sees that the managers are about to send a change. */
+  public void beforeChange() {
+    if (session != 0) {
+      behaviour.beforeChange(this);
+    }
+  }
+
   private void abandonSession() {
     session = 0;
     nonce++;

@@ -12,17 +12,22 @@ import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.SimNetwork;
 import dev.lockstep.simulator.machine.World;
+import dev.lockstep.simulator.plan.Pace;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -66,6 +71,12 @@ final class ClientHost implements ClientActions {
   /** By handle: whether the group knows the session no longer. */
   private final boolean[] lost;
 
+  /** By call that has not ended: its handle. */
+  private final Map<Long, Long> handles = new HashMap<>();
+
+  /** The reply that the core is handling, or null. */
+  private Message.Reply heard;
+
   private boolean stopped;
 
   /**
@@ -88,7 +99,7 @@ final class ClientHost implements ClientActions {
     ClientConfig.Timing timing =
         new ClientConfig.Timing(
             patience * 5 / 4,
-            world.config().cappedTimeout(),
+            world.config().retransmitCap(),
             patience,
             callTimeout,
             // Longer than the longest timeout, after which it is forwarded; yet short, since the
@@ -104,6 +115,7 @@ final class ClientHost implements ClientActions {
                 world.crypto().secretDigest(1_000_003L * (place + 1) + process),
                 QUEUED_CALLS),
             world.rules().quorum(),
+            world.rules().progress(),
             world.crypto().clientSigner(id),
             world.crypto(),
             this);
@@ -143,6 +155,7 @@ final class ClientHost implements ClientActions {
     if (world.config().workload().pushes()) {
       before();
       client.listenForPushes();
+      world.saw(new Sighting.Listens(id));
     }
     for (int handle = FIRST; handle < closes.length; handle++) {
       open(handle, earlier[handle]);
@@ -181,7 +194,8 @@ final class ClientHost implements ClientActions {
       node.arm(world.now()); // others of its burst come before that
       return;
     }
-    long handle = FIRST + call % (closes.length - FIRST);
+    long handle = handleFor(call);
+    handles.put(call, handle);
     before();
     if (unordered) {
       client.invokeUnordered(handle, call, operation);
@@ -189,6 +203,13 @@ final class ClientHost implements ClientActions {
       client.invoke(handle, call, operation);
     }
     after();
+  }
+
+  /** In a quiet run the sessions stand for separate programs, so one does not wait for another. */
+  private long handleFor(long call) {
+    long handle = FIRST + call % (closes.length - FIRST);
+    boolean isTaken = world.config().pace() != Pace.STEADY && handles.containsValue(handle);
+    return isTaken ? FIRST + (call + 1) % (closes.length - FIRST) : handle;
   }
 
   private Invocation invocation(long call, Bytes operation, boolean unordered) {
@@ -211,7 +232,13 @@ final class ClientHost implements ClientActions {
 
   void receive(int replica, Message.ToClient message) {
     before();
+    world.saw(new Sighting.Heard(id, replica, message));
+    heard =
+        message instanceof TentativeReply tentative
+            ? tentative.reply()
+            : message instanceof Message.Reply reply ? reply : null;
     client.onReply(replica, message);
+    heard = null;
     after();
   }
 
@@ -277,7 +304,19 @@ final class ClientHost implements ClientActions {
   }
 
   @Override
+  public void pushesMissed() {
+    world.saw(new Sighting.PushesMissed(id));
+  }
+
+  @Override
   public void completed(long call, ClientResult result) {
+    handles.remove(call);
+    // The answer to an OPEN completes the calls of the session that it closes.
+    if (result.status() == ClientResult.Status.EXECUTED
+        && heard != null
+        && heard.outcome() == Outcome.EXECUTED) {
+      world.saw(new Sighting.Completed(id, heard));
+    }
     if (bundler == null) {
       ended(call, result);
     } else {

@@ -9,9 +9,12 @@ import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.SimClient;
 import dev.lockstep.simulator.machine.World;
+import dev.lockstep.simulator.plan.Pace;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -58,6 +61,9 @@ public final class ClientNode implements SimClient {
 
   /** Last value seen in each register, so that some CAS succeed. */
   private final TreeMap<Long, Long> seen = new TreeMap<>();
+
+  /** Calls whose end frees no slot for another. */
+  private final Set<Long> probes = new HashSet<>();
 
   private ClientHost host;
   private int processes;
@@ -158,6 +164,12 @@ public final class ClientNode implements SimClient {
       world.schedule(repeating.nextCallAt(world.now()), this::ready);
       return;
     }
+    Pace pace = world.config().pace();
+    if (pace != Pace.STEADY && healed) {
+      world.schedule(
+          world.now() + pace.pause(random, world.config().timing().requestTimeout()), this::ready);
+      return;
+    }
     long mean =
         !healed
             ? workload.thinkMicros()
@@ -226,6 +238,12 @@ public final class ClientNode implements SimClient {
         : operation;
   }
 
+  /** Reads a register now, beside its usual work. */
+  public void probe() {
+    probes.add(nextCall);
+    invoke(KvOperation.get(random.nextInt(workload.keys())), true, true);
+  }
+
   /** Starts an operation and returns the id of the call. */
   public long invoke(KvOperation operation, boolean unordered) {
     return invoke(operation, unordered, false);
@@ -285,7 +303,13 @@ public final class ClientNode implements SimClient {
               + ": "
               + (result.length() >= 8 ? KvOperation.resultOf(result) : "none"));
     }
-    think();
+    ended(callId);
+  }
+
+  private void ended(long call) {
+    if (!probes.remove(call)) {
+      think();
+    }
   }
 
   private void note(KvOperation operation, long result) {
@@ -312,7 +336,7 @@ public final class ClientNode implements SimClient {
       world.trace(
           world.name(world.clientEndpoint(place)), "never learns of " + callId + ": " + why);
     }
-    think();
+    ended(callId);
   }
 
   // ---- events

@@ -74,7 +74,7 @@ public final class SimManager implements SimClient, ClientActions {
                 world.config().view(),
                 new ClientConfig.Timing(
                     patience * 5 / 4,
-                    world.config().cappedTimeout(),
+                    world.config().retransmitCap(),
                     patience,
                     NEVER,
                     patience * CALL_TIMEOUTS),

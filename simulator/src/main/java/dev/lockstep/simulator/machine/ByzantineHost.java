@@ -18,6 +18,7 @@ import dev.lockstep.simulator.adversary.Conspiracy;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 /**
  * A Byzantine replica: one correct core, or two twins, whose outputs and inputs go through
@@ -322,5 +323,26 @@ final class ByzantineHost implements SimReplica, CoreOutput, AdversaryContext {
   public List<Integer> others() {
     view();
     return others;
+  }
+
+  @Override
+  public void tellCore(int from, Message.ReplicaMessage message) {
+    withCore(core -> core.receive(from, message));
+  }
+
+  @Override
+  public void tellCore(Message.ClientRequest request) {
+    withCore(core -> core.receiveFromClient(request.request().client(), request));
+  }
+
+  /** In an event of its own, because the core may be in the middle of one. */
+  private void withCore(Consumer<ReplicaProcess> event) {
+    world.schedule(
+        world.now(),
+        () -> {
+          if (cores[0].isUp()) {
+            event.accept(cores[0].process());
+          }
+        });
   }
 }

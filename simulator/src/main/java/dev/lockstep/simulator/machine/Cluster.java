@@ -8,6 +8,7 @@ import dev.lockstep.simulator.Tracer;
 import dev.lockstep.simulator.adversary.Adversary;
 import dev.lockstep.simulator.adversary.Conspiracy;
 import dev.lockstep.simulator.adversary.catalogue.Adversaries;
+import dev.lockstep.simulator.plan.Pace;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.util.ArrayList;
@@ -74,6 +75,8 @@ public final class Cluster {
   private void makeReplicas(Map<Integer, Adversary> scripted) {
     SplittableRandom malice = RunConfigDraw.stream(world.config().seed(), "malice");
     Conspiracy conspiracy = new Conspiracy();
+    conspiracy.timeoutMicros = world.config().timing().requestTimeout();
+    conspiracy.obstructsFrom = world.config().pace() == Pace.STEADY ? 0 : world.config().healAt();
     for (int id = 0; id < nodes.length; id++) {
       if (!world.isByzantine(id)) {
         nodes[id] = new ReplicaNode(world, network, id, 0, null);

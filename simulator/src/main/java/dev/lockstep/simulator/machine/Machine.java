@@ -26,6 +26,7 @@ public final class Machine {
 
   private boolean up;
   private boolean halted;
+  private int failingInstalls;
   private boolean paused;
   private long pausedUntil;
 
@@ -225,6 +226,16 @@ public final class Machine {
   /** Writes fail until then. */
   public void fillDisk(long until) {
     fullUntil = until;
+  }
+
+  /** The service fails to install the next so many states. */
+  public void failInstalls(int number) {
+    failingInstalls = number;
+  }
+
+  /** Whether the installation that begins now is one of those. */
+  boolean failsInstall() {
+    return failingInstalls-- > 0;
   }
 
   boolean isDiskFull() {

@@ -244,6 +244,9 @@ final class ReplicaPorts implements Actions {
   public void count(Event event, int peer) {
     if (output == null) {
       world.figures().counted(id, event, process.replica().regency());
+      if (event == Event.SUSPECTED_LEADER) {
+        world.saw(new Sighting.Suspected(id, process.replica().regency(), peer));
+      }
     }
   }
 

@@ -408,6 +408,9 @@ final class ReplicaProcess implements SimReplica {
                 request.signature())) {
       return;
     }
+    if (request.kind() == Request.Kind.UNORDERED && isCorrect()) {
+      world.saw(new Sighting.ReadArrived(id(), request.digest()));
+    }
     handle(Costs.TASK_NANOS, () -> replica.onClientRequest(client, message));
     after();
   }

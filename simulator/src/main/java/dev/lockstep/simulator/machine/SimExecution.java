@@ -55,6 +55,9 @@ final class SimExecution {
   /** The instance of the last snapshot. */
   private long snapshotted = -1;
 
+  /** The instance whose state the last read saw. */
+  private long readAt;
+
   SimExecution(World world, ReplicaProcess process, SimService service) {
     this.world = world;
     this.process = process;
@@ -172,6 +175,10 @@ final class SimExecution {
           while (!ahead.isEmpty() && ahead.getLast().instance() >= instance) {
             service.restore(ahead.removeLast().before());
           }
+          if (readAt >= instance) {
+            world.figures().happened("rolled-back-under-a-read");
+          }
+          readAt = Math.min(readAt, instance - 1);
           if (snapshotted == instance - 1) {
             world.figures().happened("rolled-back-to-checkpoint");
           }
@@ -220,12 +227,18 @@ final class SimExecution {
 
   void read(ClientId client, Request request, int replier) {
     handOver();
-    process.at(
-        slot(request.commands()),
-        () ->
-            process
-                .replica()
-                .onRead(client, request, replier, ServiceResult.of(service.read(request))));
+    process.at(slot(request.commands()), () -> serve(client, request, replier));
+  }
+
+  private void serve(ClientId client, Request request, int replier) {
+    ServiceResult result = ServiceResult.of(service.read(request));
+    readAt = service.lastInstance();
+    if (process.isCorrect()) {
+      world.saw(
+          new Sighting.ReadServed(
+              process.id(), request.digest(), result.digest(), readAt, service.stateHash()));
+    }
+    process.replica().onRead(client, request, replier, result);
   }
 
   void snapshot(long instance) {

@@ -187,6 +187,10 @@ public final class SimNetwork {
     Link link = link(from, to);
     if (link.cut > 0 || link.dead || isTargeted(from, to, carried) || isHit(link.loss)) {
       world.traceMessage("loses", from, to, carried);
+      if (carried instanceof Message.Push && !link.dead) {
+        // Nobody repeats a push, and a real channel loses one only when it breaks.
+        announce(to, from);
+      }
       return;
     }
     transmit(link, carried, at);

@@ -262,7 +262,9 @@ final class SimStorage {
    */
   void install(Checkpoint checkpoint) {
     SimDisk.Stored whole = disk.whole();
-    boolean fails = !world.isHealed() && world.storage().nextInt(INSTALLS_PER_FAILURE) == 0;
+    boolean fails =
+        machine.failsInstall()
+            || (!world.isHealed() && world.storage().nextInt(INSTALLS_PER_FAILURE) == 0);
     process.at(
         world.flaw().installsInTurn() ? execution.whenInstalled() : world.now() + 1,
         () ->

@@ -4,15 +4,21 @@ import static dev.lockstep.simulator.mutant.Mutants.ANY;
 import static dev.lockstep.simulator.mutant.Mutants.BFT;
 import static dev.lockstep.simulator.mutant.Mutants.breaks;
 
+import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.VoteSet;
 import dev.lockstep.simulator.machine.Flaw;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Mutants of what clients are told outside the order: pushes and unordered reads. */
+/**
+ * Mutants of what clients are told outside the order: pushes, unordered reads and the end of a
+ * session.
+ */
 @NullMarked
 final class ClientMutants {
   private static final VotingRule NO_READ_BARRIER =
@@ -64,6 +70,49 @@ final class ClientMutants {
                         : next.members().get(position).replica();
                   }
                 })
-            .huntedIn(BFT.withChanges().withAdversary("false-pushes")));
+            .huntedIn(BFT.withChanges().withAdversary("false-pushes")),
+        breaks("older-lock-holds-no-read", "a new regency frees reads from the locks of older ones")
+            .in(
+                VotingRule.class,
+                new VotingRule() {
+                  @Override
+                  public boolean holdsReads(long lockRegency, long installed) {
+                    return lockRegency == installed;
+                  }
+                })
+            .huntedIn(BFT),
+        breaks(
+                "reads-at-once-after-start",
+                "a replica answers reads before it has caught up with the votes of a quorum")
+            .in(
+                RestartRule.class,
+                new RestartRule() {
+                  @Override
+                  public long readsFrom(long highestVoted) {
+                    return 0;
+                  }
+
+                  @Override
+                  public boolean mayRead(VoteSet passed) {
+                    return true;
+                  }
+                })
+            .onlyIn(
+                "ReadAfterRestartTest",
+                "the read barrier waits for the same locks in all runs that were tried"),
+        breaks(
+                "outage-ends-sessions",
+                "the time for which the group was down counts against its sessions")
+            .in(
+                DeliveryRule.class,
+                new DeliveryRule() {
+                  @Override
+                  public long sessionTimeStep(long previousTime, long time) {
+                    return time - previousTime;
+                  }
+                })
+            .onlyIn(
+                "SessionsOutliveOutagesTest",
+                "a session may expire in any run, and its client then opens another"));
   }
 }

@@ -12,6 +12,22 @@ import dev.lockstep.simulator.plan.Restrictions;
  * @param safety whether a safety checker must catch it; otherwise a stall does
  * @param variant of the protocol that all replicas follow
  * @param hunt where it bites most often
+ * @param unreachable why random runs do not catch it, and which scripted test does; empty if they
+ *     do
  */
 public record Mutant(
-    String name, String breaks, boolean safety, Variant variant, Restrictions hunt) {}
+    String name,
+    String breaks,
+    boolean safety,
+    Variant variant,
+    Restrictions hunt,
+    String unreachable) {
+  /** One that random runs catch. */
+  public Mutant(String name, String breaks, boolean safety, Variant variant, Restrictions hunt) {
+    this(name, breaks, safety, variant, hunt, "");
+  }
+
+  public boolean isReachable() {
+    return unreachable.isEmpty();
+  }
+}

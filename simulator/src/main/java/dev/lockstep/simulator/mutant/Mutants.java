@@ -32,7 +32,8 @@ public final class Mutants {
             ViewMutants.all(),
             ViewBoundaryMutants.all(),
             TentativeMutants.all(),
-            TuningMutants.all())
+            TuningMutants.all(),
+            ProgressMutants.all())
         .flatMap(List::stream)
         .toList();
   }
@@ -70,6 +71,11 @@ public final class Mutants {
 
     Mutant huntedIn(Restrictions hunt) {
       return new Mutant(name, sentence, safety, variant, hunt);
+    }
+
+    /** Random runs do not catch it, for this reason. */
+    Mutant onlyIn(String test, String reason) {
+      return new Mutant(name, sentence, safety, variant, ANY, reason + "; see " + test);
     }
   }
 }

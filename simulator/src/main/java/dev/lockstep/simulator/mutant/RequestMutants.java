@@ -14,8 +14,10 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.rules.DeliveryRule;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.RequestRule;
 import dev.lockstep.protocol.rules.ValidityRule;
+import dev.lockstep.protocol.state.Verdict;
 import dev.lockstep.simulator.machine.Flaw;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -131,6 +133,7 @@ final class RequestMutants {
                     return true;
                   }
                 })
+            .in(ProgressRule.class, ProgressMutants.ENDLESS_EXTENSIONS)
             .huntedIn(FULL.withAdversary("censor")),
 
         // What clients are told.

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.simulator.machine.Flaw;
+import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.Restrictions;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TentativeMutants {
   private static final Restrictions GEO = Mutants.BFT.withGeo();
+  private static final Restrictions LOST_LOCKS = GEO.withFault(Fault.LOST_LOCK.label());
 
   private TentativeMutants() {}
 
@@ -70,6 +72,42 @@ final class TentativeMutants {
                     return false;
                   }
                 })
-            .huntedIn(GEO.withFault("crash")));
+            .huntedIn(GEO.withFault("crash")),
+        Mutants.breaks(
+                "tentative-read-answered",
+                "a read of a tentative state is answered before that state is delivered")
+            .in(
+                TentativeRule.class,
+                new TentativeRule() {
+                  @Override
+                  public boolean holdsRead(long seen, long delivered) {
+                    return false;
+                  }
+                })
+            .huntedIn(LOST_LOCKS),
+        Mutants.breaks(
+                "read-survives-rollback",
+                "a read keeps its result although what it saw was rolled back")
+            .in(
+                TentativeRule.class,
+                new TentativeRule() {
+                  @Override
+                  public boolean repeatsRead(long seen, long rolledBack) {
+                    return false;
+                  }
+                })
+            .huntedIn(LOST_LOCKS),
+        Mutants.breaks(
+                "tentative-of-any-regency",
+                "tentative replies of different regencies count together")
+            .in(
+                QuorumRule.class,
+                new QuorumRule() {
+                  @Override
+                  public boolean isSameRound(long regency, long other) {
+                    return true;
+                  }
+                })
+            .huntedIn(LOST_LOCKS));
   }
 }

@@ -79,7 +79,13 @@ public enum Fault {
   /** A member dies when a change of the group is proposed, and needs a state when it returns. */
   CHANGE_ABSENCE("change-absence"),
   /** One replica alone locks values and executes them tentatively, and the next SYNC frees them. */
-  LOST_LOCK("lost-lock");
+  LOST_LOCK("lost-lock"),
+  /** All replicas are stopped in an orderly way and started again, one after the other. */
+  ROLLING_RESTART("rolling-restart"),
+  /**
+   * A replica fails to install its next states. The plan makes the group depend on its transfer.
+   */
+  STRANDED("stranded");
 
   private final String label;
 

@@ -20,6 +20,9 @@ final class FaultDraw {
   private static final Set<Fault> LONG =
       EnumSet.of(Fault.ISOLATION, Fault.TRANSFER_CRASH, Fault.LEADERLESS);
 
+  private static final Set<Fault> ONCE =
+      EnumSet.of(Fault.LOST_LOCK, Fault.ROLLING_RESTART, Fault.STRANDED);
+
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
   private static final Set<Fault> PERMANENT = EnumSet.of(Fault.WRONG_CLOCK, Fault.GONE);
 
@@ -42,7 +45,13 @@ final class FaultDraw {
 
   private int percent(Fault fault, Restrictions restrictions) {
     if (fault == Fault.LOST_LOCK) {
-      return restrictions.geo() ? 70 : 0;
+      return 95; // it strikes only where replicas execute tentatively
+    }
+    if (fault == Fault.STRANDED) {
+      return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
+    }
+    if (fault == Fault.ROLLING_RESTART) {
+      return 12;
     }
     if (fault.isAimedAtChanges()) {
       return !restrictions.changes() ? 0 : fault == Fault.CHANGE_ABSENCE ? 20 : 50;
@@ -57,7 +66,10 @@ final class FaultDraw {
 
   /** Whether a replica is to fall so far behind that it needs the state of others. */
   boolean needsTransfer() {
-    return draws(Fault.ISOLATION) || draws(Fault.TRANSFER_CRASH) || draws(Fault.CHANGE_ABSENCE);
+    return draws(Fault.ISOLATION)
+        || draws(Fault.TRANSFER_CRASH)
+        || draws(Fault.CHANGE_ABSENCE)
+        || draws(Fault.STRANDED);
   }
 
   /**
@@ -81,7 +93,7 @@ final class FaultDraw {
       // A stream per class: switching one off does not change the others.
       SplittableRandom dice = stream(seed, "fault " + fault.label());
       int number =
-          LONG.contains(fault) || fault.isAimedAtChanges() || fault == Fault.LOST_LOCK
+          LONG.contains(fault) || fault.isAimedAtChanges() || ONCE.contains(fault)
               ? 1
               : small ? between(dice, 1, 3) : between(dice, 1, 6);
       for (int i = 0; i < number; i++) {
@@ -201,6 +213,15 @@ final class FaultDraw {
         targets = correct;
         at = dice.nextLong(healAt / 4);
         until = healAt;
+      }
+      case ROLLING_RESTART -> {
+        targets = correct;
+        at = dice.nextLong(healAt / 2);
+        until = at + healAt / 2;
+      }
+      case STRANDED -> {
+        at = dice.nextLong(healAt / 8);
+        amount = between(dice, 1, 2);
       }
       default -> throw new IllegalStateException(fault.label());
     }

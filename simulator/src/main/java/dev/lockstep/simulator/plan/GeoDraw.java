@@ -27,7 +27,7 @@ final class GeoDraw {
         RunConfigDraw.any(random, List.of(0, 10, 50)));
   }
 
-  /** Mostly with the options on. */
+  /** Mostly with the options on. Some local runs get such a policy too. */
   static Policy policy(long seed) {
     SplittableRandom random = RunConfigDraw.stream(seed, "policy");
     Policy policy =

@@ -37,4 +37,15 @@ public record Geography(
         ? replicaSites.get(endpoint % replicaSites.size())
         : clientSites.get((endpoint - replicas) % clientSites.size());
   }
+
+  /** The longest round trip between two sites, with the most jitter, in microseconds. */
+  public long longestRoundTrip() {
+    long longest = 0;
+    for (int from = 0; from < matrix.sites().size(); from++) {
+      for (int to = 0; to < from; to++) {
+        longest = Math.max(longest, matrix.oneWayMicros(from, to) + matrix.oneWayMicros(to, from));
+      }
+    }
+    return longest * (100 + jitterPercent) / 100;
+  }
 }

@@ -34,6 +34,7 @@ public record RunConfig(
     ReplicaConfig.Checkpointing checkpointing,
     Network network,
     Workload workload,
+    Pace pace,
     SortedMap<Integer, List<String>> adversaries,
     List<String> clientAdversaries,
     List<FaultEvent> faults,
@@ -146,7 +147,7 @@ public record RunConfig(
 
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
-    return new RunConfigDraw(seed, restrictions).draw();
+    return QuietDraw.apply(StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw()));
   }
 
   public int replicas() {
@@ -201,7 +202,22 @@ public record RunConfig(
 
   /** Until then the clients keep the group busy, whatever else they have to do. */
   public long calmUntil() {
-    return healAt + (workload.calm() ? 8 * cappedTimeout() : 0);
+    return pace == Pace.STEADY
+        ? healAt + (workload.calm() ? 8 * cappedTimeout() : 0)
+        : healAt + pace.calmTimeouts() * timing.requestTimeout();
+  }
+
+  /** The longest pause between a client's retransmissions; 8 s with the shipped timing. */
+  public long retransmitCap() {
+    return Math.min(cappedTimeout(), 20 * timing.requestTimeout());
+  }
+
+  /** No round trip between two endpoints is usually longer. */
+  public long roundTrip() {
+    Geography sites = network.geographyOrNull();
+    return sites == null
+        ? 2L * (network.distance().baseMax + network.distance().jitter)
+        : sites.longestRoundTrip();
   }
 
   /** The same run without some of its faults. */
@@ -254,7 +270,15 @@ public record RunConfig(
       labels.add(
           "replies=" + view.limits().policy().replies().name().toLowerCase(java.util.Locale.ROOT));
     }
+    if (pace != Pace.STEADY) {
+      labels.add("quiet");
+      labels.add("pace=" + pace.name().toLowerCase(java.util.Locale.ROOT));
+    }
+    if (timing.equals(ReplicaConfig.Timing.defaults())) {
+      labels.add("shipped-timing");
+    }
     if (joiners > 0) {
+      labels.add("rules=" + view.rulesVersion());
       labels.add("changes");
     }
     return labels;

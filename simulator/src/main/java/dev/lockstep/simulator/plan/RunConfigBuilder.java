@@ -17,6 +17,7 @@ public final class RunConfigBuilder {
   private ReplicaConfig.Checkpointing checkpointing = ReplicaConfig.Checkpointing.NONE;
   private RunConfig.Network network;
   private RunConfig.Workload workload;
+  private Pace pace = Pace.STEADY;
   private SortedMap<Integer, List<String>> adversaries = new TreeMap<>();
   private List<String> clientAdversaries = List.of();
   private List<FaultEvent> faults = List.of();
@@ -37,6 +38,7 @@ public final class RunConfigBuilder {
     checkpointing = same.checkpointing();
     network = same.network();
     workload = same.workload();
+    pace = same.pace();
     adversaries = same.adversaries();
     clientAdversaries = same.clientAdversaries();
     faults = same.faults();
@@ -89,6 +91,11 @@ public final class RunConfigBuilder {
     return this;
   }
 
+  public RunConfigBuilder pace(Pace value) {
+    pace = value;
+    return this;
+  }
+
   public RunConfigBuilder adversaries(SortedMap<Integer, List<String>> value) {
     adversaries = value;
     return this;
@@ -125,6 +132,7 @@ public final class RunConfigBuilder {
         checkpointing,
         network,
         workload,
+        pace,
         adversaries,
         clientAdversaries,
         faults,

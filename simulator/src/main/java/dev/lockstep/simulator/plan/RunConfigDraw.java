@@ -33,6 +33,7 @@ public final class RunConfigDraw {
   private static final int WEIGHTED_PERCENT = 35;
   private static final int WINDOW_ONE_PERCENT = 45;
   private static final int UNSIGNED_PERCENT = 35;
+  private static final int LOCAL_POLICY_PERCENT = 30;
 
   /** Replicas that may join, where the group changes. */
   private static final int JOINERS = 5;
@@ -112,7 +113,8 @@ public final class RunConfigDraw {
     View view = drawView(timeout);
     int joiners = 0;
     if (restrictions.changes()) {
-      view = view.managedBy(SimCrypto.MANAGERS);
+      view =
+          view.managedBy(SimCrypto.MANAGERS).withRulesVersion(between(stream(seed, "rules"), 1, 2));
       joiners = JOINERS;
     }
     SplittableRandom work = stream(seed, "workload");
@@ -235,7 +237,7 @@ public final class RunConfigDraw {
     }
     int n = restrictions.replicas() != null ? restrictions.replicas() : factor * faults + 1 + spare;
     Limits limits = drawLimits(random, timeout, mode == Mode.BYZANTINE && !unsigned);
-    if (restrictions.geo()) {
+    if (restrictions.geo() || chance(stream(seed, "local policy"), LOCAL_POLICY_PERCENT)) {
       limits = limits.with(GeoDraw.policy(seed));
     }
     List<Integer> weights = uniform(n);

@@ -3,13 +3,18 @@ package dev.lockstep.simulator.run;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Member;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.protocol.view.Weights;
+import dev.lockstep.simulator.Sighting;
+import dev.lockstep.simulator.Violation;
+import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.SimManager;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.World;
+import dev.lockstep.simulator.plan.Pace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,23 +29,44 @@ import java.util.SplittableRandom;
 final class Changes {
   private static final int MANAGERS = 3;
 
+  /** The longest that a quiet group is left alone before its last change. */
+  private static final int QUIET_TIMEOUTS = 30;
+
+  /** The state of a valid change in the calm group, whose delay is checked. */
+  private enum LastChange {
+    NOT_DUE,
+    DUE,
+    ASKED,
+    DONE
+  }
+
   private final World world;
   private final SimManager manager;
   private final SplittableRandom random;
 
   /** Clients that lie. */
-  private final int liars;
+  private final List<ByzantineClient> liars;
+
+  /** Until then it changes the group at random. A quiet run's restarts come after that. */
+  private final long until;
+
+  private LastChange lastChange = LastChange.NOT_DUE;
+  private long lastChangeAt;
+
+  /** The view that the last change must replace. */
+  private int replaced;
 
   /** The next replica that was never a member. */
   private int next;
 
   private ViewChange.Request last;
 
-  Changes(Cluster cluster, SplittableRandom random) {
+  Changes(Cluster cluster, List<ByzantineClient> liars, SplittableRandom random) {
     world = cluster.world();
     this.random = random;
     manager = new SimManager(cluster);
-    liars = world.config().clientAdversaries().size();
+    this.liars = liars;
+    until = world.config().healAt() / (world.config().pace() == Pace.STEADY ? 1 : 3);
     next = world.config().replicas();
   }
 
@@ -56,10 +82,63 @@ final class Changes {
 
   private void step() {
     manager.look();
-    if (!world.isHealed() && !manager.isWaiting()) {
+    if (world.now() < until && !manager.isWaiting()) {
       change(manager.view());
+    } else if (isChanging() && world.now() >= lastChangeAt) {
+      continueLastChange();
     }
     later();
+  }
+
+  /** In most runs the managers make one more change once the group is calm. */
+  void onCalm() {
+    if (lastChange == LastChange.NOT_DUE) {
+      lastChange = random.nextInt(100) < 60 ? LastChange.DUE : LastChange.DONE;
+      long quiet =
+          world.config().pace() == Pace.STEADY
+              ? 0
+              : QUIET_TIMEOUTS * world.config().timing().requestTimeout();
+      lastChangeAt = world.now() + random.nextLong(quiet + 1);
+    }
+  }
+
+  /** Whether that change has not taken effect yet. */
+  boolean isChanging() {
+    return lastChange == LastChange.DUE || lastChange == LastChange.ASKED;
+  }
+
+  private void continueLastChange() {
+    View view = manager.view();
+    ViewChange.Result answer = manager.answerOrNull();
+    if (lastChange == LastChange.ASKED && view.id() > replaced) {
+      lastChange = LastChange.DONE;
+      world.saw(new Sighting.Changing(true));
+      return;
+    }
+    boolean isDecided =
+        lastChange == LastChange.ASKED && answer != null && answer.view() > replaced;
+    if (manager.isWaiting() || isDecided) {
+      return;
+    }
+    if (lastChange == LastChange.ASKED && answer != null) {
+      checkNotDisplaced(view, answer);
+    }
+    if (lastChange == LastChange.DUE) {
+      lastChange = LastChange.ASKED;
+      replaced = view.id();
+      world.saw(new Sighting.Changing(false));
+    }
+    liars.forEach(ByzantineClient::beforeChange);
+    manager.ask(ViewChange.of(view), two());
+  }
+
+  /** Under the first rules a faulty leader can put junk first, and is replaced for it. */
+  private void checkNotDisplaced(View view, ViewChange.Result answer) {
+    boolean mayBeDisplaced =
+        view.rulesVersion() == RulesVersion.FIRST && !world.config().adversaries().isEmpty();
+    if (!mayBeDisplaced && ViewChange.Result.TOO_MANY.equals(answer.refusal())) {
+      throw new Violation("V6", "the managers' change is refused: " + answer.refusal());
+    }
   }
 
   private void change(View view) {
@@ -120,10 +199,17 @@ final class Changes {
       ViewChange more = same.withMember(new Member(any(ready), weight));
       return random.nextInt(3) == 0 ? more : more.without(leaver(view));
     }
-    if (next < world.replicas() && view.learners().size() < 2 && random.nextInt(100) < 70) {
+    if (next < world.replicas()
+        && view.learners().size() < 2
+        && random.nextInt(100) < joinPercent()) {
       return same.withLearner(new Member(next++, 1));
     }
     return other(view, same);
+  }
+
+  /** A learner asks for empty batches, and so ends the silence of a quiet run. */
+  private int joinPercent() {
+    return world.config().pace() == Pace.STEADY ? 70 : 15;
   }
 
   private int leaver(View view) {
@@ -132,7 +218,7 @@ final class Changes {
 
   /** A client that lies: others would miss what they ask for. */
   private Bytes liar() {
-    int place = world.config().workload().clients() + random.nextInt(liars);
+    int place = world.config().workload().clients() + random.nextInt(liars.size());
     return World.clientId(place).bytes();
   }
 
@@ -160,8 +246,9 @@ final class Changes {
           same.withFaults(
               Math.max(world.config().view().faults(), view.faults() + random.nextInt(3) - 1));
       case 2 -> same.without(leaver(view));
-      case 3, 6, 7, 8 -> same.withLeader(any(view.members()).replica());
-      case 4 -> liars == 0 ? same : same.withRevoked(liar());
+      case 3, 6, 7 -> same.withLeader(any(view.members()).replica());
+      case 4 -> liars.isEmpty() ? same : same.withRevoked(liar());
+      case 8 -> same.withUpgradedRules();
       case 5 -> view.learners().isEmpty() ? same : same.without(any(view.learners()).replica());
       default ->
           same.withLimits(

@@ -35,7 +35,8 @@ public record RunResult(
     Violation violation) {
 
   /** Names of the findings that say that nothing happens any more, not that something wrong did. */
-  private static final List<String> LIVENESS = List.of("STALL", "V1", "V2", "V3", "V4", "V5");
+  private static final List<String> LIVENESS =
+      List.of("STALL", "V1", "V2", "V3", "V4", "V5", "V6", "V7", "V8");
 
   /** Something wrong was done. */
   public boolean isViolated() {

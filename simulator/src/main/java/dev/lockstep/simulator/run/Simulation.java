@@ -1,8 +1,6 @@
 package dev.lockstep.simulator.run;
 
-import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
-import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
@@ -10,9 +8,11 @@ import dev.lockstep.simulator.SimCrypto;
 import dev.lockstep.simulator.Tracer;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.adversary.catalogue.ClientAdversaries;
+import dev.lockstep.simulator.adversary.catalogue.Obstructers;
 import dev.lockstep.simulator.check.BoundsChecker;
 import dev.lockstep.simulator.check.CheckContext;
 import dev.lockstep.simulator.check.Checkers;
+import dev.lockstep.simulator.check.Surroundings;
 import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.ClientNode;
 import dev.lockstep.simulator.machine.Cluster;
@@ -21,13 +21,16 @@ import dev.lockstep.simulator.machine.ReplicaNode;
 import dev.lockstep.simulator.machine.SimNetwork;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.machine.World;
+import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.FaultEvent;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -45,13 +48,14 @@ public final class Simulation {
   private final List<ClientNode> clients = new ArrayList<>();
   private final ChangeFaults changeFaults;
   private final LostLocks lostLocks;
+  private final List<ByzantineClient> liars = new ArrayList<>();
   private Violation violation;
 
-  /** Set when all calls of correct clients are done: what all correct replicas must deliver. */
-  private long finalInstance = -1;
+  /** Null if the group never changes. */
+  private Changes changes;
 
-  private long finalDeadline;
-  private boolean finished;
+  /** Null until the network has healed. */
+  private Aftermath aftermath;
 
   /**
    * Prepares a run.
@@ -67,7 +71,7 @@ public final class Simulation {
       cluster.network().closeLinksOnFaults();
     }
     changeFaults = new ChangeFaults(cluster, RunConfigDraw.stream(config.seed(), "change faults"));
-    lostLocks = new LostLocks(world, RunConfigDraw.stream(config.seed(), "lost locks"));
+    lostLocks = new LostLocks(world, clients, RunConfigDraw.stream(config.seed(), "lost locks"));
     cluster
         .network()
         .intercept(
@@ -86,6 +90,7 @@ public final class Simulation {
   public static Simulation checked(RunConfig config, Variant variant, Tracer tracer) {
     List<Observer> checkers = new ArrayList<>(Checkers.all(context(config)));
     checkers.add(bounds(config));
+    checkers.addAll(Checkers.ofDelays(context(config), surroundings(config)));
     return new Simulation(config, variant, checkers, tracer);
   }
 
@@ -96,6 +101,21 @@ public final class Simulation {
         config.view().window(),
         config.budgets().peerRequests(),
         2 * clients * RequestBudgets.of(config.view().limits(), 0, 0).clientRequests());
+  }
+
+  private static Surroundings surroundings(RunConfig config) {
+    Set<Integer> faulty = new HashSet<>(config.adversaries().keySet());
+    faulty.addAll(config.gone());
+    faulty.addAll(config.wrongClocks());
+    return new Surroundings(
+        config.timing().requestTimeout(),
+        config.retransmitCap(),
+        config.roundTrip(),
+        faulty,
+        !config.clientAdversaries().isEmpty(),
+        Obstructers.LEADERS.containsAll(config.adversaryNames())
+            && !config.faultNames().contains(Fault.PAUSE.label())
+            && !config.faultNames().contains(Fault.CLIENT_LINK.label()));
   }
 
   /** What the checkers need to know of a run. */
@@ -132,12 +152,14 @@ public final class Simulation {
   public RunResult run() {
     try {
       prepare();
-      while (!finished) {
+      while (aftermath == null || !aftermath.isFinished()) {
         if (!world.step(Long.MAX_VALUE)) {
-          throw new Violation("STALL", "nothing will ever happen any more\n" + describe());
+          throw new Violation(
+              "STALL", "nothing will ever happen any more\n" + Aftermath.describe(cluster));
         }
         if (world.happened() > EVENTS_MAX) {
-          throw new Violation("STALL", "too many events without an end\n" + describe());
+          throw new Violation(
+              "STALL", "too many events without an end\n" + Aftermath.describe(cluster));
         }
       }
       world.saw(new Sighting.Ended());
@@ -188,10 +210,12 @@ public final class Simulation {
               ClientAdversaries.create(config.clientAdversaries().get(i)),
               work.split());
       cluster.setClient(correct + i, client);
+      liars.add(client);
       client.start();
     }
     if (config.joiners() > 0) {
-      new Changes(cluster, RunConfigDraw.stream(config.seed(), "changes")).start();
+      changes = new Changes(cluster, liars, RunConfigDraw.stream(config.seed(), "changes"));
+      changes.start();
     }
     for (FaultEvent event : config.faults()) {
       plan(event);
@@ -209,6 +233,8 @@ public final class Simulation {
       case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE ->
           world.schedule(event.at(), () -> changeFaults.arm(event));
       case LOST_LOCK -> world.schedule(event.at(), () -> lostLocks.arm(event));
+      case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
+      case ROLLING_RESTART -> RollingRestart.plan(cluster, event);
       default -> {
         if (event.at() >= config.healAt()) {
           return;
@@ -375,92 +401,7 @@ public final class Simulation {
       for (ClientNode client : clients) {
         client.healed();
       }
-      world.schedule(world.now() + config.timing().requestTimeout() / 4, new Look());
+      aftermath = new Aftermath(cluster, clients, changes);
     }
-  }
-
-  // ---- liveness
-
-  /** Looks from time to time whether everything that must happen has happened. */
-  private final class Look implements EventQueue.Event {
-    @Override
-    public void happen() {
-      long now = world.now();
-      boolean done = true;
-      boolean served = now >= config.calmUntil();
-      for (ClientNode client : clients) {
-        done &= client.isDone();
-        served &= client.isServed();
-        if (client.oldestPending() + config.livenessBound() < now
-            && config.healAt() + config.livenessBound() < now) {
-          throw new Violation(
-              "STALL", "calls do not complete: " + client.describePending() + "\n" + describe());
-        }
-      }
-      if (served) {
-        world.stopLoad();
-      }
-      if (done && !world.wantsLoad()) {
-        lookAtReplicas();
-      }
-      if (!finished) {
-        world.schedule(now + config.timing().requestTimeout() / 4, this);
-      }
-    }
-  }
-
-  /** V4: all correct replicas deliver everything, and those that lost their votes recover. */
-  private void lookAtReplicas() {
-    if (finalInstance < 0) {
-      finalInstance = cluster.decisions();
-      finalDeadline = world.now() + config.livenessBound();
-    }
-    for (ReplicaNode node : members()) {
-      if (config.gone().contains(node.id())) {
-        continue;
-      }
-      Replica replica = node.replicaOrNull();
-      if (replica == null
-          || replica.lastDelivered() < finalInstance
-          || replica.status().isLearner()) {
-        if (world.now() > finalDeadline) {
-          boolean transferring =
-              replica != null && replica.status().transfer().phase() != TransferStatus.Phase.NONE;
-          throw new Violation(
-              transferring ? "V5" : "V4",
-              "not all correct replicas have recovered and delivered "
-                  + finalInstance
-                  + ": "
-                  + node.describe()
-                  + "\n"
-                  + describe());
-        }
-        return;
-      }
-    }
-    finished = world.isSettled() || world.now() > finalDeadline;
-  }
-
-  /** The correct members of the newest view; nothing is promised to those who had to go. */
-  private List<ReplicaNode> members() {
-    View newest = config.view();
-    for (ReplicaNode node : cluster.correctNodes()) {
-      Replica replica = node.replicaOrNull();
-      newest = replica != null && replica.view().id() > newest.id() ? replica.view() : newest;
-    }
-    View last = newest;
-    return cluster.correctNodes().stream().filter(node -> last.contains(node.id())).toList();
-  }
-
-  private String describe() {
-    StringBuilder out = new StringBuilder();
-    for (ReplicaNode node : cluster.correctNodes()) {
-      out.append("  ").append(node.describe()).append('\n');
-    }
-    for (int id : world.byzantine()) {
-      out.append("  ").append(world.name(id)).append(' ');
-      out.append(config.adversaries().get(id)).append('\n');
-    }
-    return out.toString();
   }
 }

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -39,6 +40,7 @@ public final class SimClusterBuilder {
   private boolean codec = true;
   private boolean pushes;
   private boolean checked = true;
+  private Set<String> ignored = Set.of();
   private int batch = 64;
   private int fsync = 50;
   private long seed = 1;
@@ -103,6 +105,12 @@ public final class SimClusterBuilder {
   /** No checker watches, for scripts that show what goes wrong with a mutant. */
   public SimClusterBuilder unchecked() {
     checked = false;
+    return this;
+  }
+
+  /** These checks do not end the run, for scripts that show what a client then sees. */
+  public SimClusterBuilder ignoring(String... checks) {
+    ignored = Set.of(checks);
     return this;
   }
 
@@ -207,7 +215,8 @@ public final class SimClusterBuilder {
     RunConfig config = config();
     List<Observer> watching = new ArrayList<>();
     if (checked) {
-      watching.addAll(Checkers.all(Simulation.context(config)));
+      Checkers.all(Simulation.context(config))
+          .forEach(each -> watching.add(ignored.isEmpty() ? each : new Lenient(each, ignored)));
     }
     watching.addAll(observers);
     return new SimCluster(config, variant, watching, tracer, scripted, puppets);

@@ -351,4 +351,17 @@ final class FakeContext implements AdversaryContext {
     others.remove((Integer) self);
     return others;
   }
+
+  @Override
+  public void tellCore(int from, Message.ReplicaMessage message) {
+    toldCore.add(message);
+  }
+
+  @Override
+  public void tellCore(Message.ClientRequest request) {
+    toldCore.add(request);
+  }
+
+  /** What adversaries handed to the core. */
+  final List<Message> toldCore = new ArrayList<>();
 }

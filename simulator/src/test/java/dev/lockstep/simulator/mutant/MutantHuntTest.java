@@ -37,7 +37,14 @@ class MutantHuntTest {
           "reply-before-durable",
           "unverified-pushes",
           "pushes-by-position",
-          "log-tail-unverified");
+          "log-tail-unverified",
+          "endless-restarts",
+          "late-requests-counted",
+          "status-resets-filler-timer",
+          "pushes-dropped-after-restart",
+          "tentative-read-answered",
+          "read-survives-rollback",
+          "tentative-of-any-regency");
 
   @Test
   void brokenRulesAreNoticed() {

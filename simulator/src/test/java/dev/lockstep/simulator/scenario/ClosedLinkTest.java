@@ -6,8 +6,6 @@ import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
-import dev.lockstep.protocol.rules.RequestRule;
-import dev.lockstep.protocol.view.VoteSet;
 import dev.lockstep.simulator.adversary.AdversaryContext;
 import dev.lockstep.simulator.adversary.Behaviour;
 import dev.lockstep.simulator.adversary.follower.LyingStatus;
@@ -169,14 +167,6 @@ class ClosedLinkTest {
 
   @Test
   void reportsOfFewerMembersWouldChangeIt() {
-    RequestRule fewer =
-        new RequestRule() {
-          @Override
-          public boolean isLeaderLost(VoteSet withoutLink) {
-            return withoutLink.hasOneCorrect();
-          }
-        };
-
-    assertThat(flap(besideLiar(Broken.with(RequestRule.class, fewer)), 2)).isPositive();
+    assertThat(flap(besideLiar(Broken.mutant("leader-lost-to-few")), 2)).isPositive();
   }
 }

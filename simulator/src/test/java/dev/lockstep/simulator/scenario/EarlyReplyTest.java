@@ -1,10 +1,10 @@
 package dev.lockstep.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.script.Call;
@@ -45,20 +45,13 @@ class EarlyReplyTest {
 
   @Test
   void readWouldMissTheWriteWithoutTheBarrier() {
-    assertThat(readDuringLeaderChange(Broken.withoutReadBarrier(Variant.standard())))
-        .isNotEqualTo(5);
+    assertThatThrownBy(() -> readDuringLeaderChange(Broken.withoutReadBarrier(Variant.standard())))
+        .hasMessageContaining("a read did not wait for a lock");
   }
 
   @Test
   void readWouldMissTheWriteIfInstallingARegencyDroppedTheBarrier() {
-    VotingRule dropping =
-        new VotingRule() {
-          @Override
-          public boolean holdsReads(long lockRegency, long installed) {
-            return lockRegency == installed;
-          }
-        };
-
-    assertThat(readDuringLeaderChange(Broken.with(VotingRule.class, dropping))).isNotEqualTo(5);
+    assertThatThrownBy(() -> readDuringLeaderChange(Broken.mutant("older-lock-holds-no-read")))
+        .hasMessageContaining("a read did not wait for a lock");
   }
 }

@@ -29,8 +29,14 @@ class ForgottenDeliveryTest {
   private SimCluster cluster;
   private Call read;
 
-  private void play(Variant variant) {
-    cluster = SimCluster.withReplicas(3).crashMode().fsync(20_000).variant(variant).start();
+  private void play(Variant variant, String... ignored) {
+    cluster =
+        SimCluster.withReplicas(3)
+            .crashMode()
+            .fsync(20_000)
+            .ignoring(ignored)
+            .variant(variant)
+            .start();
     ScriptedClient alice = Scenario.client(cluster, "alice");
     ScriptedClient bob = Scenario.client(cluster, "bob");
     cluster.runFor(SECOND);
@@ -76,7 +82,8 @@ class ForgottenDeliveryTest {
                   public boolean mayRead(VoteSet passed) {
                     return true;
                   }
-                })));
+                })),
+        "I19");
     cluster.runUntil(read::hasResult, SECOND);
     assertThat(read.result()).isZero();
     assertThatThrownBy(() -> cluster.finish()).isInstanceOf(Violation.class);

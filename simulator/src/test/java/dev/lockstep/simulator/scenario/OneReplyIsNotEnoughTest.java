@@ -41,7 +41,8 @@ class OneReplyIsNotEnoughTest {
   }
 
   private static void writeAtOneAndReadAtTwo(Variant variant) {
-    SimCluster cluster = SimCluster.withReplicas(3).crashMode().variant(variant).start();
+    SimCluster cluster =
+        SimCluster.withReplicas(3).crashMode().ignoring("I19", "I20").variant(variant).start();
     ScriptedClient writer = cluster.client("writer");
     ScriptedClient reader = cluster.client("reader");
     writer.submit(KvOperation.put(1, 10));

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.histories.KvOperation;
-import dev.lockstep.protocol.rules.RestartRule;
-import dev.lockstep.protocol.view.VoteSet;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.script.Call;
@@ -51,21 +49,7 @@ class ReadAfterRestartTest {
 
   @Test
   void theReadWouldMissItIfTheyAnsweredAtOnce() {
-    play(
-        Broken.withoutReadBarrier(
-            Broken.with(
-                RestartRule.class,
-                new RestartRule() {
-                  @Override
-                  public long readsFrom(long highestVoted) {
-                    return 0;
-                  }
-
-                  @Override
-                  public boolean mayRead(VoteSet passed) {
-                    return true;
-                  }
-                })));
+    play(Broken.withoutReadBarrier(Broken.mutant("reads-at-once-after-start")));
     assertThat(read.result()).isZero();
     assertThatThrownBy(() -> cluster.finish()).isInstanceOf(Violation.class);
   }

@@ -11,7 +11,6 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
-import dev.lockstep.protocol.rules.DeliveryRule;
 import dev.lockstep.protocol.state.SessionId;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.script.Call;
@@ -38,14 +37,7 @@ class SessionsOutliveOutagesTest {
 
   @Test
   void anHourWithoutPowerEndsSessionsIfTheirTimeLeaps() {
-    DeliveryRule leaps =
-        new DeliveryRule() {
-          @Override
-          public long sessionTimeStep(long previousTime, long time) {
-            return time - previousTime;
-          }
-        };
-    assertThatThrownBy(() -> goDownForAnHour(Broken.with(DeliveryRule.class, leaps)))
+    assertThatThrownBy(() -> goDownForAnHour(Broken.mutant("outage-ends-sessions")))
         .isInstanceOf(AssertionError.class);
   }
 

@@ -7,9 +7,7 @@ import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.TentativeReply;
 import dev.lockstep.protocol.port.Event;
-import dev.lockstep.protocol.rules.TentativeRule;
 import dev.lockstep.protocol.view.Policy;
-import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.script.Call;
@@ -87,21 +85,13 @@ class TentativeExecutionTest {
   void readSeesNoValueThatMayStillBeRolledBack() {
     assertThat(readOfThreeLoneLocks(Variant.standard()).hasResult()).isFalse();
 
-    TentativeRule hasty =
-        new TentativeRule() {
-          @Override
-          public boolean holdsRead(long seen, long delivered) {
-            return false;
-          }
-        };
-    assertThat(readOfThreeLoneLocks(Broken.with(TentativeRule.class, hasty)).result()).isEqualTo(5);
+    assertThatThrownBy(() -> readOfThreeLoneLocks(Broken.mutant("tentative-read-answered")))
+        .hasMessageContaining("answers a read from a state that it has not delivered");
   }
 
   private static Call readOfThreeLoneLocks(Variant variant) {
     SimCluster cluster = start(variant);
     ScriptedClient bob = Scenario.client(cluster, "bob");
-    // Replicas 0 and 1 do not learn that their locks are freed.
-    cluster.drop(said -> said.is(Message.Sync.class) && said.to() < Scenario.regency(said));
     lockInThreeRegencies(cluster);
     Call read = bob.read(1);
     cluster.runFor(Scenario.TIMEOUT / 4);
@@ -112,18 +102,8 @@ class TentativeExecutionTest {
   void repliesOfTwoRegenciesCompleteNothing() {
     assertThat(answerFromThreeRegencies(Variant.standard()).hasResult()).isFalse();
 
-    Variant mixing =
-        Variant.standard()
-            .with(
-                QuorumRule.class,
-                new QuorumRule() {
-                  @Override
-                  public boolean isSameRound(long regency, long other) {
-                    return true;
-                  }
-                });
-    assertThatThrownBy(() -> answerFromThreeRegencies(mixing))
-        .hasMessageContaining("no correct replica delivered");
+    Variant mixing = Broken.mutant("tentative-of-any-regency");
+    assertThatThrownBy(() -> answerFromThreeRegencies(mixing)).hasMessageContaining("from too few");
   }
 
   private static Call answerFromThreeRegencies(Variant variant) {

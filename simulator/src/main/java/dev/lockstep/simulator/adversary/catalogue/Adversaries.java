@@ -78,7 +78,7 @@ import java.util.function.Supplier;
 /** All Byzantine behaviours by name. */
 public final class Adversaries {
   /** Where in a combination a behaviour belongs. */
-  private enum Stage {
+  enum Stage {
     /** Changes what is said. */
     CONTENT,
     /** Says different things to different replicas. */
@@ -418,11 +418,12 @@ public final class Adversaries {
         Stage.SPLIT,
         () -> new Lurker(ATTACKS_ON_SYNCHRONIZATION.stream().map(Adversaries::create).toList()));
     add("crash-mute", "silent from some time on", Stage.DELIVERY, CrashMute::new);
+    Obstructers.register();
   }
 
   private Adversaries() {}
 
-  private static void add(String name, String description, Stage stage, Supplier<Adversary> make) {
+  static void add(String name, String description, Stage stage, Supplier<Adversary> make) {
     ALL.put(name, new Entry(description, stage, make));
   }
 

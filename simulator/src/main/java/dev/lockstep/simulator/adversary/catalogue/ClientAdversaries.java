@@ -8,6 +8,7 @@ import dev.lockstep.simulator.adversary.client.ClientFlood;
 import dev.lockstep.simulator.adversary.client.ClientForeign;
 import dev.lockstep.simulator.adversary.client.ClientGaps;
 import dev.lockstep.simulator.adversary.client.ClientHalves;
+import dev.lockstep.simulator.adversary.client.ClientJunkChanges;
 import dev.lockstep.simulator.adversary.client.ClientLate;
 import dev.lockstep.simulator.adversary.client.ClientNotLeader;
 import dev.lockstep.simulator.adversary.client.ClientOpenReplay;
@@ -58,6 +59,10 @@ public final class ClientAdversaries {
         "writes that claim to be reads, garbage operations",
         ClientWriteAsRead::new);
     add("client-late", "each request to the leader first, to the others later", ClientLate::new);
+    add(
+        Obstructers.JUNK,
+        "unsigned RECONFIGUREs just before each signed one",
+        ClientJunkChanges::new);
   }
 
   private ClientAdversaries() {}

@@ -8,6 +8,9 @@ public interface ClientAdversary {
   /** At every tick, whether or not the client has a session. */
   default void onTick(ClientContext context) {}
 
+  /** The managers are about to send a change, and this client has a session. */
+  default void beforeChange(ClientContext context) {}
+
   /**
    * At every tick at which the client has a session, after {@link #onTick}.
    *

@@ -180,6 +180,16 @@ public class Chain implements Adversary {
     }
 
     @Override
+    public void tellCore(int from, Message.ReplicaMessage message) {
+      context.tellCore(from, message);
+    }
+
+    @Override
+    public void tellCore(Message.ClientRequest request) {
+      context.tellCore(request);
+    }
+
+    @Override
     public int self() {
       return context.self();
     }

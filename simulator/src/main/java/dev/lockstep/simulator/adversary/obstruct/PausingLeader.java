@@ -1,0 +1,21 @@
+package dev.lockstep.simulator.adversary.obstruct;
+
+import dev.lockstep.protocol.message.Message;
+import dev.lockstep.simulator.adversary.AdversaryContext;
+import org.jspecify.annotations.NullMarked;
+
+/** Proposes only in short bursts, or delays every proposal, by just under two timeouts. */
+@NullMarked
+public final class PausingLeader extends Obstructer {
+  public PausingLeader(String name) {
+    super(name);
+  }
+
+  @Override
+  protected void propose(AdversaryContext context, int to, Message.Propose propose) {
+    long pause = percent(context, 140 + pick(30, 1));
+    long cycle = pause + percent(context, 20);
+    long delay = chance(60, 2) ? pause - context.nowMicros() % cycle : pause;
+    context.sendLater(obstructs(context) ? delay : 0, to, propose);
+  }
+}

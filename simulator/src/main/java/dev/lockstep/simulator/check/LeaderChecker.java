@@ -1,0 +1,150 @@
+package dev.lockstep.simulator.check;
+
+import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.simulator.Observer;
+import dev.lockstep.simulator.Sighting;
+import dev.lockstep.simulator.Violation;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * V7: in a calm group, leaders stay and go as rules 36 and 43 say. A correct leader is not
+ * suspected unless an adversary can slow it down, a slow one goes if the policy says so, terms last
+ * as long as they should, and the timeouts of an idle group fall back. Times are in microseconds.
+ */
+@NullMarked
+final class LeaderChecker implements Observer {
+  /** Timeouts after a change of leader in which replicas may still act on what came before. */
+  private static final int SETTLING = 4;
+
+  /** Idle base timeouts that undo every doubling. */
+  private static final int IDLE_TIMEOUTS = 32;
+
+  /** Idle time in which the slowness that pauses have caused is forgotten. */
+  private static final long IDLE_MICROS = 16_000_000;
+
+  private final CheckContext context;
+  private final Surroundings around;
+  private final Groups groups;
+  private final CalmClock clock = new CalmClock();
+  private final SlowSeconds slow;
+  private long busyAt;
+
+  private long regencySince;
+
+  /** When the calm regency first delivered a command, or {@link Long#MAX_VALUE}. */
+  private long commandAt = Long.MAX_VALUE;
+
+  /** When its term was over, by the calm clock. */
+  private double termOverSince = Double.MAX_VALUE;
+
+  private boolean isSuspected;
+  private long delivered;
+
+  LeaderChecker(CheckContext context, Surroundings around) {
+    this.context = context;
+    this.around = around;
+    groups = new Groups(context);
+    slow = new SlowSeconds(around);
+  }
+
+  @Override
+  public void saw(long now, Sighting sighting) {
+    groups.saw(sighting);
+    long regency = clock.regency();
+    boolean wasSettled = clock.isCalm() && clock.since(0) > SETTLING;
+    if (clock.saw(now, sighting)) {
+      slow.restart();
+      busyAt = now;
+      commandAt = Long.MAX_VALUE;
+      termOverSince = Double.MAX_VALUE;
+    }
+    if (clock.regency() > regency) {
+      replaced(now, wasSettled);
+    }
+    slow.saw(now, sighting, clock.isCalm() && policy().deposesSlowLeader());
+    if (sighting instanceof Sighting.Suspected seen) {
+      suspected(seen, wasSettled);
+    } else if (sighting instanceof Sighting.Issued || sighting instanceof Sighting.ViewKnown) {
+      busyAt = now;
+    } else if (sighting instanceof Sighting.Delivered seen
+        && seen.delivery().instance() > delivered) {
+      delivered = seen.delivery().instance();
+      busyAt = now;
+      if (!seen.delivery().commands().isEmpty() && seen.delivery().regency() == clock.regency()) {
+        commandAt = Math.min(commandAt, now);
+      }
+    } else if (sighting instanceof Sighting.Polled seen && seen.isCalm()) {
+      checkTerm(now);
+      checkTimeout(now, seen.timeout());
+    }
+  }
+
+  private Policy policy() {
+    return groups.newest().view().limits().policy();
+  }
+
+  private void suspected(Sighting.Suspected seen, boolean isSettled) {
+    isSuspected = true;
+    boolean canBeSlowed =
+        around.hasByzantineClients()
+            || (policy().deposesSlowLeader() && !context.byzantine().isEmpty());
+    if (isSettled
+        && !canBeSlowed
+        && seen.regency() == clock.regency()
+        && !around.faulty().contains(seen.leader())
+        && !context.wrongClocks().contains(seen.replica())) {
+      throw new Violation(
+          "V7",
+          "replica %d suspects the correct leader %d of regency %d"
+              .formatted(seen.replica(), seen.leader(), seen.regency()));
+    }
+  }
+
+  /** Where nobody suspected the leader or lies, only the end of its term replaces it. */
+  private void replaced(long now, boolean wasSettled) {
+    if (wasSettled
+        && !isSuspected
+        && context.byzantine().isEmpty()
+        && groups.newest().view().id() == 0) {
+      if (policy().termMicros() == 0 || now - regencySince < policy().termMicros()) {
+        throw new Violation("V7", "regency " + clock.regency() + " begins before a term is over");
+      }
+      checkSuccessor(groups.newest().view());
+    }
+    regencySince = now;
+    isSuspected = false;
+  }
+
+  private void checkSuccessor(View view) {
+    int lightest = view.members().stream().mapToInt(View.Member::weight).min().orElseThrow();
+    List<Integer> heavy =
+        view.members().stream()
+            .filter(each -> each.weight() > lightest)
+            .map(View.Member::replica)
+            .toList();
+    if (heavy.size() > Math.max(1, view.faults())
+        && !heavy.contains(view.leader(clock.regency()))) {
+      throw new Violation(
+          "V7", "the term of regency " + clock.regency() + " goes to a light member");
+    }
+  }
+
+  private void checkTerm(long now) {
+    if (policy().termMicros() > 0 && now - commandAt > policy().termMicros()) {
+      termOverSince = Math.min(termOverSince, clock.now());
+      if (clock.since(termOverSince) > SETTLING) {
+        throw new Violation("V7", "the term of regency " + clock.regency() + " does not end");
+      }
+    }
+  }
+
+  private void checkTimeout(long now, long timeout) {
+    long base = groups.newest().view().limits().requestTimeoutOr(around.timeout());
+    boolean isIdle = now - busyAt > Math.max(IDLE_TIMEOUTS * base, IDLE_MICROS);
+    if (isIdle && timeout >= 2 * Math.max(base, 3 * around.roundTrip())) {
+      throw new Violation("V7", "an idle group keeps a timeout of " + timeout + " us");
+    }
+  }
+}

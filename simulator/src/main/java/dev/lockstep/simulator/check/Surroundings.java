@@ -1,0 +1,26 @@
+package dev.lockstep.simulator.check;
+
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the checkers of delays are told about a run. Times are in microseconds.
+ *
+ * @param timeout the replicas' own base timeout
+ * @param retransmitCap the longest pause between a client's retransmissions
+ * @param roundTrip no usual round trip between two endpoints is longer
+ * @param faulty replicas that are Byzantine, die for good or have a wrong clock
+ * @param onlyLeadersDelay whether nothing but a leader's delays makes requests slow
+ */
+@NullMarked
+public record Surroundings(
+    long timeout,
+    long retransmitCap,
+    long roundTrip,
+    Set<Integer> faulty,
+    boolean hasByzantineClients,
+    boolean onlyLeadersDelay) {
+  public Surroundings {
+    faulty = Set.copyOf(faulty);
+  }
+}
