@@ -133,6 +133,18 @@ class TidyTest {
   }
 
   @Test
+  void everyWaitHasTestsThatExist() {
+    Set<String> files =
+        SOURCES.keySet().stream()
+            .map(path -> path.getFileName().toString())
+            .collect(Collectors.toSet());
+    assertThat(rows(PROTOCOL, "wait"))
+        .isNotEmpty()
+        .flatMap(row -> List.of(row.get(3).split(", ")))
+        .allMatch(test -> files.contains(test + ".java"));
+  }
+
+  @Test
   void everyAttackIsAnsweredByTestsThatExist() {
     List<String> wrong = new ArrayList<>();
     for (List<String> row : rows(PROTOCOL, "attack")) {

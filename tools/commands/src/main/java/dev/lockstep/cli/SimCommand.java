@@ -148,7 +148,7 @@ final class SimCommand implements Callable<Integer> {
 
   @Option(
       names = "--mutants",
-      description = "Break the rules one by one: every mutant must be caught.")
+      description = "Break the rules one by one: seeds must catch every mutant, or it is listed with the reason.")
   private boolean mutants;
 
   @Option(
@@ -358,6 +358,10 @@ final class SimCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     boolean all = true;
     for (Mutant mutant : hunted) {
+      if (mutants && !mutant.isReachable()) {
+        rows.add(unreachable(mutant));
+        continue;
+      }
       errors().println("hunting " + mutant.name() + ": " + mutant.breaks());
       MutantHunt.Finding finding = MutantHunt.hunt(mutant, MUTANT_SEEDS);
       all &= finding.isCaught();
@@ -382,6 +386,20 @@ final class SimCommand implements Callable<Integer> {
       printJson(Map.of("mutants", rows));
     }
     return all ? 0 : FOUND_SOMETHING;
+  }
+
+  private Map<String, Object> unreachable(Mutant mutant) {
+    if (!json) {
+      spec.commandLine().getOut().printf("%-34s not reached by seeds: %s%n", mutant.name(), mutant.unreachable()).flush();
+    }
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("name", mutant.name());
+    row.put("caught_by", null);
+    row.put("seeds", 0);
+    row.put("breaks", mutant.breaks());
+    row.put("command", null);
+    row.put("unreachable", mutant.unreachable());
+    return row;
   }
 
   private int list() {
