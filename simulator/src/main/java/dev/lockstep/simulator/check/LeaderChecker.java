@@ -10,8 +10,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * V7: in a calm group, leaders stay and go as rules 36 and 43 say. A correct leader is not
- * suspected unless an adversary can slow it down, a slow one goes if the policy says so, terms last
- * as long as they should, and the timeouts of an idle group fall back. Times are in microseconds.
+ * suspected unless a client lies or it misses what the policy expects, a slow one goes if the
+ * policy says so, terms last as long as they should, and the timeouts of an idle group fall back.
+ * Times are in microseconds.
  */
 @NullMarked
 final class LeaderChecker implements Observer {
@@ -29,6 +30,7 @@ final class LeaderChecker implements Observer {
   private final Groups groups;
   private final CalmClock clock = new CalmClock();
   private final SlowSeconds slow;
+  private final LateDeliveries late;
   private long busyAt;
 
   private long regencySince;
@@ -47,11 +49,13 @@ final class LeaderChecker implements Observer {
     this.around = around;
     groups = new Groups(context);
     slow = new SlowSeconds(around);
+    late = new LateDeliveries(around);
   }
 
   @Override
   public void saw(long now, Sighting sighting) {
     groups.saw(sighting);
+    late.saw(now, sighting);
     long regency = clock.regency();
     boolean wasSettled = clock.isCalm() && clock.since(0) > SETTLING;
     if (clock.saw(now, sighting)) {
@@ -89,7 +93,8 @@ final class LeaderChecker implements Observer {
     isSuspected = true;
     boolean canBeSlowed =
         around.hasByzantineClients()
-            || (policy().deposesSlowLeader() && !context.byzantine().isEmpty());
+            || (policy().deposesSlowLeader()
+                && late.hasSeenOne(seen.replica(), groups.newest().view()));
     if (isSettled
         && !canBeSlowed
         && seen.regency() == clock.regency()

@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.check;
 
 import java.util.Set;
+import java.util.function.IntBinaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param roundTrip no usual round trip between two endpoints is longer
  * @param faulty replicas that are Byzantine, die for good or have a wrong clock
  * @param onlyLeadersDelay whether nothing but a leader's delays makes requests slow
+ * @param distance the one-way time between two replicas, as far as their sites give it
  */
 @NullMarked
 public record Surroundings(
@@ -19,7 +21,8 @@ public record Surroundings(
     long roundTrip,
     Set<Integer> faulty,
     boolean hasByzantineClients,
-    boolean onlyLeadersDelay) {
+    boolean onlyLeadersDelay,
+    IntBinaryOperator distance) {
   public Surroundings {
     faulty = Set.copyOf(faulty);
   }

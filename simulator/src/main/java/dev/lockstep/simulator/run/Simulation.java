@@ -23,6 +23,7 @@ import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.FaultEvent;
+import dev.lockstep.simulator.plan.Geography;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigDraw;
 import java.io.PrintWriter;
@@ -104,6 +105,7 @@ public final class Simulation {
   }
 
   private static Surroundings surroundings(RunConfig config) {
+    Geography sites = config.network().geographyOrNull();
     Set<Integer> faulty = new HashSet<>(config.adversaries().keySet());
     faulty.addAll(config.gone());
     faulty.addAll(config.wrongClocks());
@@ -115,7 +117,8 @@ public final class Simulation {
         !config.clientAdversaries().isEmpty(),
         Obstructers.LEADERS.containsAll(config.adversaryNames())
             && !config.faultNames().contains(Fault.PAUSE.label())
-            && !config.faultNames().contains(Fault.CLIENT_LINK.label()));
+            && !config.faultNames().contains(Fault.CLIENT_LINK.label()),
+        (from, to) -> sites == null ? 0 : sites.oneWayMicros(from, to, config.machines()));
   }
 
   /** What the checkers need to know of a run. */

@@ -31,7 +31,8 @@ class LeaderCheckerTest {
     View view = View.genesis(View.Mode.BYZANTINE, 4, List.of(weights), 1, limits);
     checker =
         new LeaderChecker(
-            CheckFixture.context(view), new Surroundings(TIMEOUT, SECOND, 0, faulty, false, true));
+            CheckFixture.context(view),
+            new Surroundings(TIMEOUT, SECOND, 0, faulty, false, true, (from, to) -> 0));
     calmFor(SECOND, TIMEOUT);
   }
 

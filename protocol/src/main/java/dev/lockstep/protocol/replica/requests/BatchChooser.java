@@ -34,7 +34,7 @@ final class BatchChooser {
   /** The queues with something available, in the order in which they are served. */
   private final Line<ClientQueue> line = new Line<>();
 
-  /** Those that stand before the line; they are not in it. */
+  /** Those that stand before the line. They keep their place in it, so they never wait longer. */
   private final Line<ClientQueue> late = new Line<>();
 
   /**
@@ -56,11 +56,9 @@ final class BatchChooser {
   void makeAvailable(PooledRequest ready) {
     ClientQueue queue = ready.queue;
     queue.available.add(ready.availablePlace);
+    line.add(queue.turn);
     if (!ready.direct) {
-      line.remove(queue.turn);
-      late.add(queue.turn);
-    } else if (!late.contains(queue.turn)) {
-      line.add(queue.turn);
+      late.add(queue.lateTurn);
     }
   }
 
@@ -68,7 +66,7 @@ final class BatchChooser {
   void makeAllAvailable(ClientQueue queue) {
     queue.available.clear();
     queue.ready.forEach(ready -> queue.available.add(ready.availablePlace));
-    if (!queue.ready.isEmpty() && !late.contains(queue.turn)) {
+    if (!queue.ready.isEmpty()) {
       line.add(queue.turn);
     }
   }
@@ -87,7 +85,7 @@ final class BatchChooser {
 
   void remove(ClientQueue queue) {
     line.remove(queue.turn);
-    late.remove(queue.turn);
+    late.remove(queue.lateTurn);
   }
 
   /**
@@ -96,14 +94,15 @@ final class BatchChooser {
    * @param over filled with what was found that can have no effect any more
    */
   List<PooledRequest> choose(Limits limits, long nowMicros, List<PooledRequest> over) {
-    BatchInTheMaking batch = new BatchInTheMaking(limits, line.size() + late.size());
+    BatchInTheMaking batch = new BatchInTheMaking(limits, line.size());
     List<ClientQueue> served = new ArrayList<>();
     lateWereFirst = !lateWereFirst && !(late.isEmpty() && urgent.isEmpty());
     if (lateWereFirst) {
       chooseUrgent(nowMicros, batch);
+      chooseFrom(late, nowMicros, batch, over, served);
+      served.forEach(this::remove);
     }
-    chooseFrom(lateWereFirst ? late : line, nowMicros, batch, over, served);
-    chooseFrom(lateWereFirst ? line : late, nowMicros, batch, over, served);
+    chooseFrom(line, nowMicros, batch, over, served);
     for (ClientQueue queue : served) {
       remove(queue);
       line.add(queue.turn);
@@ -143,6 +142,7 @@ final class BatchChooser {
       chooseFrom(queue, greylist.contains(queue.client(), nowMicros), batch, over);
       if (queue.available.isEmpty()) {
         queues.remove();
+        remove(queue);
       } else if (batch.hasServedClient()) {
         served.add(queue);
       }

@@ -29,6 +29,9 @@ final class ClientQueue {
   /** Among the clients that a leader serves in turn. */
   final Line.Place<ClientQueue> turn = new Line.Place<>(this);
 
+  /** Among those whose request came through others. */
+  final Line.Place<ClientQueue> lateTurn = new Line.Place<>(this);
+
   private int count;
   private long bytes;
 

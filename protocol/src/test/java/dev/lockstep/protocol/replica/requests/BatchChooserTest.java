@@ -229,4 +229,23 @@ class BatchChooserTest {
     }
     assertThat(fixture.propose()).hasSize(4);
   }
+
+  @Test
+  void clientWhoseRequestCameThroughOthersKeepsItsTurnBesideUrgentOnes() {
+    choosing(1, 1000);
+    long bob = fixture.session(BOB);
+    Request relayed = request(ALICE, fixture.session(ALICE), 1);
+    pool.vouch(1, relayed, 0);
+    pool.vouch(2, relayed, 0);
+    for (int sequence = 1; sequence <= 4; sequence++) {
+      fixture.offer(request(BOB, bob, sequence), 0);
+      Request urgent = request(CAROL, fixture.session(CAROL), 1);
+      fixture.offer(urgent, 0);
+      pool.urge(sequence, urgent.digest());
+    }
+
+    fixture.propose();
+
+    assertThat(fixture.propose()).containsExactly(relayed);
+  }
 }
