@@ -2,164 +2,211 @@ package dev.lockstep.cli;
 
 import dev.lockstep.protocol.view.SiteMatrix;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.text.Normalizer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.commons.csv.CSVFormat;
-import org.apache.commons.csv.CSVParser;
-import org.apache.commons.csv.CSVRecord;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Reads round trips in milliseconds from a CSV file whose first row and first column name the
- * sites. Rows may be in any order, and the diagonal may be empty.
+ * Reads round trips in milliseconds from a {@link MatrixTable}. A pair of sites needs a figure only
+ * if it is in use, and only in one direction.
  */
 @NullMarked
 final class MatrixFile {
   /** The name of the built-in matrix. */
   static final String EC2 = "ec2";
 
-  private static final int MAX_SITES = 256;
-  private static final int MAX_CHARS = 2 << 20;
-  private static final Pattern MILLIS =
-      Pattern.compile("(\\d{1,9}(?:[.,]\\d{1,20})?(?:[eE][+-]?\\d{1,2})?) ?(?:ms)?");
+  private static final int MAX_WARNINGS = 3;
+  private static final long NOISE_MICROS = 10_000;
+  private static final long MISSING = -1;
+  private static final long INVALID = -2;
 
   /** Could be 1.2 or 1200. */
   private static final Pattern AMBIGUOUS = Pattern.compile("[1-9]\\d?,\\d{3} ?(?:ms)?");
 
   private final Path file;
+  private final MatrixTable table;
+  private final List<String> sites;
 
-  private MatrixFile(Path file) {
+  /** By row and column: microseconds, {@link #MISSING} or {@link #INVALID}. */
+  private final long[][] cells;
+
+  private MatrixFile(Path file) throws IOException {
     this.file = file;
+    table = MatrixTable.read(file);
+    sites = table.sites();
+    cells =
+        sites.stream()
+            .map(from -> sites.stream().mapToLong(to -> micros(table.cell(from, to))).toArray())
+            .toArray(long[][]::new);
   }
 
-  /** Reads the file with this name, or returns the built-in matrix. */
-  static SiteMatrix read(String name) throws IOException {
-    return name.equals(EC2) ? SiteMatrix.ec2() : new MatrixFile(Path.of(name)).parse();
+  /**
+   * Reads the file with this name, or returns the built-in matrix. The result has the sites whose
+   * round trips to all replicas are known. Between two sites without a replica it may hold 0.
+   *
+   * @param replicas the sites of the replicas; empty for all
+   * @param clients the sites of the clients; empty for all
+   */
+  static SiteMatrix read(
+      CommandSpec command, String name, List<String> replicas, List<String> clients)
+      throws IOException {
+    if (name.equals(EC2)) {
+      return SiteMatrix.ec2();
+    }
+    MatrixFile matrix = new MatrixFile(Path.of(name));
+    if (replicas.isEmpty() || clients.isEmpty()) {
+      matrix.requireOnlySites();
+    }
+    return matrix.select(
+        SiteOptions.positions(command, matrix.sites, replicas),
+        SiteOptions.positions(command, matrix.sites, clients),
+        warning ->
+            command.commandLine().getErr().println("lockstep: warning: " + name + ": " + warning));
   }
 
-  private SiteMatrix parse() throws IOException {
-    List<List<String>> rows = rows();
-    if (rows.size() < 2 || rows.get(0).size() < 2) {
-      throw bad(
-          "it needs a first row that names the sites, with no title above it, and a row for each of them");
+  private static long micros(String cell) {
+    Matcher number = MatrixTable.MILLIS.matcher(cell);
+    if (!number.matches() || AMBIGUOUS.matcher(cell).matches()) {
+      return MatrixTable.GAP.matcher(cell).matches() ? MISSING : INVALID;
     }
-    List<String> sites = rows.get(0).subList(1, rows.get(0).size());
-    if (sites.size() > MAX_SITES) {
-      throw bad("it has " + sites.size() + " sites, but at most " + MAX_SITES + " are allowed");
-    }
-    for (String site : sites) {
-      if (site.isEmpty()
-          || !Text.printable(site).equals(site)
-          || sites.indexOf(site) != sites.lastIndexOf(site)) {
-        throw bad("the name '" + site + "' in the first row is empty, repeated or not printable");
-      }
-    }
-    long[][] micros = new long[sites.size()][];
-    for (List<String> row : rows.subList(1, rows.size())) {
-      int from = sites.indexOf(row.get(0));
-      if (from < 0 || micros[from] != null) {
-        throw bad(
-            "the row '"
-                + row.get(0)
-                + (from < 0 ? "' has no column among " + sites : "' is there twice"));
-      }
-      micros[from] = roundTrips(row, sites, from);
-    }
-    for (int site = 0; site < micros.length; site++) {
-      if (micros[site] == null) {
-        throw bad("the site '" + sites.get(site) + "' has no row");
-      }
-    }
-    return new SiteMatrix(sites, micros);
+    long micros = Math.round(1e3 * Double.parseDouble(number.group(1).replace(',', '.')));
+    return micros > SiteMatrix.MAX_ROUND_TRIP_MICROS ? INVALID : micros;
   }
 
-  private long[] roundTrips(List<String> row, List<String> sites, int from) throws IOException {
-    if (row.size() > sites.size() + 1) {
-      throw bad("the row '" + row.get(0) + "' has more values than there are sites");
-    }
-    long[] micros = new long[sites.size()];
-    for (int to = 0; to < micros.length; to++) {
-      String cell = to + 1 < row.size() ? row.get(to + 1) : "";
-      if (AMBIGUOUS.matcher(cell).matches()) {
-        throw bad("the comma in '" + cell + "' is ambiguous; omit it, or use a decimal point");
+  /**
+   * A name with only a row or only a column may be a misspelling or a line of means, so it counts
+   * only on request. A triangle without its diagonal has one of each.
+   */
+  private void requireOnlySites() throws IOException {
+    boolean isTriangle = true;
+    for (int a = 0; a < sites.size(); a++) {
+      for (int b = 0; b < a; b++) {
+        isTriangle &= cells[a][b] == MISSING || cells[b][a] == MISSING;
       }
-      Matcher number = MILLIS.matcher(cell);
-      micros[to] =
-          number.matches()
-              ? Math.round(1e3 * Double.parseDouble(number.group(1).replace(',', '.')))
-              : -1;
-      if (to != from && (micros[to] < 0 || micros[to] > SiteMatrix.MAX_ROUND_TRIP_MICROS)) {
-        throw bad(
-            "the round trip from %s to %s is '%s' but must be 0 to %d milliseconds"
+    }
+    List<String> noColumn = sites.stream().filter(site -> !table.columns().contains(site)).toList();
+    List<String> noRow = sites.stream().filter(site -> !table.rows().containsKey(site)).toList();
+    if (!(noColumn.isEmpty() && noRow.isEmpty())
+        && !(isTriangle && noColumn.size() == 1 && noRow.size() == 1)) {
+      throw MatrixTable.bad(
+          file,
+          (noColumn.isEmpty()
+                  ? "'" + noRow.get(0) + "' has no row"
+                  : "'" + noColumn.get(0) + "' has no column")
+              + "; correct the file, or name the sites of all replicas and clients");
+    }
+  }
+
+  private SiteMatrix select(List<Integer> replicas, List<Integer> clients, Consumer<String> warn)
+      throws IOException {
+    List<Integer> used = Stream.concat(replicas.stream(), clients.stream()).distinct().toList();
+    for (int site : used) {
+      for (int replica : replicas) {
+        requirePair(site, replica);
+      }
+    }
+    doubts(used, replicas).stream().limit(MAX_WARNINGS).forEach(warn);
+    List<Integer> kept = new ArrayList<>();
+    for (int site = 0; site < sites.size(); site++) {
+      int from = site;
+      if (used.contains(site) || replicas.stream().allMatch(to -> roundTrip(from, to) > 0)) {
+        kept.add(site);
+      }
+    }
+    return new SiteMatrix(
+        kept.stream().map(sites::get).toList(),
+        kept.stream()
+            .map(from -> kept.stream().mapToLong(to -> Math.max(0, roundTrip(from, to))).toArray())
+            .toArray(long[][]::new));
+  }
+
+  /** Tables write 0 for "not measured", so a figure in the other direction outranks it. */
+  private long roundTrip(int from, int to) {
+    long there = cells[from][to];
+    return there > 0 ? there : Math.max(there, cells[to][from]);
+  }
+
+  private void requirePair(int a, int b) throws IOException {
+    if (a == b) {
+      return;
+    }
+    requireValid(a, b);
+    requireValid(b, a);
+    if (roundTrip(a, b) == MISSING) {
+      throw MatrixTable.bad(
+          file,
+          "there is no round trip between %s and %s; add it, or name other sites for the replicas or clients"
+              .formatted(sites.get(a), sites.get(b)));
+    } else if (roundTrip(a, b) == 0 && nearest(a) == Long.MAX_VALUE) {
+      throw MatrixTable.bad(
+          file,
+          "all round trips of %s are 0, which means not measured; add them, or name other sites for the replicas or clients"
+              .formatted(sites.get(a)));
+    }
+  }
+
+  private void requireValid(int from, int to) throws IOException {
+    if (cells[from][to] != INVALID) {
+      return;
+    }
+    String cell = table.cell(sites.get(from), sites.get(to));
+    throw MatrixTable.bad(
+        file,
+        AMBIGUOUS.matcher(cell).matches()
+            ? "the comma in '" + cell + "' is ambiguous; omit it, or use a decimal point"
+            : "the round trip from %s to %s is '%s' but must be empty, or 0 to %d milliseconds"
                 .formatted(
                     sites.get(from),
                     sites.get(to),
                     cell,
                     SiteMatrix.MAX_ROUND_TRIP_MICROS / 1_000));
-      }
-    }
-    return micros;
   }
 
-  /** The rows that are not blank, without empty cells at their ends. */
-  private List<List<String>> rows() throws IOException {
-    String text = text().replaceFirst("^sep=.\\R", "").stripTrailing();
-    String first = text.lines().filter(line -> !line.isBlank()).findFirst().orElse("");
-    char delimiter = first.contains("\t") ? '\t' : first.contains(";") ? ';' : ',';
-    CSVFormat format =
-        CSVFormat.DEFAULT.builder().setDelimiter(delimiter).setIgnoreSurroundingSpaces(true).get();
-    List<List<String>> rows = new ArrayList<>();
-    try (CSVParser parser = CSVParser.parse(text, format)) {
-      for (CSVRecord record : parser) {
-        List<String> cells = new ArrayList<>();
-        record.forEach(
-            cell ->
-                cells.add(
-                    Normalizer.normalize(
-                        cell.replace('\u00a0', ' ').strip(), Normalizer.Form.NFC)));
-        while (!cells.isEmpty() && cells.get(cells.size() - 1).isEmpty()) {
-          cells.remove(cells.size() - 1);
+  /** The shortest measured round trip to another site. */
+  private long nearest(int site) {
+    long nearest = Long.MAX_VALUE;
+    for (int other = 0; other < sites.size(); other++) {
+      if (other != site && roundTrip(site, other) > 0) {
+        nearest = Math.min(nearest, roundTrip(site, other));
+      }
+    }
+    return nearest;
+  }
+
+  private Set<String> doubts(List<Integer> used, List<Integer> replicas) {
+    Set<String> doubts = new LinkedHashSet<>();
+    for (int site : used) {
+      if (cells[site][site] > nearest(site)) {
+        doubts.add(
+            "the round trip from %s to itself is longer than to another site; are the figures in the right columns?"
+                .formatted(sites.get(site)));
+      }
+      for (int replica : replicas) {
+        String pair =
+            sites.get(Math.min(site, replica)) + " and " + sites.get(Math.max(site, replica));
+        long shorter = Math.min(roundTrip(site, replica), roundTrip(replica, site));
+        long longer = Math.max(roundTrip(site, replica), roundTrip(replica, site));
+        if (site != replica && longer == 0) {
+          doubts.add(
+              "the round trip between "
+                  + pair
+                  + " is 0, so they count as one place; correct it if it was not measured.");
+        } else if (longer > 2 * shorter + NOISE_MICROS) {
+          doubts.add(
+              "the round trips between "
+                  + pair
+                  + " differ widely by direction; are the figures in the right columns?");
         }
-        if (!cells.isEmpty()) {
-          rows.add(cells);
-        }
       }
-    } catch (UncheckedIOException e) {
-      throw bad("it is not valid CSV: " + e.getMessage());
     }
-    return rows;
-  }
-
-  private String text() throws IOException {
-    if (Files.isDirectory(file)) {
-      throw bad("it is a folder");
-    }
-    StringBuilder text = new StringBuilder();
-    try (InputText in = new InputText(file, StandardCharsets.UTF_8)) {
-      char[] buffer = new char[8192];
-      for (int count = in.read(buffer);
-          count >= 0 && text.length() <= MAX_CHARS;
-          count = in.read(buffer)) {
-        text.append(buffer, 0, count);
-      }
-      if (text.length() > MAX_CHARS) {
-        throw bad("it is too long for a matrix of " + MAX_SITES + " sites");
-      }
-      in.check(1, text.toString());
-    } catch (InputText.NotTextException | BadRecordException e) {
-      throw bad("it is not text in UTF-8; save it as CSV in that encoding");
-    }
-    return text.toString();
-  }
-
-  private IOException bad(String reason) {
-    return new IOException(file + ": " + Text.printable(reason));
+    return doubts;
   }
 }

@@ -37,27 +37,30 @@ final class SiteOptions {
 
   /** Reads the matrix and finds the sites in it. */
   Geography geography(CommandSpec command, int jitterPercent) throws IOException {
-    SiteMatrix matrix = MatrixFile.read(file);
+    SiteMatrix matrix = MatrixFile.read(command, file, sites, clients);
     return new Geography(
         matrix,
-        positions(command, matrix, sites.isEmpty() ? matrix.sites() : sites),
-        positions(command, matrix, clients.isEmpty() ? matrix.sites() : clients),
+        positions(command, matrix, sites),
+        positions(command, matrix, clients),
         jitterPercent);
   }
 
-  /** The positions of the named sites in the matrix. */
+  /** The positions of the named sites in the matrix, or of all sites if none is named. */
   static List<Integer> positions(CommandSpec command, SiteMatrix matrix, List<String> names) {
+    return positions(command, matrix.sites(), names);
+  }
+
+  static List<Integer> positions(CommandSpec command, List<String> all, List<String> names) {
     List<Integer> positions = new ArrayList<>();
-    for (String name : names) {
-      int position =
-          matrix.sites().indexOf(Normalizer.normalize(name.strip(), Normalizer.Form.NFC));
+    for (String name : names.isEmpty() ? all : names) {
+      int position = all.indexOf(Normalizer.normalize(name.strip(), Normalizer.Form.NFC));
       if (position < 0) {
         throw new ParameterException(
             command.commandLine(),
             "there is no site '"
                 + Text.printable(name)
                 + "' in the matrix; it has "
-                + String.join(", ", matrix.sites()));
+                + String.join(", ", all));
       }
       positions.add(position);
     }

@@ -37,9 +37,8 @@ public final class WanOptions {
   public void apply(CommandSpec command, Path folder, List<ProcessSpec> processes)
       throws IOException {
     if (file != null) {
-      SiteMatrix matrix = MatrixFile.read(file);
-      List<Integer> positions =
-          SiteOptions.positions(command, matrix, sites.isEmpty() ? matrix.sites() : sites);
+      SiteMatrix matrix = MatrixFile.read(command, file, sites, sites);
+      List<Integer> positions = SiteOptions.positions(command, matrix, sites);
       for (ProcessSpec process : processes) {
         if (BackgroundProcesses.find(process).isPresent()) {
           throw new CommandFailure(
