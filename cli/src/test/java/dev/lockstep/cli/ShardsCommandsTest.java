@@ -178,13 +178,126 @@ class ShardsCommandsTest {
     Files.writeString(file, both.replaceAll("(?m)^.*\"b\".*$", ""));
     group.ok("shards reconcile @s --take-over --apply");
     assertThat(init("b").err()).contains("both serve");
-    Files.writeString(file, both);
     assertThat(group.run("shards show @s").out()).contains("WARNING: groups a and b both serve");
     for (String command : List.of("drain @s b", "move @s --from k --group a", "balance @s")) {
       assertThat(group.refused("shards " + command)).contains("both serve");
     }
-    assertThat(group.ok("shards reconcile @s --apply")).contains("Group b deletes");
-    assertThat(ranges()).containsExactly(":a");
+    assertThat(group.refused("shards reconcile @s --apply")).contains("--keep a", "--keep b");
+    assertThat(group.refused("shards reconcile @s --keep x")).contains("no group x");
+    assertThat(group.ok("shards reconcile @s --apply --keep b")).contains("Group a deletes");
+    assertThat(group.ok("kv @s count")).isEqualToIgnoringNewLines("40");
+  }
+
+  private void backUp(String... names) {
+    Stream.of(names).forEach(name -> group.ok("backup @" + name + "/replica-0 @backup-" + name));
+  }
+
+  private void restore(String name) throws IOException {
+    group.ok("down @" + name);
+    Files.move(
+        group.path(name + "/replica-0/data"),
+        Files.createTempDirectory(group.path(""), "old").resolve("data"));
+    group.ok("restore @backup-" + name + " @" + name + " --forget-later-decisions");
+    group.ok("up @" + name);
+  }
+
+  @Test
+  @Tag("slow")
+  void aLostRangeIsMarkedUntilItIsRestoredOrGivenUp() throws IOException {
+    start();
+    backUp("a", "b");
+    group.ok("shards move @s --from k30 --group b");
+    restore("b");
+    assertThat(group.ok("shards reconcile @s --apply")).contains("earlier one of group a");
+    Commands.Output shown = group.run("shards show @s");
+    assertThat(shown.code()).isOne();
+    assertThat(shown.out()).contains("[\"k30\", end) was LOST").doesNotContain("no group that");
+    assertThat(group.json("shards show @s").at("/lost/0/from").asText()).isEqualTo("k30");
+    assertThat(group.refused("shards reconcile @s")).contains("not served");
+    assertThat(group.refused("kv @s put k30 x")).contains("LOST");
+    assertThat(group.refused("shards drain @s a")).contains("LOST");
+    group.ok("kv @s get k29");
+    restore("a");
+    group.ok("shards reconcile @s --apply");
+    assertThat(group.ok("kv @s count")).isEqualToIgnoringNewLines("40");
+
+    group.ok("shards move @s --from k40 --group b");
+    restore("b");
+    group.ok("shards reconcile @s --apply");
+    try (ShardedStore running = ShardedStore.open(group.path("s"))) {
+      assertThatThrownBy(() -> running.get(Text.bytes("k40"))).hasMessageContaining("LOST");
+      group.ok("shards reconcile @s --apply --give-up");
+      assertThat(running.get(Text.bytes("k40"))).isEmpty();
+    }
+    group.ok("shards show @s");
+    group.ok("shards drain @s b");
+    assertThat(group.ok("kv @s count")).isEqualToIgnoringNewLines("30");
+  }
+
+  @Test
+  @Tag("slow")
+  void aDrainedGroupIsAddedAgainAfterARestore() throws IOException {
+    start();
+    group.ok("shards move @s --from k30 --group b");
+    backUp("a", "b");
+    group.ok("shards drain @s b");
+    restore("a");
+    restore("b");
+    assertThat(group.refused("shards reconcile @s --apply")).contains("init STORE --group b=DIR");
+    assertThat(init("b").err()).contains("reconcile");
+    group.ok("shards reconcile @s --apply");
+    assertThat(group.ok("kv @s count")).isEqualToIgnoringNewLines("40");
+  }
+
+  @Test
+  @Tag("slow")
+  void aBackupFromBeforeTheGroupJoinedIsReconciledToo() throws IOException {
+    start();
+    create("c", "");
+    group.ok("up @c");
+    backUp("a", "c");
+    init("c");
+    group.ok("shards move @s --from k30 --group c");
+    restore("c");
+    assertThat(group.refused("shards reconcile @s --apply")).contains("shards init");
+    assertThat(init().err()).contains("reconcile");
+    assertThat(group.ok("shards reconcile @s --apply")).contains("LOST");
+    restore("a");
+    group.ok("shards reconcile @s --apply");
+    group.ok("shards move @s --from k30 --group c");
+    assertThat(group.ok("kv @s count")).isEqualToIgnoringNewLines("40");
+  }
+
+  @Test
+  @Tag("slow")
+  void aTerminatedMoveLeavesNoKeyPaused() throws Exception {
+    start();
+    try (ShardedStore store = ShardedStore.open(group.path("s"))) {
+      IntStream.range(0, 80).forEach(i -> store.put(Text.bytes("m" + i), new byte[400_000]));
+    }
+    Path output = group.path("move.log");
+    Process mover =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "shards",
+                "drain",
+                group.path("s").toString(),
+                "a")
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      TestGroup.await("a slice", () -> ranges().contains(":b"));
+    } finally {
+      mover.destroy();
+      mover.waitFor();
+    }
+    assertThat(output).content().contains("without leaving slices in transit");
+    assertThat(group.ok("shards show @s")).doesNotContain("Unfinished", "owns nothing");
+    assertThat(group.ok("kv @s count")).isEqualToIgnoringNewLines("120");
   }
 
   @Test

@@ -87,7 +87,7 @@ public final class ShardsApplication implements Application {
     @Override
     public List<String> restoreWarnings() {
       return List.of(
-          "The group is a shard. Clients refuse it until 'lockstep shards reconcile' has run, and ranges that it adopted after the backup are LOST.");
+          "The group is a shard. Clients refuse it until 'lockstep shards reconcile' has run. Ranges that it adopted after the backup are LOST, unless another group's backup holds them. If you restore several groups, restore them all before you reconcile.");
     }
   }
 }

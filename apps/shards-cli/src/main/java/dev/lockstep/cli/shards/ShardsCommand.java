@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +64,8 @@ final class ShardsCommand implements Runnable {
     spec.commandLine().getOut().flush();
   }
 
-  private Mover mover(Groups groups) {
-    return new Mover(groups, new MoveProgress(spec.commandLine().getOut()));
+  private void withMover(Groups groups, Consumer<Mover> work) {
+    StoppableMove.run(groups, spec.commandLine(), work);
   }
 
   private String name(String text) {
@@ -127,10 +128,13 @@ final class ShardsCommand implements Runnable {
     Duration timeout = store.timeout();
     Map<String, List<ManagerKey>> keys = StoreArgument.prepare(folder);
     try (Groups connected = folder.connectAsMover(timeout)) {
-      if (new Setup(connected, keys).join()) {
+      Setup setup = new Setup(connected, keys);
+      if (setup.enroll()) {
         say("Created a new store.");
       }
       folder.write();
+      say(StoreFolder.FILE + " lists the groups " + String.join(", ", groups.keySet()) + ".");
+      setup.requireReconciled();
       ShardsShowCommand.print(Overview.of(connected), spec.commandLine().getOut());
     }
   }
@@ -139,7 +143,7 @@ final class ShardsCommand implements Runnable {
       name = "move",
       description = {
         "Give a range of keys to a group. This both splits and merges ranges.",
-        "Only the slices in transit pause. If the command is interrupted, run it again."
+        "Only the slices in transit pause. Ctrl-C and SIGTERM end the move after them. If the command is stopped or killed, run it again."
       },
       mixinStandardHelpOptions = true)
   void move(
@@ -176,9 +180,13 @@ final class ShardsCommand implements Runnable {
     }
     String target = name(group);
     try (Groups groups = store.connect()) {
-      if (!mover(groups).move(range, target)) {
-        say("Group " + target + " owns " + range + " already.");
-      }
+      withMover(
+          groups,
+          mover -> {
+            if (!mover.move(range, target)) {
+              say("Group " + target + " owns " + range + " already.");
+            }
+          });
     }
   }
 
@@ -208,7 +216,7 @@ final class ShardsCommand implements Runnable {
           @Nullable String target)
       throws IOException {
     try (Groups groups = store.connect()) {
-      mover(groups).drain(name(group), target == null ? null : name(target));
+      withMover(groups, mover -> mover.drain(name(group), target == null ? null : name(target)));
     }
     Map<String, Path> remaining = new LinkedHashMap<>(StoreFolder.open(store.folder()).groups());
     remaining.remove(group);
@@ -250,7 +258,7 @@ final class ShardsCommand implements Runnable {
               MoveProgress.size(move.bytes()),
               move.movedRate()));
       if (apply) {
-        mover(groups).apply(move);
+        withMover(groups, mover -> mover.apply(move));
       } else {
         say("Nothing was changed; add --apply.");
       }
@@ -263,9 +271,13 @@ final class ShardsCommand implements Runnable {
       mixinStandardHelpOptions = true)
   void resume(@Mixin StoreArgument store) throws IOException {
     try (Groups groups = store.connect()) {
-      if (!mover(groups).resume()) {
-        say("No move is unfinished.");
-      }
+      withMover(
+          groups,
+          mover -> {
+            if (!mover.resume()) {
+              say("No move is unfinished.");
+            }
+          });
     }
   }
 
@@ -278,7 +290,7 @@ final class ShardsCommand implements Runnable {
       mixinStandardHelpOptions = true)
   void cancel(@Mixin StoreArgument store) throws IOException {
     try (Groups groups = store.connect()) {
-      say(mover(groups).cancel() ? "Cancelled." : "No move is unfinished.");
+      withMover(groups, mover -> say(mover.cancel() ? "Cancelled." : "No move is unfinished."));
     }
   }
 
@@ -286,7 +298,8 @@ final class ShardsCommand implements Runnable {
       name = "reconcile",
       description = {
         "Agree on the owner of each key after groups were restored from backups.",
-        "All groups must run. The command needs the folder 'manager' of each."
+        "All groups must run. The command needs the folder 'manager' of each. It deletes the last"
+            + " copy of a key only with --give-up or --keep."
       },
       mixinStandardHelpOptions = true)
   void reconcile(
@@ -296,20 +309,38 @@ final class ShardsCommand implements Runnable {
       @Option(
               names = "--take-over",
               description =
-                  "Give a new owner to the keys of groups that are not in the store's file. Those groups must never run again.")
-          boolean takeOver)
+                  "Give a new owner to the keys of groups that are not in the store's file. Their data is given up.")
+          boolean takeOver,
+      @Option(
+              names = "--give-up",
+              description =
+                  "Serve the ranges whose newest data is lost: from an older copy if a group has one, or else empty.")
+          boolean giveUp,
+      @Option(
+              names = "--keep",
+              paramLabel = "NAME",
+              description =
+                  "Where copies of a range have diverged, keep this group's and delete the others. May be repeated, in order of preference.")
+          @Nullable List<String> keep)
       throws IOException {
+    Setup.Consent consent =
+        new Setup.Consent(
+            takeOver, giveUp, keep == null ? List.of() : keep.stream().map(this::name).toList());
     Map<String, List<ManagerKey>> keys = StoreArgument.prepare(StoreFolder.open(store.folder()));
     try (Groups groups = store.connect()) {
-      List<String> changes = new Setup(groups, keys).reconcile(apply, takeOver);
-      changes.forEach(this::say);
+      Setup.Outcome outcome = new Setup(groups, keys).reconcile(apply, consent);
+      outcome.changes().forEach(this::say);
+      outcome.lost().forEach(this::say);
       if (apply) {
-        mover(groups).resume();
+        withMover(groups, Mover::resume);
       }
-      if (changes.isEmpty()) {
+      if (outcome.changes().isEmpty() && outcome.lost().isEmpty()) {
         say("The groups agree on the owner of every key.");
       } else if (!apply) {
-        throw new CommandFailure("Nothing was changed; add --apply");
+        throw new CommandFailure(
+            outcome.changes().isEmpty()
+                ? "Some keys are not served"
+                : "Nothing was changed; add --apply");
       }
     }
   }

@@ -108,6 +108,7 @@ final class ShardsShowCommand implements Callable<Integer> {
     all.put("ranges", ranges);
     all.put("empty_groups", overview.emptyGroups());
     all.put("unfinished", unfinished);
+    all.put("lost", overview.lost().stream().map(ShardsShowCommand::fields).toList());
     all.put("problems", overview.problems());
     return all;
   }

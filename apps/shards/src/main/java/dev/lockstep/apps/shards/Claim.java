@@ -9,11 +9,16 @@ import org.jspecify.annotations.NullMarked;
  * Says that a group became the owner of a range in an epoch. Every move of a key raises its epoch,
  * so of two claims the one with the higher epoch is newer.
  *
- * @param group empty if the owner is unknown
+ * @param group empty if the owner is unknown, or if the range {@link #isLost}
  */
 @NullMarked
 record Claim(KeyRange range, String group, long epoch) {
   static final String UNKNOWN = "";
+
+  /** Whether this marks a range of which no group has a copy since a restore. */
+  boolean isLost() {
+    return group.equals(UNKNOWN) && epoch > 0;
+  }
 
   Claim on(KeyRange other) {
     return new Claim(other, group, epoch);

@@ -73,6 +73,11 @@ public final class Group {
     return NoteKey.prefix(cluster.domains().now());
   }
 
+  /** The generation before any restore. */
+  String firstGeneration() {
+    return NoteKey.prefix(cluster.domains().founding());
+  }
+
   /** The views that the proxy has seen. Any completed call has brought it to the current one. */
   Trust trust() {
     return Trust.of(cluster, new GroupManager(cluster, proxy, List.of()).chain());

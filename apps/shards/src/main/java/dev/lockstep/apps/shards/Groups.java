@@ -71,6 +71,19 @@ public final class Groups implements AutoCloseable {
       }
       return owners.ownedBy(Claim.UNKNOWN, range);
     }
+
+    /** The ranges that a reconciliation has marked as lost. */
+    List<KeyRange> lost() {
+      RangeMap marks = RangeMap.of("-", 0);
+      for (GroupStatus status : statuses.values()) {
+        for (Claim claim : status.map().claims()) {
+          marks = claim.isLost() ? marks.with(claim) : marks;
+        }
+      }
+      return marks.ownedBy(Claim.UNKNOWN, KeyRange.ALL).stream()
+          .flatMap(range -> unserved(range).stream())
+          .toList();
+    }
   }
 
   /** Describes keys that two groups serve. A survey is not atomic, so they must do so in two. */
@@ -93,6 +106,12 @@ public final class Groups implements AutoCloseable {
 
   private static List<KeyRange> shared(GroupStatus one, GroupStatus other, KeyRange range) {
     return one.owned(range).stream().flatMap(owned -> other.owned(owned).stream()).toList();
+  }
+
+  static String lostAdvice(KeyRange range) {
+    return "the data of "
+        + range
+        + " was LOST in a restore; 'lockstep shards reconcile' says how to get it back or give it up";
   }
 
   /** Otherwise a move would pass one group's false claim on to a correct group. */

@@ -58,11 +58,31 @@ public final class Mover {
   private final Groups groups;
   private final Listener listener;
   private final AtomicLong dropped = new AtomicLong();
+  private volatile boolean isStopping;
+  private volatile boolean isInTransit;
 
   /** The connections must be those of the appointed client; see {@link Setup}. */
   public Mover(Groups groups, Listener listener) {
     this.groups = groups;
     this.listener = listener;
+  }
+
+  /**
+   * Asks the running method to end its move after the slices in transit, so that no key stays
+   * paused. That method throws a {@link ShardException} if keys were left. For any thread.
+   */
+  public void stop() {
+    isStopping = true;
+  }
+
+  /** Whether it has begun to move slices and not finished, so that keys may be paused. */
+  public boolean isInTransit() {
+    return isInTransit;
+  }
+
+  private static ShardException stopped(KeyRange range) {
+    return new ShardException(
+        "stopped before all of " + range + " had moved; 'lockstep shards show' has the owners");
   }
 
   /**
@@ -124,6 +144,10 @@ public final class Mover {
     // A silent group may hold a sealed slice for this one, which would then have no owner.
     survey.problems().keySet().forEach(survey::require);
     groups.requireSingleOwners(survey);
+    // The group may hold the only record of who had a lost range.
+    if (!survey.lost().isEmpty()) {
+      throw new ShardException(Groups.lostAdvice(survey.lost().get(0)));
+    }
     List<String> takers =
         survey.statuses().keySet().stream()
             .filter(name -> target == null ? !name.equals(group) : name.equals(target))
@@ -202,6 +226,9 @@ public final class Mover {
   }
 
   private void transfer(String from, String to, KeyRange range) {
+    if (isStopping) {
+      throw stopped(range);
+    }
     Group source = groups.get(from);
     Group target = groups.get(to);
     GroupStatus atSource = source.status();
@@ -266,6 +293,7 @@ public final class Mover {
    */
   private void finish(Move plan) {
     Transit transit = new Transit(plan);
+    isInTransit = true;
     for (boolean mayRetry = true; ; ) {
       long before = dropped.get();
       try {
@@ -281,6 +309,7 @@ public final class Mover {
         mayRetry = advanced;
       }
     }
+    isInTransit = false;
     transit.target.call(Operation.RELEASE, plan::writeTo);
     listener.onStep(Step.RELEASE, plan, 0);
     if (transit.stoppedByQuota) {
@@ -290,6 +319,8 @@ public final class Mover {
               + " has reached its quota, so only a part of "
               + plan.range()
               + " was moved; raise the quota and run the command again");
+    } else if (transit.stoppedOnRequest) {
+      throw stopped(plan.range());
     }
   }
 
@@ -300,6 +331,7 @@ public final class Mover {
     private final Group target;
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     private volatile boolean stoppedByQuota;
+    private volatile boolean stoppedOnRequest;
 
     Transit(Move plan) {
       this.plan = plan;
@@ -355,6 +387,9 @@ public final class Mover {
     }
 
     private @Nullable Move seal() {
+      if (isStopping && source.call(Operation.CANCEL, plan::writeTo, ByteReader::flag)) {
+        stoppedOnRequest = true;
+      }
       Optional<Move> slice =
           source.call(
               Operation.SEAL,

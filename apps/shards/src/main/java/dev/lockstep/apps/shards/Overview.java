@@ -11,13 +11,24 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param unfinished moves that are running or were interrupted
  * @param problems groups that cannot be used, and keys that are not served
+ * @param lost ranges that are not served until a backup brings their data, or they are given up
  */
 @NullMarked
 public record Overview(
     List<Range> ranges,
     List<String> emptyGroups,
     List<Unfinished> unfinished,
-    List<String> problems) {
+    List<String> problems,
+    List<KeyRange> lost) {
+  /** An overview without lost ranges. */
+  public Overview(
+      List<Range> ranges,
+      List<String> emptyGroups,
+      List<Unfinished> unfinished,
+      List<String> problems) {
+    this(ranges, emptyGroups, unfinished, problems, List.of());
+  }
+
   /**
    * A range that a group serves.
    *
@@ -71,12 +82,15 @@ public record Overview(
         }
       }
     }
+    List<KeyRange> lost = survey.lost();
+    lost.forEach(keys -> problems.add(Groups.lostAdvice(keys)));
     for (KeyRange keys : survey.unserved(KeyRange.ALL)) {
-      if (unfinished.stream()
-          .noneMatch(each -> each.paused() > 0 && each.move().range().contains(keys))) {
+      if (!lost.contains(keys)
+          && unfinished.stream()
+              .noneMatch(each -> each.paused() > 0 && each.move().range().contains(keys))) {
         problems.add("no group that answers serves " + keys);
       }
     }
-    return new Overview(ranges, empty, unfinished, problems);
+    return new Overview(ranges, empty, unfinished, problems, lost);
   }
 }

@@ -28,6 +28,13 @@ final class RangeMap {
     return new RangeMap(List.of(new Claim(KeyRange.ALL, group, epoch)));
   }
 
+  /** The claims must cover all keys, in their order. */
+  static RangeMap of(List<Claim> claims) {
+    List<Claim> joined = new ArrayList<>();
+    claims.forEach(claim -> append(joined, claim, claim.range()));
+    return new RangeMap(joined);
+  }
+
   List<Claim> claims() {
     return claims;
   }
@@ -61,7 +68,12 @@ final class RangeMap {
 
   /** The owner of a range's first key. */
   String ownerOfStart(KeyRange range) {
-    return claims.get(indexOf(range.from())).group();
+    return claimOfStart(range).group();
+  }
+
+  /** The claim for a range's first key, uncut. */
+  Claim claimOfStart(KeyRange range) {
+    return claims.get(indexOf(range.from()));
   }
 
   /**

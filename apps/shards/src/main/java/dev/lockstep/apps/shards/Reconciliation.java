@@ -1,155 +1,235 @@
 package dev.lockstep.apps.shards;
 
+import static dev.lockstep.apps.shards.RangeNotes.RANGE;
+
+import dev.lockstep.apps.shards.Succession.Kind;
+import dev.lockstep.apps.shards.Succession.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides who owns each key after some groups were set back to their backups. The claim with the
- * highest epoch in any group wins, and a group that was not restored keeps what it serves, unless
- * another such group serves it in a higher epoch.
+ * Turns the verdicts of a {@link Succession} into new maps for the groups. A surviving copy keeps
+ * its epoch unless it replaces a newer claim, so that it can be compared with later backups too.
  */
 @NullMarked
 final class Reconciliation {
-  private final Map<String, GroupStatus> statuses = new LinkedHashMap<>();
-  private final Map<String, Rewrite> rewrites = new LinkedHashMap<>();
-  private final List<String> changes = new ArrayList<>();
-
-  /** Sealed slices that their targets can still adopt. */
-  private final List<Move> pending = new ArrayList<>();
-
-  private RangeMap owners = RangeMap.UNKNOWN;
-
-  Reconciliation(List<GroupStatus> groups, Set<String> restored, boolean takeOver) {
-    groups.stream()
-        .sorted(Comparator.comparing(status -> !restored.contains(status.name())))
-        .forEach(status -> statuses.put(status.name(), status));
-    for (GroupStatus status : statuses.values()) {
-      for (Claim claim : status.map().claims()) {
-        if (!claim.group().equals(Claim.UNKNOWN)) {
-          owners = owners.with(claim, old -> old.epoch() <= claim.epoch());
-        }
-      }
-    }
-    List<Claim> served = new ArrayList<>();
-    for (GroupStatus status : groups) {
-      if (!restored.contains(status.name())) {
-        status.map().claims().stream()
-            .filter(claim -> claim.group().equals(status.name()))
-            .forEach(served::add);
-      }
-    }
-    served.sort(Comparator.comparingLong(Claim::epoch));
-    served.forEach(claim -> owners = owners.with(claim));
-    assignOrphans(takeOver);
-    groups.forEach(
-        status -> status.sealed().stream().filter(this::isPending).forEach(pending::add));
-    groups.forEach(status -> decide(status, restored.contains(status.name())));
+  /** Executes rewrites. */
+  @FunctionalInterface
+  interface Target {
+    /**
+     * Rewrites a group's map, and returns the group's status afterwards.
+     *
+     * @param isFinal whether a restored group serves from now on
+     */
+    GroupStatus rewrite(String group, Rewrite rewrite, boolean isFinal);
   }
 
-  /** By group; only for the groups that must change. */
-  Map<String, Rewrite> rewrites() {
+  private final Map<String, GroupStatus> groups = new LinkedHashMap<>();
+  private final Set<String> restored;
+  private final List<Verdict> verdicts;
+
+  /** Sealed slices that their targets can still adopt. */
+  private final Set<Move> pending = new HashSet<>();
+
+  /** Sealed slices that their sources unpack or delete in the rewrite. */
+  private final List<Move> discarded = new ArrayList<>();
+
+  /** Throws a {@link ShardException} if the operator must decide something first. */
+  Reconciliation(List<GroupStatus> statuses, Set<String> restored, Setup.Consent consent) {
+    this.restored = restored;
+    statuses.stream()
+        .sorted(Comparator.comparing(status -> !restored.contains(status.name())))
+        .forEach(status -> groups.put(status.name(), status));
+    verdicts = Succession.decide(Segment.all(statuses, restored), statuses, consent);
+    List<Move> sealed = statuses.stream().flatMap(status -> status.sealed().stream()).toList();
+    sealed.stream().filter(this::canBeAdopted).forEach(pending::add);
+    // A group that was not restored drops its adopted slices in the ordinary way, by attestation.
+    sealed.stream()
+        .filter(slice -> !pending.contains(slice))
+        .filter(
+            slice ->
+                restored.contains(slice.source())
+                    || !groups.containsKey(slice.target())
+                    || verdictsOn(slice).stream().anyMatch(this::needsNewEpoch))
+        .forEach(discarded::add);
+  }
+
+  private List<Verdict> verdictsOn(Move slice) {
+    return verdicts.stream()
+        .filter(each -> slice.range().contains(each.segment().range()))
+        .toList();
+  }
+
+  private boolean canBeAdopted(Move slice) {
+    GroupStatus target = groups.get(slice.target());
+    return target != null
+        && target.map().epochs(slice.range()).getMax() < slice.epoch()
+        && verdictsOn(slice).stream()
+            .allMatch(
+                each ->
+                    each.kind() == Kind.NEWEST
+                        && each.survivor() != null
+                        && slice.equals(each.survivor().slice()));
+  }
+
+  private boolean needsNewEpoch(Verdict verdict) {
+    Copy survivor = verdict.survivor();
+    return survivor == null
+        ? verdict.kind() == Kind.GIVEN_UP
+        : verdict.kind() != Kind.NEWEST
+            || (survivor.slice() != null && !pending.contains(survivor.slice()));
+  }
+
+  /** Keys without data stay with their last owner, or else go to a restored group. */
+  private Claim owner(Verdict verdict, long newEpoch) {
+    Segment segment = verdict.segment();
+    Copy survivor = verdict.survivor();
+    String last = segment.newest().group();
+    if (verdict.kind() == Kind.LOST) {
+      return new Claim(segment.range(), Claim.UNKNOWN, segment.newest().epoch() + 1);
+    } else if (survivor == null) {
+      String heir = groups.containsKey(last) ? last : groups.keySet().iterator().next();
+      return new Claim(segment.range(), heir, newEpoch);
+    }
+    return needsNewEpoch(verdict)
+        ? new Claim(segment.range(), survivor.group(), newEpoch)
+        : survivor.claim();
+  }
+
+  /**
+   * A group that was not restored keeps its claim if that is merely out of date. A restored one
+   * learns the newest epoch, or it would adopt a replayed slice that it has forgotten.
+   */
+  private Claim nextClaim(GroupStatus status, Verdict verdict, Claim owner) {
+    String name = status.name();
+    Segment segment = verdict.segment();
+    Claim old = segment.claimAt(status);
+    boolean isRestored = restored.contains(name);
+    if (verdict.kind() == Kind.LOST) {
+      // The former owner's claim remains as the evidence that an older copy is not the newest.
+      boolean forgot = isRestored && old.epoch() < segment.newest().epoch();
+      return forgot || name.equals(segment.newest().group()) ? owner : old;
+    }
+    Copy survivor = verdict.survivor();
+    Move slice = survivor == null ? null : survivor.slice();
+    if (slice != null && pending.contains(slice) && slice.target().equals(name)) {
+      return isRestored ? new Claim(segment.range(), slice.source(), slice.epoch() - 1) : old;
+    }
+    boolean couldAdopt =
+        discarded.stream()
+            .anyMatch(
+                each ->
+                    each.target().equals(name)
+                        && each.range().contains(segment.range())
+                        && each.epoch() > old.epoch());
+    boolean misleads = old.isLost() || old.epoch() > owner.epoch();
+    boolean isParty = old.group().equals(name) || owner.group().equals(name);
+    return isRestored || isParty || misleads || couldAdopt ? owner : old;
+  }
+
+  /**
+   * The groups that must change. Those with slices come first, because a target's new map would let
+   * a mover drop them.
+   */
+  private Map<String, Rewrite> rewrites(long newEpoch) {
+    Map<String, Rewrite> rewrites = new LinkedHashMap<>();
+    for (GroupStatus status :
+        groups.values().stream()
+            .sorted(Comparator.comparing(each -> each.sealed().isEmpty()))
+            .toList()) {
+      RangeMap map =
+          RangeMap.of(
+              verdicts.stream()
+                  .map(each -> nextClaim(status, each, owner(each, newEpoch)))
+                  .toList());
+      List<Move> slices = status.sealed().stream().filter(discarded::contains).toList();
+      if (restored.contains(status.name()) || !map.equals(status.map()) || !slices.isEmpty()) {
+        rewrites.put(status.name(), new Rewrite(status.map().digest(), map, slices));
+      }
+    }
     return rewrites;
   }
 
-  List<String> changes() {
-    return changes;
+  private long lastEpoch() {
+    return groups.values().stream().mapToLong(GroupStatus::lastEpoch).max().orElseThrow();
   }
 
-  /** A sealed slice returns to its source. Other keys go to a restored group, if there is one. */
-  private void assignOrphans(boolean takeOver) {
-    long epoch =
-        1 + statuses.values().stream().mapToLong(GroupStatus::lastEpoch).max().orElseThrow();
-    Predicate<Claim> isOrphan = claim -> !statuses.containsKey(claim.group());
-    Optional<Claim> orphan = owners.claims().stream().filter(isOrphan).findFirst();
-    if (orphan.isPresent() && !takeOver) {
-      String group = orphan.get().group();
-      throw new ShardException(
-          "the last known owner of %s is %s, which is not in %s; add that group again, or give --take-over if it is gone for good"
-              .formatted(
-                  orphan.get().range(),
-                  group.isEmpty() ? "an unknown group" : "group " + group,
-                  StoreFolder.FILE));
+  void apply(Target target) {
+    long last = lastEpoch();
+    GroupStatus clock =
+        verdicts.stream()
+            .filter(this::needsNewEpoch)
+            .findFirst()
+            .map(each -> groups.get(owner(each, 0).group()))
+            .orElse(null);
+    if (clock != null) {
+      // Copy.isAncestorOf needs the new epoch to be a group's time. An empty rewrite reveals it.
+      Rewrite empty = new Rewrite(clock.map().digest(), clock.map(), List.of());
+      last = Math.max(last, target.rewrite(clock.name(), empty, false).lastEpoch());
     }
-    for (GroupStatus status : statuses.values()) {
-      for (Move slice : status.sealed()) {
-        owners = owners.with(new Claim(slice.range(), status.name(), epoch), isOrphan);
+    rewrites(last + 1).forEach((name, rewrite) -> target.rewrite(name, rewrite, true));
+  }
+
+  Setup.Outcome outcome() {
+    List<String> changes = new ArrayList<>();
+    groups.keySet().stream()
+        .filter(restored::contains)
+        .forEach(name -> changes.add("Group " + name + " was restored, and serves again."));
+    RangeNotes notes = new RangeNotes();
+    RangeNotes lost = new RangeNotes();
+    for (Verdict verdict : verdicts) {
+      KeyRange range = verdict.segment().range();
+      if (verdict.kind() == Kind.LOST) {
+        lost.add(
+            range,
+            "The data of %s is LOST, so its keys are not served. Restore %s, and reconcile again. Or give --give-up to serve the range empty."
+                .formatted(
+                    RANGE,
+                    Succession.backupsWith(verdict.segment(), List.copyOf(groups.values()))));
+      } else {
+        describe(verdict).forEach(sentence -> notes.add(range, sentence));
       }
     }
-    owners =
-        owners.with(new Claim(KeyRange.ALL, statuses.keySet().iterator().next(), epoch), isOrphan);
-  }
-
-  private boolean isPending(Move slice) {
-    GroupStatus target = statuses.get(slice.target());
-    return target != null
-        && owners.within(slice.range()).equals(List.of(slice.claim()))
-        && target.map().epochs(slice.range()).getMax() < slice.epoch();
-  }
-
-  private void decide(GroupStatus status, boolean isRestored) {
-    String name = status.name();
-    RangeMap map = isRestored ? owners : status.map();
-    for (Claim claim : owners.claims()) {
-      map = map.with(claim, old -> claim.group().equals(name) || old.group().equals(name));
+    changes.addAll(notes.sentences());
+    if (changes.isEmpty()) {
+      rewrites(lastEpoch() + 1)
+          .keySet()
+          .forEach(name -> changes.add("Group " + name + " corrects its record of the owners."));
     }
-    for (Move slice : pending) {
-      if (slice.target().equals(name) && isRestored) {
-        map = map.with(new Claim(slice.range(), slice.source(), slice.epoch() - 1));
-      } else if (slice.target().equals(name)) {
-        for (Claim before : status.map().within(slice.range())) {
-          map = map.with(before);
-        }
+    return new Setup.Outcome(changes, lost.sentences());
+  }
+
+  private List<String> describe(Verdict verdict) {
+    List<String> sentences = new ArrayList<>();
+    Copy survivor = verdict.survivor();
+    String owner = owner(verdict, 0).group();
+    if (survivor == null) {
+      sentences.add("Group %s takes %s, whose data is LOST.".formatted(owner, RANGE));
+    } else if (verdict.kind() == Kind.GIVEN_UP || verdict.segment().lacksNewestData()) {
+      sentences.add(
+          "Group %s serves its copy of %s. Later writes are LOST.".formatted(owner, RANGE));
+    } else if (survivor.slice() != null && needsNewEpoch(verdict)) {
+      sentences.add("Group %s takes back %s from a slice in transit.".formatted(owner, RANGE));
+    }
+    for (Copy copy : verdict.segment().copies()) {
+      if (survivor == null || copy.equals(survivor)) {
+        continue;
+      } else if (!copy.isAncestorOf(survivor)) {
+        sentences.add(
+            "Group %s deletes its copy of %s. Keys that the copy of group %s lacks are LOST."
+                .formatted(copy.group(), RANGE, owner));
+      } else if (copy.slice() == null) {
+        sentences.add(
+            "Group %s deletes its outdated copy of %s; group %s has a newer one."
+                .formatted(copy.group(), RANGE, survivor.group()));
       }
     }
-    // A group that was not restored drops its other slices in the ordinary way, by attestation.
-    List<Move> discarded =
-        status.sealed().stream()
-            .filter(
-                slice ->
-                    isRestored ? !pending.contains(slice) : !statuses.containsKey(slice.target()))
-            .toList();
-    if (isRestored || !map.equals(status.map()) || !discarded.isEmpty()) {
-      rewrites.put(name, new Rewrite(status.map().digest(), map, discarded));
-      describe(status, map, isRestored);
-    }
-  }
-
-  private void describe(GroupStatus status, RangeMap map, boolean isRestored) {
-    String name = status.name();
-    if (isRestored) {
-      changes.add("Group " + name + " was restored, and serves again.");
-    }
-    for (Claim before : status.map().claims()) {
-      for (Claim after : map.within(before.range())) {
-        boolean had = before.group().equals(name);
-        boolean has = after.group().equals(name);
-        String owner = owners.ownerOfStart(after.range());
-        if (had && !has) {
-          changes.add(
-              owner.equals(name)
-                  ? "Group %s replaces its outdated copy of %s by a slice in transit."
-                      .formatted(name, after.range())
-                  : "Group %s deletes its outdated copy of %s, which group %s owns."
-                      .formatted(name, after.range(), owner));
-        } else if (has && !had) {
-          boolean holdsSlice =
-              status.sealed().stream()
-                  .anyMatch(slice -> slice.range().intersection(after.range()) != null);
-          changes.add(
-              "Group %s takes %s, whose data is LOST%s."
-                  .formatted(
-                      name,
-                      after.range(),
-                      holdsSlice ? " except for slices that it holds sealed" : ""));
-        }
-      }
-    }
+    return sentences;
   }
 }

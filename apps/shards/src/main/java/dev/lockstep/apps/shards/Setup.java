@@ -6,11 +6,14 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.services.command.ByteWriter;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,6 +24,23 @@ import org.jspecify.annotations.NullMarked;
 public final class Setup {
   /** The smallest {@code limits.request-bytes} that fits a slice with its proof. */
   public static final int REQUEST_BYTES = 1 << 20;
+
+  /**
+   * What {@link #reconcile} may lose.
+   *
+   * @param takeOver the data of groups that are not listed
+   * @param giveUp the newest data of ranges, if no group has it any more
+   * @param keep where copies have diverged, all but that of the first of these groups that has one
+   */
+  public record Consent(boolean takeOver, boolean giveUp, List<String> keep) {}
+
+  /**
+   * The result of {@link #reconcile}, in sentences.
+   *
+   * @param changes empty if there is nothing to do
+   * @param lost the ranges that nobody serves because their data is lost, and what to do
+   */
+  public record Outcome(List<String> changes, List<String> lost) {}
 
   private final Groups groups;
   private final Map<String, List<ManagerKey>> keys;
@@ -80,8 +100,16 @@ public final class Setup {
    * Makes all groups members of one store. If none is a member yet, the first gets all keys.
    *
    * @return whether the store is new
+   * @throws ShardException also if the groups need to be reconciled
    */
   public boolean join() {
+    boolean isNew = enroll();
+    requireReconciled();
+    return isNew;
+  }
+
+  /** As {@link #join}, but accepts restored groups and keys with two owners. */
+  public boolean enroll() {
     Group first = groups.all().get(0);
     GroupStatus model = statusOf(first);
     List<GroupStatus> members = new ArrayList<>();
@@ -90,31 +118,50 @@ public final class Setup {
       GroupStatus status = statusOf(group);
       model.requireFormatOf(first.name(), status, group.name());
       if (status.identity().hasJoined()) {
-        members.add(group.check(status));
+        group.checkName(status);
+        members.add(status);
       } else {
         joining.add(group);
       }
     }
     Groups.requireOneStore(members);
-    groups.requireSingleOwners(groups.survey(members.stream().map(GroupStatus::name).toList()));
+    Map<String, String> generations = new HashMap<>();
     for (Group group : joining) {
-      if (members.stream().anyMatch(member -> member.peer(group.name()).isPresent())) {
-        throw new ShardException(
-            "the store has had another group named " + group.name() + "; choose a new name");
-      }
+      generations.put(group.name(), generationToJoinIn(group, members));
       group.requireFit();
     }
     long store =
         members.isEmpty() ? new SecureRandom().nextLong() : members.get(0).identity().store();
     for (Group group : joining) {
       boolean isFirst = members.isEmpty() && group.equals(joining.get(0));
+      String generation = Objects.requireNonNull(generations.get(group.name()));
       approved(
           group,
           Operation.JOIN,
-          out -> out.i64(store).text(group.name()).text(group.generation()).flag(isFirst));
+          out -> out.i64(store).text(group.name()).text(generation).flag(isFirst));
     }
     introduceAll();
     return members.isEmpty();
+  }
+
+  /** A member whose backup is from before it joined joins again, and then counts as restored. */
+  private static String generationToJoinIn(Group group, List<GroupStatus> members) {
+    List<GroupStatus.Peer> known =
+        members.stream().flatMap(member -> member.peer(group.name()).stream()).toList();
+    if (known.isEmpty()) {
+      return group.generation();
+    } else if (group.generation().equals(group.firstGeneration())) {
+      throw new ShardException(
+          "the store has had another group named " + group.name() + "; choose a new name");
+    }
+    return group.firstGeneration();
+  }
+
+  /** Throws a {@link ShardException} if a group was restored, or two groups serve one key. */
+  public void requireReconciled() {
+    Groups.Survey survey = groups.survey();
+    survey.problems().keySet().forEach(survey::require);
+    groups.requireSingleOwners(survey);
   }
 
   private void introduceAll() {
@@ -144,30 +191,42 @@ public final class Setup {
   }
 
   /**
+   * As {@link #reconcile(boolean, Consent)}, without consent to anything else.
+   *
+   * @param takeOver whether keys whose last known owner is not among the groups get a new owner
+   * @return what changes and what is lost, one sentence each; empty if there is nothing to do
+   */
+  public List<String> reconcile(boolean apply, boolean takeOver) {
+    Outcome outcome = reconcile(apply, new Consent(takeOver, false, List.of()));
+    return Stream.concat(outcome.changes().stream(), outcome.lost().stream()).toList();
+  }
+
+  /**
    * Brings restored groups into line with the others.
    *
    * @param apply false to change nothing
-   * @param takeOver whether keys whose last known owner is not among the groups get a new owner
-   * @return what changes, one sentence each; empty if there is nothing to do
+   * @throws ShardException without changing a map, if that would lose data without consent
    */
-  public List<String> reconcile(boolean apply, boolean takeOver) {
-    Reconciliation plan = reconciliation(takeOver);
+  public Outcome reconcile(boolean apply, Consent consent) {
+    consent.keep().forEach(groups::get);
+    Reconciliation plan = reconciliation(consent);
     if (apply) {
       // From here on, no slice that a forgotten history sealed can be adopted any more.
       introduceAll();
-      plan = reconciliation(takeOver);
-      plan.rewrites()
-          .forEach(
-              (name, rewrite) -> {
-                Group group = groups.get(name);
-                approved(
-                    group, Operation.REWRITE, out -> rewrite.writeTo(out.text(group.generation())));
-              });
+      plan = reconciliation(consent);
+      plan.apply(this::rewrite);
     }
-    return plan.changes();
+    return plan.outcome();
   }
 
-  private Reconciliation reconciliation(boolean takeOver) {
+  private GroupStatus rewrite(String name, Rewrite rewrite, boolean isFinal) {
+    Group group = groups.get(name);
+    String generation = isFinal ? group.generation() : statusOf(group).identity().generation();
+    approved(group, Operation.REWRITE, out -> rewrite.writeTo(out.text(generation)));
+    return statusOf(group);
+  }
+
+  private Reconciliation reconciliation(Consent consent) {
     List<GroupStatus> statuses = new ArrayList<>();
     Set<String> restored = new HashSet<>();
     for (Group group : groups.all()) {
@@ -179,6 +238,10 @@ public final class Setup {
       }
     }
     Groups.requireOneStore(statuses);
-    return new Reconciliation(statuses, restored, takeOver);
+    // A slice that moved between two of these reads would seem to have two copies, or none.
+    if (!statuses.equals(groups.all().stream().map(Setup::statusOf).toList())) {
+      throw new ShardException("a move is running; run the command again when it has ended");
+    }
+    return new Reconciliation(statuses, restored, consent);
   }
 }

@@ -169,6 +169,10 @@ public final class ShardRouter implements AutoCloseable {
         fail(closed());
       } else if (now - startedAt >= timeoutNanos) {
         fail(problem != null ? problem : timeout(owner, link, now));
+      } else if (link == null
+          && map.claimOfStart(keys).isLost()
+          && now - startedAt > 2 * Routes.SILENCE_NANOS) {
+        fail(new ShardException(Groups.lostAdvice(map.claimOfStart(keys).range())));
       } else if (link == null) {
         pause(owner, true);
       } else if (link.isResponsive(now)) {

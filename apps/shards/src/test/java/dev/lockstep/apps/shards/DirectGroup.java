@@ -20,11 +20,13 @@ import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.command.Remote;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
+import dev.lockstep.testkit.TestClock;
 import dev.lockstep.testkit.TestContexts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** A group whose one service is called directly, and whose notes the test signs with real keys. */
@@ -44,7 +47,9 @@ final class DirectGroup {
   private static final Map<String, ClusterKeys> KEYS = new HashMap<>();
 
   /** One clock for all groups. */
-  private static final TestContexts CONTEXTS = new TestContexts();
+  private static final TestClock CLOCK = new TestClock();
+
+  private static final TestContexts CONTEXTS = new TestContexts(CLOCK);
 
   final String name;
   long nanos;
@@ -168,6 +173,21 @@ final class DirectGroup {
     }
   }
 
+  /** The keys in its service and in its sealed slices. */
+  List<String> storedKeys() {
+    KeyValueService all = new KeyValueService();
+    KeyValuePartitions copy = new KeyValuePartitions(all);
+    copy.importRange(
+        KeyRange.ALL,
+        new KeyValuePartitions(data).exportRange(KeyRange.ALL, Wire.ANY).data().array());
+    for (Move slice : status().sealed()) {
+      copy.importRange(slice.range(), dataOf(slice));
+    }
+    return LongStream.range(0, all.size())
+        .mapToObj(rank -> new String(all.entryAt(rank).key(), UTF_8))
+        .toList();
+  }
+
   void setQuota(long bytes) {
     QuotaClient quota = store().quota();
     assertThat(
@@ -223,10 +243,12 @@ final class DirectGroup {
     return slice == null ? null : fetch(slice);
   }
 
+  private byte[] dataOf(Move slice) {
+    return call(Operation.FETCH, slice::writeTo, in -> in.flag() ? in.bytes(Wire.ANY) : null);
+  }
+
   Parcel fetch(Move slice) {
-    byte[] content =
-        call(Operation.FETCH, slice::writeTo, in -> in.flag() ? in.bytes(Wire.ANY) : null);
-    return new Parcel(slice, content, attest(Operation.ATTEST_SEALED, slice, 0, 1));
+    return new Parcel(slice, dataOf(slice), attest(Operation.ATTEST_SEALED, slice, 0, 1));
   }
 
   /** Returns whether the group is above its quota. */
@@ -303,6 +325,7 @@ final class DirectGroup {
 
   /** Goes back to a backup, in a new generation. */
   void restore(byte[] backup) {
+    CLOCK.advance(Duration.ofSeconds(1));
     cluster = cluster.restoredAfter(1);
     install(backup);
   }

@@ -7,24 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.apps.shards.DirectGroup.Parcel;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ReconciliationTest {
-  private final List<DirectGroup> groups = DirectGroup.store("a", "b");
+  private final List<DirectGroup> groups = DirectGroup.store("a", "b", "c");
   private final DirectGroup a = groups.get(0);
   private final DirectGroup b = groups.get(1);
-
-  private List<String> reconcile(List<DirectGroup> present, boolean takeOver) {
-    DirectGroup.introduce(present);
-    Reconciliation plan =
-        new Reconciliation(
-            present.stream().map(DirectGroup::status).toList(), Set.of("a"), takeOver);
-    assertThat(plan.rewrites()).containsOnlyKeys("a");
-    a.approved(
-        Operation.REWRITE, out -> plan.rewrites().get("a").writeTo(out.text(a.generation())));
-    return plan.changes();
-  }
+  private final DirectGroup c = groups.get(2);
+  private final DirectStore store = new DirectStore(groups);
+  private final DirectStore onlyA = new DirectStore(List.of(a));
 
   @Test
   void aRestoredGroupGivesUpWhatItHadGivenAway() {
@@ -32,7 +23,7 @@ class ReconciliationTest {
     byte[] backup = a.snapshot();
     a.move(b, range("m", null));
     a.restore(backup);
-    assertThat(reconcile(groups, false))
+    assertThat(store.reconcile())
         .anyMatch(line -> line.contains("deletes its outdated copy of [\"m\", end)"));
     assertThat(a.serves("m")).isFalse();
     assertThat(a.data.size()).isZero();
@@ -46,20 +37,133 @@ class ReconciliationTest {
     Parcel early = a.seal(a.plan(b, range("m", null)));
     assertThatThrownBy(() -> b.adopt(early)).hasMessageContaining("another generation");
     a.install(backup);
-    reconcile(groups, false);
+    store.reconcile();
     assertThatThrownBy(() -> b.adopt(forgotten)).hasMessageContaining("another generation");
     assertThat(a.serves("m")).isTrue();
   }
 
-  @Test
-  void aRangeThatArrivedAfterTheBackupIsReportedAsLost() {
+  /** Backs up a and b, moves the key m to b, and restores b. Returns the backup of a. */
+  private byte[] loseARange() {
+    store.put("m", "old");
+    byte[] ofA = a.snapshot();
+    byte[] ofB = b.snapshot();
     a.move(b, range("m", null));
-    byte[] backup = a.snapshot();
-    b.move(a, range("m", "p"));
+    b.restore(ofB);
+    assertThat(store.reconcile())
+        .last()
+        .asString()
+        .contains("[\"m\", end) is LOST", "later one of group b", "earlier one of group a");
+    assertThat(store.get("m")).isEqualTo("not served");
+    return ofA;
+  }
+
+  @Test
+  void aLostRangeComesBackWithTheBackupOfItsFormerOwner() {
+    a.restore(loseARange());
+    assertThat(store.reconcile()).containsExactly("Group a was restored, and serves again.");
+    assertThat(store.get("m")).isEqualTo("old");
+    assertThat(b.status().map().claims()).noneMatch(Claim::isLost);
+  }
+
+  @Test
+  void theFormerOwnerCanReturnToItsPresentStateAfterwards() {
+    byte[] early = loseARange();
+    store.put("a", "present");
+    byte[] present = a.snapshot();
+    a.restore(early);
+    store.reconcile();
+    a.move(b, range("m", null));
+    a.restore(present);
+    store.reconcile();
+    assertThat(List.of(store.get("a"), store.get("m"))).containsExactly("present", "old");
+  }
+
+  @Test
+  void aLostRangeStaysMarkedUntilItIsGivenUp() {
+    loseARange();
+    b.restart();
+    assertThat(store.reconcile()).singleElement().asString().contains("--give-up");
+    assertThat(b.status().map().claims()).anyMatch(Claim::isLost);
+    assertThat(store.reconcile("--give-up"))
+        .containsExactly("Group b takes [\"m\", end), whose data is LOST.");
+    assertThat(store.get("m")).isEqualTo("absent");
+    assertThat(store.reconcile()).isEmpty();
+  }
+
+  @Test
+  void aCopyOfARangeThatWasGivenUpIsDeletedOnlyByChoice() {
+    byte[] backup = loseARange();
+    store.reconcile("--give-up");
+    b.move(c, range("m", null));
     a.restore(backup);
-    assertThat(reconcile(groups, false))
-        .contains("Group a takes [\"m\", \"p\"), whose data is LOST.");
-    assertThat(List.of(a.serves("m"), a.serves("p"))).containsExactly(true, false);
+    assertThatThrownBy(store::reconcile).hasMessageContainingAll("--keep a", "--keep c");
+    assertThat(store.reconcile("--keep a")).anyMatch(line -> line.contains("Group c deletes"));
+    assertThat(store.get("m")).isEqualTo("old");
+  }
+
+  @Test
+  void aGroupThatReturnsAfterATakeOverKeepsItsCopyUntilTheOperatorChooses() {
+    store.put("m", "old");
+    a.move(b, range("m", null));
+    onlyA.reconcile("--take-over");
+    assertThatThrownBy(store::reconcile).hasMessageContainingAll("--keep a", "--keep b");
+    store.reconcile("--keep b");
+    assertThat(store.get("m")).isEqualTo("old");
+  }
+
+  @Test
+  void anOlderCopyIsServedOnlyOnRequest() {
+    store.put("m", "old");
+    byte[] backup = a.snapshot();
+    a.move(b, range("m", null));
+    store.put("m", "newer");
+    b.move(a, range("m", null));
+    a.restore(backup);
+    assertThatThrownBy(store::reconcile)
+        .hasMessageContainingAll("older copy", "earlier one of group b", "--give-up");
+    assertThat(store.reconcile("--give-up")).anyMatch(line -> line.contains("writes are LOST"));
+    assertThat(store.get("m")).isEqualTo("old");
+  }
+
+  @Test
+  void thePartOfASliceThatOnlyItsSourceStillHoldsReturnsToIt() {
+    store.put("m", "sealed");
+    store.put("n", "sealed");
+    byte[] backup = b.snapshot();
+    b.adopt(a.seal(a.plan(b, range("m", null))));
+    b.move(c, range("n", null));
+    b.restore(backup);
+    store.reconcile();
+    assertThat(List.of(store.get("m"), store.get("n"))).containsOnly("sealed");
+  }
+
+  @Test
+  void aSliceThatItsSourceCannotTakeBackIsNotDroppedUnasked() {
+    store.put("m", "sealed");
+    byte[] backup = b.snapshot();
+    b.adopt(a.seal(a.plan(b, range("m", null))));
+    b.move(a, range("n", null));
+    b.restore(backup);
+    assertThatThrownBy(store::reconcile).hasMessageContainingAll("slice", "--give-up");
+    store.reconcile("--give-up");
+    assertThat(store.get("m")).isEqualTo("absent");
+  }
+
+  @Test
+  void aReplayedSliceCannotEnterALostRange() {
+    byte[] ofB = b.snapshot();
+    byte[] ofC = c.snapshot();
+    Move plan = a.plan(b, range("m", null));
+    Parcel parcel = a.seal(plan);
+    a.finish(plan, b);
+    b.move(a, range("m", null));
+    a.move(c, range("m", null));
+    b.restore(ofB);
+    c.restore(ofC);
+    store.reconcile();
+    b.expect(plan, 0);
+    b.adopt(parcel);
+    assertThat(store.get("m")).isEqualTo("not served");
   }
 
   @Test
@@ -67,8 +171,8 @@ class ReconciliationTest {
     a.store().put(bytes("m"), bytes("sealed"));
     a.seal(a.plan(b, range("m", null)));
     a.restore(a.snapshot());
-    assertThatThrownBy(() -> reconcile(List.of(a), false)).hasMessageContaining("--take-over");
-    reconcile(List.of(a), true);
+    assertThatThrownBy(() -> onlyA.reconcile()).hasMessageContaining("--take-over");
+    onlyA.reconcile("--take-over");
     assertThat(a.store().get(bytes("m")).orElseThrow().value()).isEqualTo(bytes("sealed"));
     assertThat(a.status().outgoing()).isNull();
   }
@@ -79,7 +183,7 @@ class ReconciliationTest {
     a.move(b, range("m", null));
     b.move(a, range("m", null));
     a.restore(backup);
-    reconcile(List.of(a), false);
+    onlyA.reconcile();
     Move reused = new Move("a", "b", 2, range("m", null));
     assertThat(b.attest(Operation.ATTEST_ADOPTED, reused, 0, 1)).isNotNull();
     assertThatThrownBy(() -> a.call(Operation.PLAN, reused::writeTo))

@@ -186,15 +186,7 @@ class ScheduleTest {
         .forEach(key -> kept.put(key, Optional.ofNullable(model.get(key))));
     backups.forEach((name, backup) -> named(name).restore(backup));
 
-    DirectGroup.introduce(groups);
-    new Reconciliation(groups.stream().map(DirectGroup::status).toList(), backups.keySet(), false)
-        .rewrites()
-        .forEach(
-            (name, rewrite) ->
-                named(name)
-                    .approved(
-                        Operation.REWRITE,
-                        out -> rewrite.writeTo(out.text(named(name).generation()))));
+    new DirectStore(groups).reconcile("--give-up");
     KEYS.forEach(key -> assertThat(owners(key)).hasSizeLessThan(2));
     settle();
     kept.forEach(

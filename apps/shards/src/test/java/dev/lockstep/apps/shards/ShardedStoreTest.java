@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,6 +82,24 @@ class ShardedStoreTest {
     assertThat(Overview.of(store.admin).ranges())
         .extracting(Overview.Range::group)
         .containsExactly("a", "b", "a", "b", "a", "b");
+  }
+
+  @Test
+  void aMoverThatIsAskedToStopFinishesItsSlicesFirst() {
+    AtomicReference<Mover> mover = new AtomicReference<>();
+    mover.set(
+        new Mover(
+            store.admin,
+            (step, move, bytes) -> {
+              if (step == Mover.Step.SEAL) {
+                mover.get().stop();
+              }
+            }));
+    assertThatThrownBy(() -> mover.get().drain("a", null)).hasMessageContaining("stopped");
+    Overview overview = Overview.of(store.admin);
+    assertThat(overview.unfinished()).isEmpty();
+    assertThat(overview.ranges()).extracting(Overview.Range::group).containsExactly("b", "a");
+    assertThat(client.count(Optional.empty(), Optional.empty())).isEqualTo(26);
   }
 
   @Test
