@@ -99,6 +99,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
+    <maven-artifact.version>3.9.16</maven-artifact.version>
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
     <fabric-protos.version>0.3.7</fabric-protos.version>
     <grpc.version>1.85.1</grpc.version>
@@ -317,6 +318,18 @@
         <groupId>us.springett</groupId>
         <artifactId>cvss-calculator</artifactId>
         <version>${cvss-calculator.version}</version>
+      </dependency>
+      <!-- Only for ComparableVersion, which needs none of its dependencies. -->
+      <dependency>
+        <groupId>org.apache.maven</groupId>
+        <artifactId>maven-artifact</artifactId>
+        <version>${maven-artifact.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -28,5 +28,9 @@
       <groupId>us.springett</groupId>
       <artifactId>cvss-calculator</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.apache.maven</groupId>
+      <artifactId>maven-artifact</artifactId>
+    </dependency>
   </dependencies>
 </project>

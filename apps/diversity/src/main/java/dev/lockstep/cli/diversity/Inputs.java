@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.apps.diversity.feed.Feeds;
 import dev.lockstep.apps.diversity.feed.Flaw;
 import dev.lockstep.apps.diversity.pool.Journal;
+import dev.lockstep.apps.diversity.pool.Member;
 import dev.lockstep.apps.diversity.pool.Pool;
 import dev.lockstep.apps.diversity.pool.PoolFile;
 import dev.lockstep.apps.diversity.risk.Assessment;
@@ -56,6 +57,7 @@ final class Inputs {
 
   private final LocalDate today = LocalDate.now(ZoneOffset.UTC);
   private final List<String> warnings = new ArrayList<>();
+  private int skipped;
   private long lastProgress = System.nanoTime();
 
   /** Made by picocli. */
@@ -78,7 +80,26 @@ final class Inputs {
   List<Flaw> flaws(Pool pool, LocalDate day) throws IOException {
     Feeds feeds = Feeds.read(feedFolder, pool, day, today, maxFeedAge, this::progress);
     feeds.warnings().forEach(this::warn);
+    skipped = feeds.skipped();
     return feeds.flaws();
+  }
+
+  /** The number of entries in the feeds that could not be read. */
+  int skipped() {
+    return skipped;
+  }
+
+  /** As the method below, and warns if a verdict on the members rests on a guess. */
+  Assessment assess(Pool pool, @Nullable LocalDate day, List<Member> members) throws IOException {
+    Assessment risks = assess(pool, day);
+    long presumed = risks.open().presumedFixed(members);
+    if (presumed > 0) {
+      warn(
+          "NVD has no dates of fixes. Shared flaws that count as fixed only because the builds are later than their records: "
+              + presumed
+              + ". State exact versions to be sure");
+    }
+    return risks;
   }
 
   /** Assesses the pool on a day, or with everything in the feeds if the day is null. */

@@ -50,7 +50,7 @@ final class PlanCommand implements Callable<Integer> {
     int size = inputs.groupSize(pool, replicas);
     Journal journal = inputs.journal(pool);
     List<Member> members = journal.members(pool);
-    Assessment risks = inputs.assess(pool, options.day);
+    Assessment risks = inputs.assess(pool, options.day, members);
     if (replicas != null || members.isEmpty()) {
       return bestSets(risks, size);
     }

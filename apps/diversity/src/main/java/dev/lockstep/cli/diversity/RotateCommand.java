@@ -125,7 +125,8 @@ final class RotateCommand implements Callable<Integer> {
 
   private int replaceIfDue(Pool pool, Rotation rotation) throws IOException, InterruptedException {
     List<Member> members = rotation.members();
-    Plan plan = Plan.of(inputs.assess(pool, null), members, rotation.journal()::isQuarantined);
+    Plan plan =
+        Plan.of(inputs.assess(pool, null, members), members, rotation.journal()::isQuarantined);
     PlanCommand.printReasons(inputs, pool, plan);
     Plan.Choice choice = plan.draw(new SecureRandom()).orElse(null);
     Optional<Instant> pause = rotation.pausedUntil();

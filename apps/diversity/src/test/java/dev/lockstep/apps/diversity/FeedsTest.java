@@ -115,14 +115,7 @@ class FeedsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          "affected":[ | "affected":7,"x":[ | affected is 7 but must be a list
-          "ecosystem":"B" | "ecosystem":null | affected[1].package.ecosystem is missing
-          "published":"2024-07-01 | "published":"07/01/2024 | must be a date
-          /A:H | /A:? | must be a CVSS vector
-          CVSS:3.1/AV:N/AC:L/PR:N/UI:N/S:U/C:H/I:H/A:H | high | must be a CVSS vector
           "severity" | "affected" | affected appears twice
-          "id" | "key" | not an OSV record
-          CVE-2024-0001 | a\\u001b[2J | must be an id
           "severity": | "severity" | not valid JSON
           "id" | "CVE_Items" | format 1.1
           """)
@@ -130,6 +123,43 @@ class FeedsTest {
       throws IOException {
     samples.feed("x.jsonl", OTHER + OTHER + SHARED.replace(from, to));
     assertRefused("x.jsonl, line 3, column ", message);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          "affected":[ | "affected":7,"x":[ | affected is 7 but must be a list
+          "ecosystem":"B" | "ecosystem":null | affected[1].package.ecosystem is missing
+          "published":"2024-07-01 | "published":"07/01/2024 | must be a date
+          CVSS:3.1/AV:N/AC:L/PR:N/UI:N/S:U/C:H/I:H/A:H | high | must be a CVSS vector
+          "id" | "key" | id is missing
+          CVE-2024-0001 | a\\u001b[2J | must be an id
+          """)
+  void anOddRecordGivesAWarningWithItsPosition(String from, String to, String message)
+      throws IOException {
+    samples.feed("x.jsonl", OTHER + OTHER + SHARED.replace(from, to));
+    assertThat(samples.read().warnings().get(0)).contains("x.jsonl, line 3, column ", message);
+  }
+
+  @Test
+  void oddNvdAndKevEntriesStillCount() throws IOException {
+    samples.editPool("parts: [", "parts: [{cpe: 'v:p'}, ");
+    String cve = Samples.cve("CVE-2024-0009", "May", "v:p", "1", "").replace("4.0", "'high'");
+    samples.feed("nvd.json", Samples.nvd(0, 2, "{'cve':7}", cve));
+    samples.feed("kev.json", Samples.kev("CVE-2024-0009", ""));
+    assertThat(samples.read().skipped()).isOne();
+    assertThat(samples.assess().findings()).anyMatch(each -> each.isExploited() && !each.isRated());
+  }
+
+  @Test
+  void anotherFormatOrManyUnreadableRecordsAreRefused() throws IOException {
+    samples.feed("x.json", "{'name':'a package'}");
+    assertRefused("x.json", "not an OSV record");
+    samples.feed("x.json", SHARED.replace("\"affected\":[", "'affected':7,'x':[").repeat(101));
+    assertRefused("x.json", "more than 100 entries");
   }
 
   @Test
@@ -293,7 +323,7 @@ class FeedsTest {
   @CsvSource({
     "10, 10.3, , , true",
     "10, 100, , , false",
-    "10.3, 10, , , false",
+    "10.3, 10, , , true",
     "8.0, 8, , , true",
     "10, *, , , true",
     "10, -, , , true",

@@ -47,6 +47,12 @@ class PoolTest {
           {ecosystem: E} | {ecosystem: E, package: x} | no key images[4].parts[0].package
           {ecosystem: E} | {ecosystem: E, packages: "a, b"} | one package name
           {ecosystem: E} | {ecosystem: E, packages: []} | at least one entry
+          {ecosystem: E} | {ecosystem: E, packages: {a: "1"}} | order of versions in e is unknown
+          {ecosystem: E} | {ecosystem: Debian, packages: {a: 1.10}} | put it in quotes
+          {ecosystem: E} | {ecosystem: Alpine, packages: {a: 1.2-3}} | as apk writes it
+          threshold: 8 | accept: [{id: X, until: 2025-01-01}] | accept[0].reason is missing
+          threshold: 8 | accept: [{id: X, reason: y}] | accept[0].until is missing
+          threshold: 8 | min-score: 70 | from 0 to 10
           {ecosystem: E} | {cpe: "v:p", version: 14.10} | put it in quotes
           {ecosystem: E} | {cpe: "cpe:2.3:o:v:p"} | vendor:product
           """)

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.apps.diversity.feed.Feeds;
 import dev.lockstep.apps.diversity.feed.Flaw;
 import dev.lockstep.apps.diversity.risk.Assessment;
+import dev.lockstep.apps.diversity.risk.Exposure;
 import dev.lockstep.apps.diversity.risk.Finding;
 import dev.lockstep.apps.diversity.risk.ImageSets;
 import dev.lockstep.apps.diversity.risk.Replay;
@@ -131,8 +132,8 @@ class RealFeedsTest {
     Assessment risks = Assessment.on(LocalDate.of(2025, 8, 26), samples.pool, flaws);
     assertThat(samples.pool.images()).map(risks::cves).containsExactly(1055, 1040);
     assertThat(risks.shared(samples.image("alma8"), samples.image("alma9"))).isEqualTo(718);
-    assertThat(risks.exposures(samples.pool.listed()))
-        .map(Assessment.Exposure::flaw)
+    assertThat(risks.open().exposures(samples.pool.listed()))
+        .map(Exposure::flaw)
         .filteredOn(Finding::isExploited)
         .map(Finding::id)
         .containsExactlyInAnyOrder(

@@ -43,6 +43,14 @@ class RiskTest {
     samples.feed(id + ".json", Samples.osv(id, "2024-07-01", vector, false, systems));
   }
 
+  /** Leaves the two flaws to the rules after the first. */
+  private void accept() throws IOException {
+    samples.editPool(
+        "images:",
+        "accept: [{id: %s, %2$s}, {id: CVE-2024-0003, %2$s}]\nimages:"
+            .formatted(ID, "reason: test, until: 2025-01-01"));
+  }
+
   private Plan plan(String... quarantined) throws IOException {
     return Plan.of(
         samples.assess(),
@@ -55,7 +63,7 @@ class RiskTest {
   }
 
   private List<String> open() throws IOException {
-    return samples.assess().exposures(samples.pool.listed()).stream()
+    return samples.assess().open().exposures(samples.pool.listed()).stream()
         .map(each -> each.flaw().id())
         .toList();
   }
@@ -151,11 +159,12 @@ class RiskTest {
 
   @Test
   void aFlawIsOpenUntilTheReplicaItselfIsBuiltAfterTheFix() throws IOException {
-    samples.feed("x.json", Samples.osv(ID, "2023-12-31", "", true, "A", "B"));
+    samples.feed("x.json", Samples.osv("DSA-1", "2023-12-31", "", true, "A", "B"));
     assertThat(open()).isEmpty();
     samples.feed("x.json", Samples.osv(ID, "2023-12-31", "", false, "A", "B"));
     assertThat(open()).containsExactly(ID);
-    samples.feed("x.json", Samples.osv(ID, "2024-01-01", "", true, "A", "B"));
+    samples.feed(
+        "x.json", Samples.osv(ID, "2024-01-01", "", true, "A", "B").replace("07-01", "01-01"));
     samples.editPool("{id: A, built: 2024-01-01", "{id: A, built: 2024-06-01");
     assertThat(open()).containsExactly(ID);
     samples.editPool("threshold: 8", "faults: 2");
@@ -175,6 +184,7 @@ class RiskTest {
 
   @Test
   void aRiskAtTheThresholdDrawsAmongAllReplacementsBelowIt() throws IOException {
+    accept();
     shared(ID, "", "A", "B");
     assertThat(plan().choices()).isEmpty();
     samples.editPool("threshold: 8", "threshold: 5");
@@ -190,9 +200,10 @@ class RiskTest {
 
   @Test
   void withoutAGoodReplacementTheBestIsTakenWithAnAlarm() throws IOException {
+    accept();
     samples.editPool("threshold: 8", "threshold: 4");
     shared(ID, Samples.MEDIUM, "A", "B");
-    shared("CVE-2024-0002", "", "C", "D");
+    shared("CVE-2024-0003", "", "C", "D");
     assertThat(choices(plan("F"))).containsExactlyInAnyOrder("0E", "1E");
     assertThat(plan().alarms()).singleElement().asString().contains("no single replacement");
     shared(ID, Samples.MEDIUM, "A", "B", "E", "F");
@@ -215,6 +226,7 @@ class RiskTest {
 
   @Test
   void oldAndUnsupportedReplicasAreReplacedWithoutCrossingTheThreshold() throws IOException {
+    accept();
     samples.editPool("image: D, built: 2024-01-01", "image: D, built: 2023-07-01");
     samples.editPool("threshold: 8", "threshold: 5\nmax-age: 367d");
     assertThat(plan().choices()).isEmpty();

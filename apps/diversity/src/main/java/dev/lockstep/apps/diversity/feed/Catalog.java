@@ -1,7 +1,6 @@
 package dev.lockstep.apps.diversity.feed;
 
 import dev.lockstep.apps.diversity.pool.Image;
-import dev.lockstep.apps.diversity.pool.InvalidValue;
 import dev.lockstep.apps.diversity.pool.Part;
 import dev.lockstep.apps.diversity.pool.Pool;
 import java.time.LocalDate;
@@ -9,11 +8,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The flaws read so far, and an index from the names in the feeds to the parts of the pool. */
@@ -21,25 +21,43 @@ import org.jspecify.annotations.NullMarked;
 final class Catalog {
   private static final int MAX_FLAWS = 1_000_000;
 
+  /**
+   * A part of one image.
+   *
+   * @param image the image's index
+   * @param common whether all images have the part
+   */
+  record Use(int image, Part part, boolean common) {
+    Report report(LocalDate published, Fix fix, Report.Match match, boolean negligible) {
+      return new Report(image, common, published, fix, match, negligible);
+    }
+  }
+
   private final Map<String, Flaw> flaws = new HashMap<>();
-  private final Map<Part, List<Image>> users = new LinkedHashMap<>();
-  private final Map<String, List<Part.CpeProduct>> products = new HashMap<>();
+  private final Map<String, List<Use>> products = new HashMap<>();
+
+  /** The keys have no version. */
+  private final Map<Part.OsvPackage, List<Use>> packages = new HashMap<>();
+
   private final Set<String> ecosystems = new TreeSet<>();
-  private final Set<Part> common;
+  private final Set<String> packageVersions = new HashSet<>();
   private final Set<Part> matched = new HashSet<>();
 
   Catalog(Pool pool) {
-    common = pool.commonParts();
+    Set<Part> common = pool.commonParts();
     for (Image image : pool.images()) {
       for (Part part : image.parts()) {
-        users.computeIfAbsent(part, key -> new ArrayList<>()).add(image);
-      }
-    }
-    for (Part part : users.keySet()) {
-      if (part instanceof Part.CpeProduct cpe) {
-        products.computeIfAbsent(cpe.product(), key -> new ArrayList<>()).add(cpe);
-      } else if (part instanceof Part.OsvPackage osv) {
-        ecosystems.add(osv.ecosystem());
+        Use use = new Use(image.index(), part, common.contains(part));
+        if (part instanceof Part.CpeProduct cpe) {
+          products.computeIfAbsent(cpe.product(), key -> new ArrayList<>()).add(use);
+        } else if (part instanceof Part.OsvPackage osv) {
+          packages
+              .computeIfAbsent(
+                  new Part.OsvPackage(osv.ecosystem(), osv.name(), null), key -> new ArrayList<>())
+              .add(use);
+          ecosystems.add(osv.ecosystem());
+          Optional.ofNullable(osv.version()).ifPresent(packageVersions::add);
+        }
       }
     }
   }
@@ -47,7 +65,7 @@ final class Catalog {
   Flaw flaw(String id) {
     Flaw flaw = flaws.computeIfAbsent(id, Flaw::new);
     if (flaws.size() > MAX_FLAWS) {
-      throw new InvalidValue("the feeds have more than " + MAX_FLAWS + " vulnerabilities");
+      throw new LimitExceeded("the feeds have more than " + MAX_FLAWS + " vulnerabilities");
     }
     return flaw;
   }
@@ -61,22 +79,25 @@ final class Catalog {
     return !products.isEmpty();
   }
 
-  List<Part.CpeProduct> versionsOf(String product) {
+  /** The versions that the pool states for any package. */
+  Set<String> packageVersions() {
+    return packageVersions;
+  }
+
+  List<Use> usesOf(String product) {
     return products.getOrDefault(product, List.of());
   }
 
-  /** Returns a report for each image that has the part, and remembers that the part matched. */
-  List<Report> match(Part part, LocalDate published, Report.Fix fix) {
-    List<Image> images = users.get(part);
-    if (images == null) {
-      return List.of();
-    }
+  /** Includes the parts that stand for all packages of the ecosystem. */
+  List<Use> usesOf(String ecosystem, String name) {
+    return Stream.of(
+            new Part.OsvPackage(ecosystem, name, null), new Part.OsvPackage(ecosystem, null, null))
+        .flatMap(key -> packages.getOrDefault(key, List.of()).stream())
+        .toList();
+  }
+
+  void noteMatch(Part part) {
     matched.add(part);
-    List<Report> reports = new ArrayList<>();
-    for (Image image : images) {
-      reports.add(new Report(image.index(), common.contains(part), published, fix));
-    }
-    return reports;
   }
 
   boolean isMatched(Part part) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,23 +33,44 @@ final class FeedFile implements JsonRecords.Handler {
 
   private final Catalog catalog;
   private final OsvRecords osv;
+  private final NvdRecords nvd;
+  private final OddRecords odd;
   private final LocalDate today;
+  private boolean hasRecords;
   private LocalDate newestCve = LocalDate.MIN;
 
-  FeedFile(Path path, Catalog catalog, OsvRecords osv, LocalDate today) {
+  FeedFile(Path path, Catalog catalog, OsvRecords osv, OddRecords odd, LocalDate today) {
     this.path = path;
     this.catalog = catalog;
     this.osv = osv;
+    this.odd = odd;
     this.today = today;
+    nvd = new NvdRecords(catalog, odd, today);
+  }
+
+  @Override
+  public void begin(Supplier<String> place) {
+    odd.locateWith(place);
+  }
+
+  @Override
+  public boolean needsVersion(String version) {
+    return catalog.packageVersions().contains(version);
   }
 
   @Override
   public void entry(Value entry) {
+    odd.orSkip(() -> readEntry(entry));
+  }
+
+  private void readEntry(Value entry) {
     if (entry.get("cve").isPresent()) {
-      LocalDate published = NvdRecords.read(entry.get("cve"), catalog);
+      LocalDate published = nvd.read(entry.get("cve"));
       newestCve = published.isAfter(newestCve) ? published : newestCve;
     } else if (entry.get("cveID").isPresent()) {
-      catalog.flaw(NvdRecords.cveId(entry.get("cveID"))).exploitedOn(entry.get("dateAdded").date());
+      catalog
+          .flaw(NvdRecords.cveId(entry.get("cveID")))
+          .exploitedOn(odd.orElse(entry.get("dateAdded")::date, LocalDate.EPOCH));
     } else {
       throw new InvalidValue("the entry has neither cve (NVD) nor cveID (KEV)");
     }
@@ -56,6 +78,7 @@ final class FeedFile implements JsonRecords.Handler {
 
   @Override
   public void header(Value header, int entries) {
+    hasRecords = true;
     boolean isKev = header.get("dateReleased").isPresent() || header.get("count").isPresent();
     Value count = header.get(isKev ? "count" : "resultsPerPage");
     if (count.count() != entries) {
@@ -83,15 +106,22 @@ final class FeedFile implements JsonRecords.Handler {
 
   @Override
   public void single(Value object) {
-    if (!object.get("id").isPresent()) {
-      throw new InvalidValue("this is not an OSV record, an NVD 2.0 page or the KEV catalog");
-    }
-    LocalDate modified = object.get("modified").date();
+    hasRecords |= object.get("id").isPresent();
+    odd.orSkip(() -> readOsv(object));
+  }
+
+  private void readOsv(Value advisory) {
     Set<String> siblings = new HashSet<>();
-    osv.read(object, ecosystems, siblings);
+    LocalDate modified = osv.read(advisory, ecosystems, siblings).orElse(null);
     // One record with a date in the future must not keep a feed current forever.
-    if (!isFuture(modified)) {
+    if (modified != null && !isFuture(modified)) {
       siblings.forEach(each -> osvModified.merge(each, modified, (a, b) -> a.isAfter(b) ? a : b));
+    }
+  }
+
+  void requireRecords() throws FeedException {
+    if (!hasRecords) {
+      throw new FeedException(path + " is not an OSV record, an NVD 2.0 page or the KEV catalog");
     }
   }
 

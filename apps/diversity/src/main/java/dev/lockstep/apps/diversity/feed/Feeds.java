@@ -19,9 +19,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param flaws sorted by id
  * @param warnings reasons why a risk may be too low
+ * @param skipped the number of records and entries that could not be read
  */
 @NullMarked
-public record Feeds(List<Flaw> flaws, List<String> warnings) {
+public record Feeds(List<Flaw> flaws, List<String> warnings, int skipped) {
   private static final int SHOWN = 5;
 
   /**
@@ -41,18 +42,20 @@ public record Feeds(List<Flaw> flaws, List<String> warnings) {
       Consumer<Path> progress)
       throws IOException {
     Catalog catalog = new Catalog(pool);
-    OsvRecords osv = new OsvRecords(catalog, today);
+    OddRecords odd = new OddRecords();
+    OsvRecords osv = new OsvRecords(catalog, odd, today);
     Coverage coverage = new Coverage(day, maxAgeDays);
     List<String> ignored = new ArrayList<>();
     for (Path path : FeedFiles.find(folder, ignored::add)) {
       progress.accept(path);
-      FeedFile file = new FeedFile(path, catalog, osv, today);
+      FeedFile file = new FeedFile(path, catalog, osv, odd, today);
       FeedFiles.read(path, file, ignored::add);
+      file.requireRecords();
       coverage.add(file);
     }
     coverage.check(folder, catalog);
 
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(odd.warnings());
     for (Image image : pool.images()) {
       List<Part> unmatched =
           image.parts().stream().filter(part -> !catalog.isMatched(part)).toList();
@@ -74,7 +77,9 @@ public record Feeds(List<Flaw> flaws, List<String> warnings) {
     if (!coverage.hasKev()) {
       warnings.add(folder + " has no KEV catalog, so no flaw counts as exploited");
     }
-    return new Feeds(catalog.relevant(), warnings);
+    List<Flaw> flaws = catalog.relevant();
+    flaws.forEach(Flaw::dateFixes);
+    return new Feeds(flaws, warnings, odd.skipped());
   }
 
   private static String some(List<?> all) {

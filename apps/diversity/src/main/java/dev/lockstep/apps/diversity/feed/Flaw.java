@@ -1,10 +1,11 @@
 package dev.lockstep.apps.diversity.feed;
 
-import dev.lockstep.apps.diversity.pool.InvalidValue;
 import java.time.LocalDate;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 /** All that the feeds say about one vulnerability. The order of the records does not matter. */
 @NullMarked
 public final class Flaw {
-  private static final int MAX_REPORTS = 10_000;
+  private static final int MAX_REPORTS = 100_000;
 
   private final String id;
   private LocalDate published = LocalDate.MAX;
@@ -92,12 +93,32 @@ public final class Flaw {
         .toList();
   }
 
+  /** After the last record: an advisory dates a fix for all records that name the same fix. */
+  void dateFixes() {
+    record Key(int image, String versions) {}
+    Map<Key, LocalDate> earliest = new HashMap<>();
+    for (Report each : reports) {
+      earliest.merge(
+          new Key(each.image(), each.fix().versions()),
+          each.fix().latest(),
+          (a, b) -> a.isBefore(b) ? a : b);
+    }
+    Set<Report> dated = new HashSet<>();
+    for (Report each : reports) {
+      Fix fix = each.fix();
+      LocalDate latest = earliest.getOrDefault(new Key(each.image(), fix.versions()), fix.latest());
+      // Without the versions, the reports on a kernel's many packages become few.
+      dated.add(each.with(new Fix(fix.kind(), "", latest)));
+    }
+    reports = dated;
+  }
+
   void add(Report report) {
     if (reports.isEmpty()) {
       reports = new HashSet<>();
     }
     if (reports.add(report) && reports.size() > MAX_REPORTS) {
-      throw new InvalidValue(id + " has more than " + MAX_REPORTS + " different reports");
+      throw new LimitExceeded(id + " has more than " + MAX_REPORTS + " different reports");
     }
   }
 }

@@ -21,6 +21,7 @@ import java.io.InputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -49,7 +50,8 @@ final class JsonRecords {
           List.of(
               """
               id modified published withdrawn aliases upstream related severity type score
-              affected package ecosystem name ranges events introduced fixed
+              affected package ecosystem name ranges events introduced fixed last_affected
+              versions ecosystem_specific urgency ubuntu_priority
               timestamp resultsPerPage startIndex totalResults cve vulnStatus metrics
               cvssMetricV31 cvssMetricV30 cvssMetricV40 cvssMetricV2 cvssData baseScore
               configurations nodes cpeMatch vulnerable criteria versionStartIncluding
@@ -59,6 +61,12 @@ final class JsonRecords {
 
   /** Receives the records. Throws {@link InvalidValue} to refuse one. */
   interface Handler {
+    /** Called first. The supplier names the file and the position of the current record. */
+    void begin(Supplier<String> place);
+
+    /** Whether to keep an element of a list {@code versions}. Such lists can be very long. */
+    boolean needsVersion(String version);
+
     /** An element of the list {@code vulnerabilities} of an NVD or KEV document. */
     void entry(Value entry);
 
@@ -91,9 +99,10 @@ final class JsonRecords {
     LimitedInput input = new LimitedInput(in);
     try (JsonParser parser = JSON.createParser(input)) {
       JsonRecords records = new JsonRecords(input, parser, handler);
+      handler.begin(() -> place(name, records.start));
       try {
         records.readAll();
-      } catch (InvalidValue e) {
+      } catch (InvalidValue | LimitExceeded e) {
         throw failure(name, records.start, String.valueOf(e.getMessage()));
       } catch (JsonEOFException | EOFException e) {
         throw failure(name, parser.currentLocation(), "the file is cut off");
@@ -108,8 +117,11 @@ final class JsonRecords {
   }
 
   private static FeedException failure(String name, JsonLocation at, String problem) {
-    return new FeedException(
-        "%s, line %d, column %d: %s".formatted(name, at.getLineNr(), at.getColumnNr(), problem));
+    return new FeedException(place(name, at) + ": " + problem);
+  }
+
+  private static String place(String name, JsonLocation at) {
+    return "%s, line %d, column %d".formatted(name, at.getLineNr(), at.getColumnNr());
   }
 
   private void readAll() throws IOException {
@@ -169,9 +181,26 @@ final class JsonRecords {
   private void readField(ObjectNode object, String key) throws IOException {
     if (!NEEDED.contains(key)) {
       parser.skipChildren();
-    } else if (object.replace(key, readValue()) != null) {
+    } else if (object.replace(key, key.equals("versions") ? readVersions() : readValue()) != null) {
       throw new InvalidValue("the key " + key + " appears twice");
     }
+  }
+
+  private JsonNode readVersions() throws IOException {
+    Set<String> needed = new HashSet<>();
+    if (parser.currentToken() == JsonToken.START_ARRAY) {
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        if (parser.currentToken() == JsonToken.VALUE_STRING
+            && handler.needsVersion(parser.getText())) {
+          needed.add(parser.getText());
+        }
+        parser.skipChildren();
+      }
+    }
+    parser.skipChildren();
+    ArrayNode array = NODES.arrayNode();
+    needed.forEach(array::add);
+    return array;
   }
 
   private JsonNode readValue() throws IOException {

@@ -1,12 +1,12 @@
 package dev.lockstep.apps.diversity.feed;
 
-import dev.lockstep.apps.diversity.pool.Part;
 import dev.lockstep.apps.diversity.pool.Value;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,65 +22,87 @@ final class NvdRecords {
           "cvssMetricV40", Rating.Source.CVSS_4_0,
           "cvssMetricV2", Rating.Source.CVSS_2);
 
-  private NvdRecords() {}
+  /** The prefix, and the fields from the part to the update. */
+  private static final int CPE_FIELDS = 7;
+
+  private final Catalog catalog;
+  private final OddRecords odd;
+  private final LocalDate today;
+
+  NvdRecords(Catalog catalog, OddRecords odd, LocalDate today) {
+    this.catalog = catalog;
+    this.odd = odd;
+    this.today = today;
+  }
 
   static String cveId(Value value) {
     return value.text(CVE, "an id like CVE-2024-1086").toUpperCase(Locale.ROOT);
   }
 
   /** Adds a record to the catalog, and returns the day on which it was published. */
-  static LocalDate read(Value cve, Catalog catalog) {
+  LocalDate read(Value cve) {
     String id = cveId(cve.get("id"));
-    LocalDate published = cve.get("published").date();
-    if (cve.get("vulnStatus").optional(Value::text).orElse("").equals("Rejected")) {
+    LocalDate published = odd.orElse(cve.get("published")::date, today);
+    if (cve.get("vulnStatus").is("Rejected")) {
       return published;
     }
     Flaw flaw = catalog.flaw(id);
     flaw.publishedOn(published);
     METRICS.forEach(
         (key, source) -> {
-          for (Value metric : cve.get("metrics").get(key).list()) {
-            double score = metric.get("cvssData").get("baseScore").number(0, 10);
-            flaw.add(new Rating(source, score, published));
+          for (Value metric :
+              odd.orElse(() -> cve.get("metrics").get(key).list(), List.<Value>of())) {
+            odd.orElse(
+                    () -> Optional.of(metric.get("cvssData").get("baseScore").number(0, 10)),
+                    Optional.<Double>empty())
+                .ifPresent(score -> flaw.add(new Rating(source, score, published)));
           }
         });
     for (Value configuration : cve.get("configurations").list()) {
       for (Value node : configuration.get("nodes").list()) {
         for (Value match : node.get("cpeMatch").list()) {
-          if (match.get("vulnerable").flag()) {
-            match(match, flaw, published, catalog);
-          }
+          odd.orSkip(() -> match(match, flaw, published));
         }
       }
     }
     return published;
   }
 
-  private static void match(Value match, Flaw flaw, LocalDate published, Catalog catalog) {
-    List<String> name = fields(match.get("criteria"));
+  private void match(Value cpeMatch, Flaw flaw, LocalDate published) {
+    if (!odd.orElse(cpeMatch.get("vulnerable")::flag, true)) {
+      return;
+    }
+    List<String> name = fields(cpeMatch.get("criteria"));
     String product = (name.get(3) + ":" + name.get(4)).toLowerCase(Locale.ROOT);
-    for (Part.CpeProduct part : catalog.versionsOf(product)) {
-      String version = part.version();
-      if (version == null || Versions.overlap(version, name.get(5), match)) {
-        catalog.match(part, published, Report.Fix.UNKNOWN).forEach(flaw::add);
+    for (Catalog.Use use : catalog.usesOf(product)) {
+      String version = use.part().version();
+      Report.Match match =
+          version == null
+              ? Report.Match.VAGUE
+              : odd.orElse(
+                  () -> new CpeMatches(version).match(name.get(5), name.get(6), cpeMatch),
+                  Report.Match.UNDECIDED);
+      if (match != Report.Match.UNRELATED) {
+        catalog.noteMatch(use.part());
+        flaw.add(use.report(published, Fix.UNTRACKED, match, false));
       }
     }
   }
 
-  /** The fields of a CPE name up to its version, without their escapes. */
+  /** The fields of a CPE name up to its update, without their escapes. */
   private static List<String> fields(Value criteria) {
     String text = criteria.text();
     List<String> fields = new ArrayList<>();
     int start = 0;
     int i = 0;
-    while (i < text.length() && fields.size() < 6) {
+    while (i < text.length() && fields.size() < CPE_FIELDS) {
       if (text.charAt(i) == ':') {
         fields.add(text.substring(start, i).replace("\\", ""));
         start = i + 1;
       }
       i += text.charAt(i) == '\\' ? 2 : 1;
     }
-    if (fields.size() < 6 || !text.startsWith("cpe:2.3:")) {
+    if (fields.size() < CPE_FIELDS || !text.startsWith("cpe:2.3:")) {
       throw criteria.mustBe("a CPE 2.3 name");
     }
     return fields;

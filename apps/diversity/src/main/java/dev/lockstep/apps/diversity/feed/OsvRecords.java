@@ -1,22 +1,22 @@
 package dev.lockstep.apps.diversity.feed;
 
-import dev.lockstep.apps.diversity.pool.InvalidValue;
+import dev.lockstep.apps.diversity.feed.Catalog.Use;
 import dev.lockstep.apps.diversity.pool.Part;
 import dev.lockstep.apps.diversity.pool.Value;
+import dev.lockstep.apps.diversity.version.VersionOrder;
 import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import us.springett.cvss.Cvss;
 
 /** Reads records in the Open Source Vulnerability format. */
 @NullMarked
@@ -25,17 +25,24 @@ final class OsvRecords {
   private static final Pattern ENDS_IN_CVE =
       Pattern.compile("(?:\\w+-)?(" + NvdRecords.CVE.pattern() + ")");
 
-  /** The prefix and the base metrics. The library would count later metrics into the score. */
-  private static final int CVSS_4_BASE_FIELDS = 12;
+  /** Advisories are published with their fix. Any other record may have gained it later. */
+  private static final Pattern ADVISORY =
+      Pattern.compile("(DSA|DLA|DTSA|USN|(AL|RH|RL|RX)[SBE]A|(open)?SUSE-[A-Z]U|MGASA|OESA)-.*");
 
   private static final int MAX_CVES = 10_000;
 
+  /** The dates of a record, and what it says about the pool. */
+  private record Reading(
+      Value advisory, LocalDate published, LocalDate latestFix, Set<Report> reports) {}
+
   private final Catalog catalog;
+  private final OddRecords odd;
   private final LocalDate today;
   private int withoutPackages;
 
-  OsvRecords(Catalog catalog, LocalDate today) {
+  OsvRecords(Catalog catalog, OddRecords odd, LocalDate today) {
     this.catalog = catalog;
+    this.odd = odd;
     this.today = today;
   }
 
@@ -45,42 +52,117 @@ final class OsvRecords {
   }
 
   /**
-   * Adds a record to the catalog.
+   * Adds a record to the catalog. A date that cannot be read counts as today, and so clears no
+   * build.
    *
    * @param ecosystems receives those of the pool's ecosystems that the record names
    * @param siblings receives those of which it names any release
+   * @return the day of its last change, if it tells
    */
-  void read(Value advisory, Set<String> ecosystems, Set<String> siblings) {
+  Optional<LocalDate> read(Value advisory, Set<String> ecosystems, Set<String> siblings) {
     String id = advisory.get("id").text(ID, "an id without spaces");
-    LocalDate published =
-        date(advisory, "published").orElseGet(() -> advisory.get("modified").date());
+    Optional<LocalDate> modified = date(advisory, "modified");
+    LocalDate published = date(advisory, "published").or(() -> modified).orElse(today);
     if (date(advisory, "withdrawn").filter(day -> !day.isAfter(today)).isPresent()) {
-      return;
+      return modified;
     }
-    List<Value> severities = new ArrayList<>(advisory.get("severity").list());
-    List<Value> entries = advisory.get("affected").list();
-    withoutPackages += entries.isEmpty() ? 1 : 0;
-    Set<Report> reports = new HashSet<>();
-    for (Value affected : entries) {
-      if (match(affected, published, ecosystems, siblings, reports)) {
-        severities.addAll(affected.get("severity").list());
+    LocalDate latestFix = ADVISORY.matcher(id).matches() ? published : modified.orElse(today);
+    Reading reading = new Reading(advisory, published, latestFix, new HashSet<>());
+    List<Value> rated = new ArrayList<>(List.of(advisory));
+    Map<Value, OsvEntry> entries = entries(advisory);
+    Set<OsvEntry> listed = new HashSet<>(entries.values());
+    entries.forEach(
+        (affected, entry) -> {
+          List<Use> uses = new ArrayList<>();
+          for (String ecosystem : catalog.ecosystems()) {
+            if (entry.isWithin(ecosystem.split(":", 2)[0])) {
+              siblings.add(ecosystem);
+            }
+            if (entry.isWithin(ecosystem)
+                || (entry.twin().isWithin(ecosystem) && !listed.contains(entry.twin()))) {
+              ecosystems.add(ecosystem);
+              uses.addAll(catalog.usesOf(ecosystem, entry.name()));
+            }
+          }
+          if (!uses.isEmpty()) {
+            report(reading, affected, entry, uses);
+            rated.add(affected);
+          }
+        });
+    add(id, reading, rated);
+    return modified;
+  }
+
+  /** Some programs write an unset time as the year 1 or 1970. */
+  private Optional<LocalDate> date(Value advisory, String key) {
+    return odd.orElse(() -> advisory.get(key).optional(Value::date), Optional.<LocalDate>empty())
+        .filter(day -> day.isAfter(LocalDate.EPOCH));
+  }
+
+  private Map<Value, OsvEntry> entries(Value advisory) {
+    List<Value> all = advisory.get("affected").list();
+    withoutPackages += all.isEmpty() ? 1 : 0;
+    Map<Value, OsvEntry> entries = new LinkedHashMap<>();
+    for (Value affected : all) {
+      // An entry without a package is a range of commits in a repository.
+      odd.orSkip(
+          () ->
+              affected
+                  .get("package")
+                  .optional(OsvEntry::of)
+                  .ifPresent(entry -> entries.put(affected, entry)));
+    }
+    return entries;
+  }
+
+  private void report(Reading reading, Value affected, OsvEntry entry, List<Use> uses) {
+    Fix fix = odd.orElse(() -> OsvRanges.fix(affected, reading.latestFix()), Fix.NONE);
+    boolean isNegligible =
+        odd.orElse(() -> OsvSeverities.isNegligible(reading.advisory(), affected, entry), false);
+    for (Use use : uses) {
+      catalog.noteMatch(use.part());
+      List<Part.OsvPackage> ofImage =
+          uses.stream()
+              .filter(other -> other.image() == use.image())
+              .map(other -> (Part.OsvPackage) other.part())
+              .toList();
+      String version = use.part().version();
+      Report.Match match = Report.Match.VAGUE;
+      if (version != null) {
+        VersionOrder order = VersionOrder.of(entry.ecosystem()).orElseThrow();
+        match = odd.orElse(() -> OsvRanges.match(affected, version, order), Report.Match.UNDECIDED);
+      } else if (ofImage.stream().anyMatch(part -> part.version() != null)) {
+        continue;
+      }
+      boolean getsFix =
+          !OsvEntry.isUbuntuPro(entry.ecosystem())
+              || ofImage.stream().anyMatch(part -> OsvEntry.isUbuntuPro(part.ecosystem()));
+      if (match != Report.Match.UNRELATED) {
+        reading
+            .reports()
+            .add(use.report(reading.published(), getsFix ? fix : Fix.NONE, match, isNegligible));
       }
     }
-    Set<String> ids = cveIds(advisory, id);
+  }
+
+  private void add(String id, Reading reading, List<Value> rated) {
+    Set<Report> reports = reading.reports();
+    Set<String> ids = cveIds(reading.advisory(), id);
     if (ids.size() > MAX_CVES) {
-      throw new InvalidValue("the record names more than " + MAX_CVES + " CVEs");
+      throw new LimitExceeded("the record names more than " + MAX_CVES + " CVEs");
     } else if (ids.isEmpty() && reports.isEmpty()) {
       return;
     }
+    // A bad vector about other software is not worth a warning.
+    OddRecords problems = reports.isEmpty() ? new OddRecords() : odd;
     Set<Rating> ratings = new HashSet<>();
-    for (Value severity : severities) {
-      try {
-        rating(severity, ids.size() > 1, published).ifPresent(ratings::add);
-      } catch (InvalidValue e) {
-        // A bad vector about other software must not block every run.
-        if (!reports.isEmpty()) {
-          throw e;
-        }
+    for (Value parent : rated) {
+      for (Value severity : problems.orElse(parent.get("severity")::list, List.<Value>of())) {
+        problems
+            .orElse(
+                () -> OsvSeverities.rating(severity, ids.size() > 1, reading.published()),
+                Optional.<Rating>empty())
+            .ifPresent(ratings::add);
       }
     }
     for (String each : ids.isEmpty() ? Set.of(id) : ids) {
@@ -88,111 +170,36 @@ final class OsvRecords {
       if (reports.isEmpty()) {
         ratings.forEach(flaw::addForeign);
       } else {
-        flaw.publishedOn(published);
+        flaw.publishedOn(reading.published());
         ratings.forEach(flaw::add);
         reports.forEach(flaw::add);
       }
     }
   }
 
-  /** Some programs write an unset time as the year 1 or 1970. */
-  private static Optional<LocalDate> date(Value advisory, String key) {
-    return advisory.get(key).optional(Value::date).filter(day -> day.isAfter(LocalDate.EPOCH));
-  }
-
-  private boolean match(
-      Value affected,
-      LocalDate published,
-      Set<String> ecosystems,
-      Set<String> siblings,
-      Set<Report> reports) {
-    Value software = affected.get("package");
-    if (!software.isPresent()) {
-      return false; // a range of commits in a repository
-    }
-    String named = software.get("ecosystem").text().toLowerCase(Locale.ROOT);
-    String name = software.get("name").text().toLowerCase(Locale.ROOT);
-    boolean matches = false;
-    for (String ecosystem : catalog.ecosystems()) {
-      if (isWithin(named, ecosystem.split(":", 2)[0])) {
-        siblings.add(ecosystem);
-      }
-      if (isWithin(named, ecosystem)) {
-        ecosystems.add(ecosystem);
-        Report.Fix fix = fix(affected);
-        for (Part part :
-            List.of(new Part.OsvPackage(ecosystem, name), new Part.OsvPackage(ecosystem, null))) {
-          List<Report> found = catalog.match(part, published, fix);
-          reports.addAll(found);
-          matches |= !found.isEmpty();
-        }
-      }
-    }
-    return matches;
-  }
-
-  private static boolean isWithin(String named, String ecosystem) {
-    return named.startsWith(ecosystem)
-        && (named.length() == ecosystem.length() || named.charAt(ecosystem.length()) == ':');
-  }
-
-  /** A fix is released if every range of affected versions ends in a fixed one. */
-  private static Report.Fix fix(Value affected) {
-    List<Value> ranges = affected.get("ranges").list();
-    for (Value range : ranges) {
-      int introduced = 0;
-      int fixed = 0;
-      for (Value event : range.get("events").list()) {
-        introduced += event.get("introduced").isPresent() ? 1 : 0;
-        fixed += event.get("fixed").optional(Value::text).isPresent() ? 1 : 0;
-      }
-      if (fixed < Math.max(1, introduced)) {
-        return Report.Fix.NONE;
-      }
-    }
-    return ranges.isEmpty() ? Report.Fix.NONE : Report.Fix.RELEASED;
-  }
-
   /** Related records are other flaws, except in feeds that name their CVEs nowhere else. */
-  private static Set<String> cveIds(Value advisory, String id) {
+  private Set<String> cveIds(Value advisory, String id) {
     Set<String> ids = new TreeSet<>();
     addCve(id, ids);
     for (String key : List.of("aliases", "upstream")) {
-      advisory.get(key).list().forEach(other -> addCve(other.text(), ids));
+      addCves(advisory.get(key), ids);
     }
     if (ids.isEmpty()) {
-      advisory.get("related").list().forEach(other -> addCve(other.text(), ids));
+      addCves(advisory.get("related"), ids);
     }
     return ids;
+  }
+
+  private void addCves(Value list, Set<String> ids) {
+    for (Value other : odd.orElse(list::list, List.<Value>of())) {
+      addCve(odd.orElse(other::text, ""), ids);
+    }
   }
 
   private static void addCve(String id, Set<String> ids) {
     Matcher cve = ENDS_IN_CVE.matcher(id);
     if (cve.matches()) {
       ids.add(cve.group(1).toUpperCase(Locale.ROOT));
-    }
-  }
-
-  private static Optional<Rating> rating(Value severity, boolean ofSeveral, LocalDate published) {
-    if (!List.of("CVSS_V2", "CVSS_V3", "CVSS_V4").contains(severity.get("type").text())) {
-      return Optional.empty(); // a distribution's own priority
-    }
-    String vector = severity.get("score").text();
-    Rating.Source source = Rating.Source.CVSS_2;
-    if (vector.startsWith("CVSS:3.")) {
-      source = vector.startsWith("CVSS:3.0") ? Rating.Source.CVSS_3_0 : Rating.Source.CVSS_3_1;
-    } else if (vector.startsWith("CVSS:4.")) {
-      source = Rating.Source.CVSS_4_0;
-      vector =
-          Arrays.stream(vector.split("/", -1))
-              .limit(CVSS_4_BASE_FIELDS)
-              .collect(Collectors.joining("/"));
-    }
-    try {
-      double score = Cvss.fromVector(vector).calculateScore().getBaseScore();
-      return Optional.of(new Rating(ofSeveral ? Rating.Source.ADVISORY : source, score, published));
-    } catch (RuntimeException e) { // the library throws several kinds for malformed vectors
-      throw severity.get("score").mustBe("a CVSS vector");
     }
   }
 }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param listed the replicas as the file lists them; {@link Journal#members} has the current ones
  * @param threshold the risk at which a replica is replaced
+ * @param minScore flaws with a lower CVSS score need no action
+ * @param accepted by the flaw's id, which is compared without regard to case
  * @param maxAge null if replicas are not replaced because of their age
  * @param programs the command lines of {@code start}, {@code join} and {@code stop}, if given
  */
@@ -25,6 +27,8 @@ public record Pool(
     List<Member> listed,
     int faults,
     double threshold,
+    double minScore,
+    Map<String, Acceptance> accepted,
     @Nullable Duration maxAge,
     Duration minInterval,
     Map<String, List<String>> programs) {

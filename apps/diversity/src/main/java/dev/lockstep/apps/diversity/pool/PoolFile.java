@@ -1,5 +1,6 @@
 package dev.lockstep.apps.diversity.pool;
 
+import dev.lockstep.apps.diversity.version.VersionOrder;
 import dev.lockstep.config.Units;
 import dev.lockstep.config.YamlDocument;
 import java.io.IOException;
@@ -37,8 +38,8 @@ public final class PoolFile {
 
   private static final Pattern CPE = Pattern.compile("[!-~&&[^:*,]]+:[!-~&&[^:*,]]+");
   private static final Pattern ECOSYSTEM = Pattern.compile("[A-Za-z][ -~&&[^,]]*");
-  private static final Pattern PACKAGE = Pattern.compile("[!-~&&[^,;*]]+");
-  private static final Pattern VERSION = Pattern.compile("[\\w.-]*\\d[\\w.-]*");
+  private static final Pattern NAME = Pattern.compile("[!-~&&[^,;*]]+");
+  private static final Pattern VERSION = Pattern.compile("[\\w.-]*\\d[\\w.-]*(\\.\\*)?");
   private static final Pattern DAYS = Pattern.compile("(\\d{1,5}) *(?:d|days?)");
 
   private PoolFile() {}
@@ -60,6 +61,8 @@ public final class PoolFile {
           "replicas",
           "faults",
           "threshold",
+          "min-score",
+          "accept",
           "max-age",
           "min-interval",
           "start",
@@ -77,6 +80,8 @@ public final class PoolFile {
           members(top.get("replicas"), images),
           top.get("faults").optional(value -> value.integer(0, MAX_REPLICAS / 2)).orElse(1),
           top.get("threshold").optional(PoolFile::threshold).orElse(DEFAULT_THRESHOLD),
+          top.get("min-score").optional(value -> value.number(0, 10)).orElse(0.0),
+          accepted(top.get("accept")),
           top.get("max-age").optional(PoolFile::duration).orElse(null),
           top.get("min-interval").optional(PoolFile::duration).orElse(DEFAULT_INTERVAL),
           programs);
@@ -123,7 +128,8 @@ public final class PoolFile {
       part.allowOnly("cpe", "version");
       String version = part.get("version").optional(Value::textOrInteger).orElse(null);
       if (version != null && (version.length() > 40 || !VERSION.matcher(version).matches())) {
-        throw part.get("version").mustBe("one version, like \"14.1\"");
+        throw part.get("version")
+            .mustBe("one version, like \"14.1\", or a series, like \"14.1.*\"");
       }
       for (Value product : part.get("cpe").oneOrMore()) {
         String name = product.text(CPE, "vendor:product, like freebsd:freebsd");
@@ -137,13 +143,53 @@ public final class PoolFile {
     part.allowOnly("ecosystem", "packages");
     String ecosystem = lower(part.get("ecosystem").text(ECOSYSTEM, "one name, like Debian:12"));
     if (!part.get("packages").isPresent()) {
-      return List.of(new Part.OsvPackage(ecosystem, null));
+      return List.of(new Part.OsvPackage(ecosystem, null, null));
+    } else if (!part.get("packages").keys().isEmpty()) {
+      return versioned(ecosystem, part.get("packages"));
     }
     for (Value name : part.get("packages").oneOrMore()) {
-      String text = name.text(PACKAGE, "one package name; write several as [openssl, glibc]");
-      parts.add(new Part.OsvPackage(ecosystem, lower(text)));
+      String text = name.text(NAME, "one package name; write several as [openssl, glibc]");
+      parts.add(new Part.OsvPackage(ecosystem, lower(text), null));
     }
     return parts;
+  }
+
+  private static List<Part> versioned(String ecosystem, Value packages) {
+    VersionOrder order =
+        VersionOrder.of(ecosystem)
+            .orElseThrow(
+                () ->
+                    packages.mustBe(
+                        "a list of names, because the order of versions in "
+                            + ecosystem
+                            + " is unknown"));
+    List<Part> parts = new ArrayList<>();
+    for (String name : packages.keys()) {
+      if (!NAME.matcher(name).matches()) {
+        throw packages.mustBe("a set of package names and their versions");
+      }
+      for (Value version : packages.get(name).oneOrMore()) {
+        if (!order.isValid(version.text())) {
+          throw version.mustBe("a version as " + lower(order.name()) + " writes it");
+        }
+        parts.add(new Part.OsvPackage(ecosystem, lower(name), version.text()));
+      }
+    }
+    return parts;
+  }
+
+  private static Map<String, Acceptance> accepted(Value list) {
+    Map<String, Acceptance> accepted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (Value entry : list.list()) {
+      entry.allowOnly("id", "reason", "until");
+      String id = entry.get("id").text(NAME, "one id as check prints it, like CVE-2024-1086");
+      Acceptance acceptance =
+          new Acceptance(id, entry.get("reason").text(), entry.get("until").date());
+      if (accepted.put(id, acceptance) != null) {
+        throw entry.get("id").mustBe("unique");
+      }
+    }
+    return accepted;
   }
 
   private static List<Member> members(Value list, Map<String, Image> images) {

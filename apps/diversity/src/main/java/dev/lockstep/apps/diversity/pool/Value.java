@@ -63,6 +63,16 @@ public final class Value {
     return !node.isMissingNode() && !node.isNull();
   }
 
+  /** Whether the value is this string. */
+  public boolean is(String text) {
+    return text.equals(node.textValue());
+  }
+
+  /** The keys of a mapping; none for any other value. */
+  List<String> keys() {
+    return node.properties().stream().map(Map.Entry::getKey).toList();
+  }
+
   /** A field, which may be absent. */
   public Value get(String key) {
     if (isPresent() && !node.isObject()) {

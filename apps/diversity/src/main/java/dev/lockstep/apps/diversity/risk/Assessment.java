@@ -2,11 +2,9 @@ package dev.lockstep.apps.diversity.risk;
 
 import dev.lockstep.apps.diversity.feed.Flaw;
 import dev.lockstep.apps.diversity.pool.Image;
-import dev.lockstep.apps.diversity.pool.Member;
 import dev.lockstep.apps.diversity.pool.Pool;
 import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,28 +13,23 @@ import org.jspecify.annotations.NullMarked;
 public final class Assessment {
   private static final int FEW_FLAWS = 20;
 
-  /** A flaw, and the replicas on which it is open. */
-  public record Exposure(Finding flaw, List<Member> replicas) {
-    public double score() {
-      return flaw.score(replicas.stream().map(Member::image).toList());
-    }
-  }
-
   private final Pool pool;
   private final LocalDate day;
   private final List<Finding> findings;
+  private final OpenFlaws open;
   private final double[][] risks;
   private final int[][] shared;
 
   private Assessment(Pool pool, List<Flaw> flaws, LocalDate day, LocalDate cutoff) {
     this.pool = pool;
     this.day = day;
-    findings =
+    List<Finding> all =
         flaws.stream()
             .filter(flaw -> flaw.published().isBefore(cutoff))
             .map(flaw -> new Finding(flaw, day, cutoff))
-            .filter(Finding::isKnown)
             .toList();
+    findings = all.stream().filter(Finding::showsSharedCode).toList();
+    open = new OpenFlaws(pool, day, all);
     int size = pool.images().size();
     risks = new double[size][size];
     shared = new int[size][size];
@@ -107,32 +100,8 @@ public final class Assessment {
     return sum;
   }
 
-  /** The mean score of the flaws that are open in a build; 0 if there are none. */
-  public double meanOpenScore(Image image, LocalDate built) {
-    return findings.stream()
-        .filter(finding -> finding.isOpenIn(image, built))
-        .mapToDouble(finding -> finding.score(Finding.bit(image)))
-        .average()
-        .orElse(0);
-  }
-
-  /**
-   * The flaws that are open on more than f replicas: exploited ones first, then by score. Weights
-   * do not count, because the protocol trusts any f+1 replicas to include a correct one.
-   */
-  public List<Exposure> exposures(List<Member> members) {
-    List<Exposure> found = new ArrayList<>();
-    for (Finding finding : findings) {
-      List<Member> open =
-          members.stream().filter(each -> finding.isOpenIn(each.image(), each.built())).toList();
-      if (open.size() > pool.faults()) {
-        found.add(new Exposure(finding, open));
-      }
-    }
-    found.sort(
-        Comparator.comparing((Exposure each) -> !each.flaw().isExploited())
-            .thenComparingDouble(each -> -each.score()));
-    return found;
+  public OpenFlaws open() {
+    return open;
   }
 
   /** The images that may be chosen. */
@@ -142,7 +111,7 @@ public final class Assessment {
 
   /** Reasons to distrust the figures. */
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(open.warnings());
     List<String> few = new ArrayList<>();
     for (Image image : pool.images()) {
       if (!image.isSupportedOn(day)) {

@@ -1,14 +1,17 @@
 package dev.lockstep.apps.diversity.risk;
 
+import dev.lockstep.apps.diversity.feed.Fix;
 import dev.lockstep.apps.diversity.feed.Flaw;
 import dev.lockstep.apps.diversity.feed.Report;
 import dev.lockstep.apps.diversity.pool.Image;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** A flaw as it was known on one day. */
@@ -23,6 +26,7 @@ public final class Finding {
   private final Flaw flaw;
   private final List<Report> reports;
   private final boolean rated;
+  private final double cvss;
   private final boolean exploited;
   private final double unpatchedScore;
 
@@ -37,26 +41,25 @@ public final class Finding {
     reports = flaw.reports().stream().filter(each -> each.published().isBefore(cutoff)).toList();
     // A record about other software may raise the default, but must not lower a score.
     double foreign = flaw.foreignCvssBefore(cutoff);
-    Optional<Double> cvss =
+    Optional<Double> rating =
         flaw.cvssBefore(cutoff)
             .or(() -> Optional.of(foreign).filter(score -> score >= DEFAULT_CVSS));
-    rated = cvss.isPresent();
+    rated = rating.isPresent();
+    cvss = rating.orElse(DEFAULT_CVSS);
     exploited = flaw.isExploitedBefore(cutoff);
     long age = Math.max(0, ChronoUnit.DAYS.between(flaw.published(), day));
     unpatchedScore =
-        cvss.orElse(DEFAULT_CVSS)
-            * Math.max(1 - AGING_PER_YEAR * age / 365, OLD)
-            * (exploited ? EXPLOITED : 1);
+        cvss * Math.max(1 - AGING_PER_YEAR * age / 365, OLD) * (exploited ? EXPLOITED : 1);
     images = where(report -> !report.common());
     patched =
-        where(report -> report.fix() == Report.Fix.RELEASED)
-            & ~where(report -> report.fix() == Report.Fix.NONE);
+        where(report -> report.fix().kind() == Fix.Kind.RELEASED)
+            & ~where(report -> report.fix().kind() == Fix.Kind.NONE);
   }
 
   private long where(Predicate<Report> condition) {
     long set = 0;
     for (Report report : reports) {
-      set |= condition.test(report) ? 1L << report.image() : 0;
+      set |= report.showsSharedCode() && condition.test(report) ? 1L << report.image() : 0;
     }
     return set;
   }
@@ -78,8 +81,18 @@ public final class Finding {
     return rated;
   }
 
-  boolean isKnown() {
-    return !reports.isEmpty();
+  double cvss() {
+    return cvss;
+  }
+
+  /** Its score on a replica on which it is open. */
+  double unpatchedScore() {
+    return unpatchedScore;
+  }
+
+  /** Whether it is or was in the software of any image. */
+  boolean showsSharedCode() {
+    return reports.stream().anyMatch(Report::showsSharedCode);
   }
 
   LocalDate published() {
@@ -101,9 +114,22 @@ public final class Finding {
     return reports.stream().anyMatch(Report::common);
   }
 
-  /** Whether that build of the image still has the flaw, in any part. */
-  public boolean isOpenIn(Image image, LocalDate built) {
-    return reports.stream().anyMatch(each -> each.image() == image.index() && each.isOpenIn(built));
+  /** The worst status in any part of that build of the image. */
+  Report.Status statusIn(Image image, LocalDate built) {
+    return reportsOn(image)
+        .map(each -> each.statusIn(image, built))
+        .max(Comparator.naturalOrder())
+        .orElse(Report.Status.CLEAR);
+  }
+
+  /** Whether the distribution rates it negligible wherever that build may have it. */
+  boolean isNegligibleIn(Image image, LocalDate built) {
+    return reportsOn(image)
+        .allMatch(each -> each.negligible() || !each.statusIn(image, built).isExposed());
+  }
+
+  private Stream<Report> reportsOn(Image image) {
+    return reports.stream().filter(each -> each.image() == image.index());
   }
 
   /** The flaw counts as patched only if all of these images have a fix. */

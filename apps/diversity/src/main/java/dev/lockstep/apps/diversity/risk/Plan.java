@@ -5,6 +5,8 @@ import dev.lockstep.apps.diversity.pool.Member;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,7 +57,11 @@ public record Plan(
     private final List<Member> members;
     private final double threshold;
     private final double risk;
-    private final List<Swap> swaps;
+    private final List<Swap> candidates;
+
+    /** The replacements that do not make the exposures worse. */
+    private final List<Swap> swaps = new ArrayList<>();
+
     private final Set<Image> severe = new HashSet<>();
     private final List<String> alarms = new ArrayList<>();
     private @Nullable String reason;
@@ -69,9 +75,70 @@ public record Plan(
       risk = risks.risk(running);
       List<Image> available = risks.supported().stream().filter(quarantined.negate()).toList();
       available.stream()
-          .filter(image -> risks.meanOpenScore(image, image.built()) >= SEVERE)
+          .filter(image -> risks.open().meanScore(fresh(image)) >= SEVERE)
           .forEach(severe::add);
-      swaps = Swap.all(risks, running, available).stream().filter(this::changesTheBuild).toList();
+      candidates =
+          Swap.all(risks, running, available).stream().filter(this::changesTheBuild).toList();
+    }
+
+    private Member fresh(Image image) {
+      return new Member(-1, image, image.built(), risks.day());
+    }
+
+    /**
+     * The scores of the exposures, highest first, once for each replica beyond f. Compared as a
+     * sequence, so that no number of minor flaws outweighs a worse one.
+     */
+    private Double[] burden(List<Member> group) {
+      return risks.open().unsortedExposures(group).stream()
+          .filter(Exposure::needsAction)
+          .flatMap(
+              each ->
+                  Collections.nCopies(
+                      each.replicas().size() - risks.pool().faults(), each.flaw().unpatchedScore())
+                      .stream())
+          .sorted(Comparator.reverseOrder())
+          .toArray(Double[]::new);
+    }
+
+    /** Finds the replacements that later rules may use, and applies the rule for exposures. */
+    private void considerExposures() {
+      Double[] now = burden(members);
+      Double[] least = now;
+      Set<Swap> best = new HashSet<>();
+      for (Swap swap : candidates) {
+        List<Member> group = new ArrayList<>(members);
+        group.set(swap.position(), fresh(swap.image()));
+        Double[] after = burden(group);
+        if (Arrays.compare(after, now) <= 0) {
+          swaps.add(swap);
+        }
+        if (Arrays.compare(after, least) < 0) {
+          least = after;
+          best.clear();
+        }
+        if (Arrays.equals(after, least) && !Arrays.equals(after, now)) {
+          best.add(swap);
+        }
+      }
+      List<Exposure> exposures =
+          risks.open().exposures(members).stream().filter(Exposure::needsAction).toList();
+      if (exposures.isEmpty()) {
+        return;
+      }
+      Exposure first = exposures.get(0);
+      consider(
+          format(
+              "check lists %s, which %s open on %d replicas%s",
+              first.flaw().id(),
+              first.isUncertain() ? "may be" : "is",
+              first.replicas().size(),
+              exposures.size() == 1 ? "" : ", and " + (exposures.size() - 1) + " more"),
+          best::contains,
+          Double.POSITIVE_INFINITY);
+      if (reason != null && least.length > 0) {
+        alarms.add("no single replacement ends all flaws that check lists");
+      }
     }
 
     private boolean changesTheBuild(Swap swap) {
@@ -81,6 +148,7 @@ public record Plan(
     }
 
     Plan apply() {
+      considerExposures();
       if (risk >= threshold) {
         consider(
             format("the risk %.2f is at or above the threshold %.2f", risk, threshold),
@@ -94,7 +162,7 @@ public record Plan(
         }
       }
       Map<Member, Double> means = new HashMap<>();
-      members.forEach(each -> means.put(each, risks.meanOpenScore(each.image(), each.built())));
+      members.forEach(each -> means.put(each, risks.open().meanScore(each)));
       for (Member member : sorted(Comparator.comparing(each -> -means.getOrDefault(each, 0.0)))) {
         double mean = means.getOrDefault(member, 0.0);
         if (mean >= SEVERE) {
