@@ -81,7 +81,7 @@ final class Aftermath {
   /** Tells the checkers of delays whether the group is calm, and how long a timeout is. */
   private void poll() {
     boolean isCalm = clients.stream().allMatch(client -> client.oldestPending() >= config.healAt());
-    long timeout = config.timing().requestTimeout();
+    long timeout = 0;
     for (ReplicaNode node : members()) {
       Replica replica = node.replicaOrNull();
       if (replica == null) {
@@ -95,7 +95,7 @@ final class Aftermath {
               && status.transfer().phase() == TransferStatus.Phase.NONE;
       timeout = Math.max(timeout, replica.inspect().timeoutMicros());
     }
-    world.saw(new Sighting.Polled(isCalm, timeout));
+    world.saw(new Sighting.Polled(isCalm && timeout > 0, timeout));
     if (isCalm && changes != null) {
       changes.onCalm();
     }

@@ -50,6 +50,13 @@ final class Forwarding {
     return requests;
   }
 
+  /** A forwarded request counts as forwarded from now, when the leader can certainly propose it. */
+  static void onFullyVouched(PooledRequest request, long nowMicros) {
+    if (request.forwardedAtMicros >= 0) {
+      request.forwardedAtMicros = nowMicros;
+    }
+  }
+
   /** Returns whether there was room for all. */
   private boolean addLate(Iterable<PooledRequest> ready) {
     for (PooledRequest each : ready) {

@@ -228,7 +228,11 @@ public final class RequestPool implements ViewListener {
     if (entry.request == null) {
       become(entry, request);
     }
+    boolean couldStop = vouches.mayStop(entry);
     vouches.add(entry, replica);
+    if (!couldStop && vouches.mayStop(entry)) {
+      Forwarding.onFullyVouched(entry, nowMicros);
+    }
     if (entry.authentic) {
       return false;
     }

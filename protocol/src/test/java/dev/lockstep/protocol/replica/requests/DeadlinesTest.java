@@ -160,7 +160,9 @@ class DeadlinesTest {
     pool.vouch(1, one, 250);
     assertThat(deadline(3 * TIMEOUT).suspect()).isFalse();
     pool.vouch(2, one, 350);
-    assertThat(deadline(4 * TIMEOUT).suspect()).isTrue();
+    // The leader may have got its vouches just as late, and has a whole timeout from then on.
+    assertThat(deadline(4 * TIMEOUT).suspect()).isFalse();
+    assertThat(deadline(350 + TIMEOUT).suspect()).isTrue();
   }
 
   @Test
