@@ -45,7 +45,7 @@ final class FaultDraw {
 
   private int percent(Fault fault, Restrictions restrictions) {
     if (fault == Fault.LOST_LOCK) {
-      return 95; // it strikes only where replicas execute tentatively
+      return 100; // it strikes only where replicas execute tentatively
     }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
@@ -211,7 +211,7 @@ final class FaultDraw {
       case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE, LOST_LOCK -> {
         // It lies in wait, and draws the rest when it strikes.
         targets = correct;
-        at = dice.nextLong(healAt / 4);
+        at = fault == Fault.LOST_LOCK ? 0 : dice.nextLong(healAt / 4);
         until = healAt;
       }
       case ROLLING_RESTART -> {

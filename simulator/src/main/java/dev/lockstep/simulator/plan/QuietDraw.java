@@ -187,7 +187,11 @@ final class QuietDraw {
     double scale = 0.5 * healAt / usual.healAt();
     for (FaultEvent each : usual.faults()) {
       long targets = hasObstructingLeader ? each.targets() & ~1L : each.targets();
-      boolean isKept = restrictions.fault() != null || chance(random, KEPT_FAULTS_PERCENT);
+      boolean isKept =
+          restrictions.fault() != null
+              || (each.fault() == Fault.LOST_LOCK
+                  && (!hasObstructingLeader || random.nextBoolean()))
+              || chance(random, KEPT_FAULTS_PERCENT);
       if (isKept
           && targets != 0
           && each.until() <= usual.healAt()

@@ -1,11 +1,17 @@
 package dev.lockstep.simulator.run;
 
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.TentativeReply;
+import dev.lockstep.protocol.port.Event;
+import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.Policy;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.client.ClientNode;
+import dev.lockstep.simulator.machine.Cluster;
+import dev.lockstep.simulator.machine.ReplicaNode;
 import dev.lockstep.simulator.machine.SimNetwork;
 import dev.lockstep.simulator.machine.World;
 import dev.lockstep.simulator.plan.FaultEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
@@ -19,9 +25,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LostLocks implements SimNetwork.Interceptor {
   private static final int STRIKES = 4;
-  private static final int TIMEOUTS = 6;
-  private static final int READS = 4;
 
+  /** A strike ends after so many timeouts, or two after the next SYNC. */
+  private static final int TIMEOUTS = 14;
+
+  private static final int READS = 8;
+
+  private final Cluster cluster;
   private final World world;
   private final List<ClientNode> clients;
   private final SplittableRandom random;
@@ -31,9 +41,6 @@ final class LostLocks implements SimNetwork.Interceptor {
 
   private int strikes;
 
-  /** The last target that was seen to execute tentatively, or -1. */
-  private int candidate = -1;
-
   private long newestProposal;
   private int victim;
   private long instance;
@@ -41,15 +48,19 @@ final class LostLocks implements SimNetwork.Interceptor {
   private boolean missesSync;
   private long until;
 
-  LostLocks(World world, List<ClientNode> clients, SplittableRandom random) {
-    this.world = world;
+  LostLocks(Cluster cluster, List<ClientNode> clients, SplittableRandom random) {
+    this.cluster = cluster;
+    world = cluster.world();
     this.clients = clients;
     this.random = random;
   }
 
-  /** The fault may strike from now on, until the network heals. */
+  /**
+   * The fault may strike from now on, until the network heals. A service that pushes never runs
+   * ahead.
+   */
   void arm(FaultEvent event) {
-    targets = event.targets();
+    targets = world.config().workload().pushes() ? 0 : event.targets();
   }
 
   @Override
@@ -57,11 +68,12 @@ final class LostLocks implements SimNetwork.Interceptor {
     if (targets == 0 || from >= world.replicas()) {
       return SimNetwork.Fate.PASS;
     }
-    if (message instanceof TentativeReply && (targets >>> from & 1) != 0) {
-      candidate = from;
-    } else if (message instanceof Message.Propose propose && propose.instance() > newestProposal) {
+    if (message instanceof Message.Propose propose && propose.instance() > newestProposal) {
       newestProposal = propose.instance();
       watch(propose);
+    }
+    if (message instanceof Message.Sync sync && sync.regency() > regency) {
+      until = Math.min(until, world.now() + 2 * world.config().timing().requestTimeout());
     }
     return isStriking() && loses(from, to, message) ? SimNetwork.Fate.DROP : SimNetwork.Fate.PASS;
   }
@@ -75,16 +87,38 @@ final class LostLocks implements SimNetwork.Interceptor {
     boolean hasCommands =
         !propose.batch().references().isEmpty()
             && propose.batch().references().stream().allMatch(each -> each.session() != 0);
-    if (isDue && hasCommands && candidate >= 0 && strikes < STRIKES && !world.isHealed()) {
-      strike(propose);
+    boolean hasDoneEnough = strikes >= STRIKES && world.figures().count(Event.ROLLED_BACK) > 0;
+    if (isDue && hasCommands && !hasDoneEnough && !world.isHealed()) {
+      List<Integer> victims = victims(propose.regency());
+      if (!victims.isEmpty()) {
+        strike(propose, victims.get(random.nextInt(victims.size())));
+      }
     }
   }
 
-  private void strike(Message.Propose propose) {
+  /** Targets that run ahead and hear the proposal. The next leader would know its own lock. */
+  private List<Integer> victims(long proposedIn) {
+    List<Integer> victims = new ArrayList<>();
+    for (ReplicaNode node : cluster.correctNodes()) {
+      Replica core = node.replicaOrNull();
+      if (core != null && (targets >>> node.id() & 1) != 0) {
+        View view = core.status().view();
+        if (view.byzantine()
+            && view.limits().policy().replies() == Policy.Replies.TENTATIVE
+            && view.contains(node.id())
+            && core.status().regency() == proposedIn
+            && view.leader(proposedIn + 1) != node.id()) {
+          victims.add(node.id());
+        }
+      }
+    }
+    return victims;
+  }
+
+  private void strike(Message.Propose propose, int replica) {
     long timeout = world.config().timing().requestTimeout();
     strikes++;
-    victim = candidate;
-    candidate = -1;
+    victim = replica;
     instance = propose.instance();
     regency = propose.regency();
     missesSync = random.nextBoolean();

@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * One run of one seed. First a phase in which faults come and go as planned; then the network
@@ -72,7 +73,7 @@ public final class Simulation {
       cluster.network().closeLinksOnFaults();
     }
     changeFaults = new ChangeFaults(cluster, RunConfigDraw.stream(config.seed(), "change faults"));
-    lostLocks = new LostLocks(world, clients, RunConfigDraw.stream(config.seed(), "lost locks"));
+    lostLocks = new LostLocks(cluster, clients, RunConfigDraw.stream(config.seed(), "lost locks"));
     cluster
         .network()
         .intercept(
@@ -109,6 +110,14 @@ public final class Simulation {
     Set<Integer> faulty = new HashSet<>(config.adversaries().keySet());
     faulty.addAll(config.gone());
     faulty.addAll(config.wrongClocks());
+    for (FaultEvent each : config.faults()) {
+      // Relaying to a distant leader can take a timeout, and the next one may have a link.
+      if (sites != null && each.fault() == Fault.CLIENT_LINK) {
+        IntStream.range(0, config.machines())
+            .filter(id -> (each.targets() >>> id & 1) != 0)
+            .forEach(faulty::add);
+      }
+    }
     return new Surroundings(
         config.timing().requestTimeout(),
         config.retransmitCap(),
