@@ -13,20 +13,25 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
  * A cluster folder whose commands and replicas all run in this JVM, with real sockets and files.
- * Command lines are split at spaces, and a leading {@code @} stands for the test's folder: the
- * cluster is {@code @g}. Everything that is logged goes to {@link #log}.
+ * Command lines are split at spaces, and {@code @} stands for the test's folder: the cluster is
+ * {@code @g}. Everything that is logged goes to {@link #log}.
  */
 final class TestGroup implements AutoCloseable {
   private static final int PORTS = 200;
+  private static final int FIRST_PORT = Integer.getInteger("lockstep.test.ports", 10_000);
+  private static final int PORT_RANGE = 2_000;
 
   private final Path root;
   private final int basePort;
@@ -51,7 +56,7 @@ final class TestGroup implements AutoCloseable {
 
   private static int freePorts() throws IOException {
     for (int tries = 0; tries < 100; tries++) {
-      int base = ThreadLocalRandom.current().nextInt(10_000, 15_000 - PORTS);
+      int base = ThreadLocalRandom.current().nextInt(FIRST_PORT, FIRST_PORT + PORT_RANGE - PORTS);
       if (areFree(base)) {
         return base;
       }
@@ -88,11 +93,12 @@ final class TestGroup implements AutoCloseable {
   }
 
   Commands.Output run(String line) {
-    List<String> arguments = new ArrayList<>();
-    for (String word : line.strip().split(" +")) {
-      arguments.add(word.startsWith("@") ? path(word.substring(1)).toString() : word);
-    }
-    return Commands.run(arguments.toArray(String[]::new));
+    return Commands.run(arguments(line).toArray(String[]::new));
+  }
+
+  /** The words of a command line, with the test's folder in place of each {@code @}. */
+  List<String> arguments(String line) {
+    return Stream.of(line.strip().split(" +")).map(word -> word.replace("@", root + "/")).toList();
   }
 
   /** Runs a command that must succeed, and returns what it printed. */
@@ -114,6 +120,40 @@ final class TestGroup implements AutoCloseable {
 
   JsonNode json(String line) throws IOException {
     return new ObjectMapper().readTree(run(line + " --json").out());
+  }
+
+  /** Copies a file or a folder with its permissions; a file replaces an existing one. */
+  void copy(String from, String to) throws IOException {
+    try (Stream<Path> files = Files.walk(path(from))) {
+      for (Path file : files.toList()) {
+        Path copy = path(to).resolve(path(from).relativize(file));
+        Files.createDirectories(copy.getParent());
+        Files.copy(
+            file, copy, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+  }
+
+  /** Deletes files and folders. */
+  void delete(String... names) throws IOException {
+    for (String name : names) {
+      try (Stream<Path> files = Files.walk(path(name))) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  void edit(String file, UnaryOperator<String> change) throws IOException {
+    Files.writeString(path(file), change.apply(Files.readString(path(file))));
+  }
+
+  /** Reads a proposal in an owner's folder, signs it there, and returns what was shown. */
+  String approve(String folder, String file) {
+    String hash =
+        ok("view " + folder + " approve --dry-run " + file).split("Hash: ")[1].split("\\s")[0];
+    return ok("view %s approve %s --expect %s".formatted(folder, file, hash));
   }
 
   /** Makes a folder that stands for another machine, and moves one replica there. */

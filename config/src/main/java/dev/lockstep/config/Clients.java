@@ -100,13 +100,13 @@ public final class Clients {
 
   private static boolean isRevoked(ClusterDirectory directory, ClientCertificate client)
       throws IOException {
-    return directory.view().revoked().contains(client.id().bytes())
+    return directory.view().revokedIdentities().contains(client.id().bytes())
         || RevokedClients.of(directory.path().resolve(RevokedClients.FILE)).contains(client.id());
   }
 
   private static boolean isAdmitted(ClusterDirectory directory, ClientCredentials client) {
     ClusterTrust trust = directory.cluster().trust();
-    trust.revoke(directory.view().revoked());
+    trust.revoke(directory.view().revokedIdentities());
     return trust.isClient(new X509Certificate[] {client.certificate()});
   }
 }

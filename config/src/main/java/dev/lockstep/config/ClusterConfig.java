@@ -8,6 +8,7 @@ import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -46,7 +47,8 @@ import java.util.stream.Stream;
  * @param joined replicas that became members or learners later, ascending by id: where they are;
  *     what they may do, the group has decided
  * @param legacyRules whether release 7ce7ce7 made the cluster, whose delivery rules it keeps
- * @param parameters for the service, which reads them from its host; never change
+ * @param parameters for the service, which reads them from its host, and the {@link
+ *     ReservedParameters}; never change
  */
 public record ClusterConfig(
     String name,
@@ -271,7 +273,9 @@ public record ClusterConfig(
 
   /** The first view. */
   public View view() {
-    return ClusterRules.firstView(mode, faults, window, limits, members).managedBy(managers);
+    return ClusterRules.firstView(mode, faults, window, limits, members)
+        .managedBy(managers)
+        .withRulesVersion(ReservedParameters.rulesVersion(parameters));
   }
 
   /**
@@ -345,6 +349,7 @@ public record ClusterConfig(
 
     private Builder(String name) {
       this.name = name;
+      rulesVersion(RulesVersion.SECOND);
     }
 
     /** Byzantine, or crash. */
@@ -393,6 +398,15 @@ public record ClusterConfig(
     /** Gives the service a parameter. */
     public Builder parameter(String key, String value) {
       parameters.put(key, value);
+      return this;
+    }
+
+    /** The {@link RulesVersion}: 2 by default, or 1 for replicas of earlier releases. */
+    public Builder rulesVersion(int version) {
+      Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.SECOND);
+      parameters.compute(
+          ReservedParameters.RULES,
+          (key, old) -> version == RulesVersion.FIRST ? null : "" + version);
       return this;
     }
 

@@ -8,6 +8,7 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
   private static final String AUTHORITY = "authority";
   private static final Path MANAGER_KEY = Path.of("manager", "key.pem");
   private static final String REPLICA = "replica-";
-  private static final String MEMBER_FILE = "public.yaml";
+  static final String MEMBER_FILE = "public.yaml";
 
   /**
    * Knows no view but the first.
@@ -199,6 +200,9 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
       ReplicaSettings settings, ReplicaCredentials keys, Digest configuration, VoteFiles votes)
       throws IOException {
     writeReplica(replica(settings.id()), settings, keys, configuration, votes);
+    if (view().rulesVersion() > RulesVersion.FIRST) {
+      ReleaseMark.addTo(replica(settings.id()));
+    }
   }
 
   private static void writeReplica(

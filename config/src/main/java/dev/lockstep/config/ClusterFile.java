@@ -14,6 +14,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -127,7 +128,7 @@ final class ClusterFile {
 
   /** Reads what {@link #write(Member)} wrote; some of them may be in one file. */
   static List<Owner> readOwners(Path file) throws IOException {
-    Section top = Section.read(file);
+    Section top = Section.read(file, RulesVersion.SECOND);
     List<Owner> owners = new ArrayList<>();
     for (Section replica : top.sections("replicas")) {
       boolean hasKey = replica.has(Owner.MANAGER_KEY);

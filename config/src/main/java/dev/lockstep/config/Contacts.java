@@ -41,7 +41,7 @@ public final class Contacts {
   /** Somebody may have joined, or moved; and clients may have been revoked. */
   public void follow(View view) {
     followedOrNull = view;
-    trust.revoke(view.revoked());
+    trust.revoke(view.revokedIdentities());
     view.everybody()
         .flatMap(each -> Contact.of(each, known.get(each.replica())).stream())
         .forEach(

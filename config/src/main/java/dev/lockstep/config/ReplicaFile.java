@@ -7,6 +7,7 @@ import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -29,7 +30,7 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
 
   /** Paths in the file are relative to the folder that it is in. */
   static ReplicaFile read(Path file) throws IOException {
-    Section top = Section.read(file);
+    Section top = Section.read(file, RulesVersion.SECOND);
     Path cluster = top.path("cluster");
     int id = top.integer("id");
     Path data = top.path("data");

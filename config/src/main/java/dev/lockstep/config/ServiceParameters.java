@@ -41,6 +41,7 @@ final class ServiceParameters {
     Rule.require(
         bytes <= MAX_TOTAL_BYTES,
         "parameters have " + bytes + " bytes but may have at most " + MAX_TOTAL_BYTES);
+    ReservedParameters.check(parameters);
     SortedMap<String, String> sorted = new TreeMap<>();
     sorted.putAll(parameters);
     return Collections.unmodifiableSortedMap(sorted);
@@ -64,7 +65,8 @@ final class ServiceParameters {
       return "";
     }
     StringBuilder out =
-        new StringBuilder("\n# For the service; never change them.\n" + KEY + ":\n");
+        new StringBuilder(
+            "\n# For the service and for Lockstep; never change them.\n" + KEY + ":\n");
     parameters.forEach(
         (name, value) -> out.append("  " + quoted(name) + ": " + quoted(value) + "\n"));
     return out.toString();

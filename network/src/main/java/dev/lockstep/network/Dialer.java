@@ -55,7 +55,7 @@ final class Dialer {
   private final Setup setup;
   private final Endpoint endpoint;
   private final Listener listener;
-  private final WireVersions versions;
+  private final Supplier<WireVersions> spoken;
   private long delayMicros;
   private int failures;
   private int attempts;
@@ -67,12 +67,12 @@ final class Dialer {
   private int offer;
 
   Dialer(Setup setup, Endpoint endpoint, Listener listener) {
-    this(setup, endpoint, listener, WireVersions.SUPPORTED);
+    this(setup, endpoint, listener, () -> WireVersions.SUPPORTED);
   }
 
-  Dialer(Setup setup, Endpoint endpoint, Listener listener, WireVersions versions) {
-    this.versions = versions;
-    offer = versions.newest();
+  Dialer(Setup setup, Endpoint endpoint, Listener listener, Supplier<WireVersions> spoken) {
+    this.spoken = spoken;
+    offer = spoken.get().newest();
     this.setup = setup;
     this.endpoint = endpoint;
     this.listener = listener;
@@ -192,6 +192,7 @@ final class Dialer {
     private final Channel channel;
     private final Connection connection;
     private final SslHandler ssl;
+    private final WireVersions versions = spoken.get();
     private final int version;
     private Future<?> deadline;
     private boolean counted;
@@ -284,6 +285,7 @@ final class Dialer {
                 + certified);
       } else {
         dialled = true;
+        connection.wireVersion = version;
         dialledAt = System.nanoTime();
         deadline.cancel(false);
         connection.pause();

@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
@@ -65,7 +66,7 @@ final class Doorman {
   private final String owner;
   private final AtomicLong held;
   private final Judge judge;
-  private final WireVersions versions;
+  private final Supplier<WireVersions> spoken;
   private final Admission<Channel> strangers;
   private volatile Channel server;
   private volatile boolean closed;
@@ -84,7 +85,8 @@ final class Doorman {
       String owner,
       AtomicLong held,
       Judge judge) {
-    this(loops, tls, limits, counters, complaints, owner, held, judge, WireVersions.SUPPORTED);
+    this(
+        loops, tls, limits, counters, complaints, owner, held, judge, () -> WireVersions.SUPPORTED);
   }
 
   Doorman(
@@ -96,8 +98,8 @@ final class Doorman {
       String owner,
       AtomicLong held,
       Judge judge,
-      WireVersions versions) {
-    this.versions = versions;
+      Supplier<WireVersions> spoken) {
+    this.spoken = spoken;
     this.loops = loops;
     this.tls = tls;
     this.limits = limits;
@@ -256,6 +258,7 @@ final class Doorman {
         return;
       }
       judged = true;
+      WireVersions versions = spoken.get();
       Greeting hello;
       Greeting.Reason reason;
       try {
@@ -280,10 +283,7 @@ final class Doorman {
                 + reason
                 + (reason == Greeting.Reason.CONFIGURATION ? ": " + difference(hello) : "")
                 + (hello instanceof Greeting.OtherVersion other
-                    ? ": it offers version "
-                        + other.version()
-                        + " of the wire format, and our newest is "
-                        + version
+                    ? ": it " + versions.mismatch(other.version())
                     : ""));
         // The other end closes when it has read that; until then, or the deadline, we keep still.
         // If
@@ -298,6 +298,7 @@ final class Doorman {
       deadline.cancel(false);
       strangers.leave(address, channel);
       accepted = hello;
+      connection.wireVersion = version;
       connection.pause();
       connection
           .greet(judge.hello(), version)

@@ -1,6 +1,7 @@
 package dev.lockstep.network;
 
 import dev.lockstep.network.NetworkCounters.Event;
+import dev.lockstep.network.wire.WireVersions;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -120,6 +121,13 @@ final class Link {
       owner.counters.count(Event.DROPPED_UNCONNECTED, endpoint.replica());
     } else if (!connectionOrNull.send(message)) {
       owner.counters.count(Event.DROPPED_OVER_BUDGET, endpoint.replica());
+    }
+  }
+
+  /** Ends a connection that was greeted in none of these versions. */
+  void endUnless(WireVersions versions) {
+    if (connectionOrNull != null && !versions.contains(connectionOrNull.wireVersion)) {
+      connectionOrNull.close();
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.network;
 
 import dev.lockstep.network.NetworkCounters.Event;
+import dev.lockstep.network.wire.WireVersions;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.List;
@@ -90,6 +91,11 @@ final class Links {
     } else {
       link.send(message);
     }
+  }
+
+  /** See {@link Link#endUnless}. */
+  void endUnless(WireVersions versions) {
+    links.values().forEach(link -> link.endUnless(versions));
   }
 
   void broadcast(byte[] message) {

@@ -2,6 +2,7 @@ package dev.lockstep.network;
 
 import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
+import dev.lockstep.network.wire.WireVersions;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -70,6 +71,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Map<Integer, ReconnectRate> rates = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
+  private volatile WireVersions versions = WireVersions.PEERS;
 
   /**
    * @param loop the protocol's
@@ -113,7 +115,15 @@ public final class PeerLinks implements AutoCloseable {
     }
     doorman =
         new Doorman(
-            strangers, server, config.limits, counters, complaints, owner, held, new PeerJudge());
+            strangers,
+            server,
+            config.limits,
+            counters,
+            complaints,
+            owner,
+            held,
+            new PeerJudge(),
+            () -> versions);
     setup =
         new Dialer.Setup(
             strangers.next(),
@@ -138,7 +148,7 @@ public final class PeerLinks implements AutoCloseable {
   private Dialer dialer(Endpoint other) {
     int id = other.replica();
     return config.self > id
-        ? new Dialer(setup, other, connection -> adopt(connection, id))
+        ? new Dialer(setup, other, connection -> adopt(connection, id), () -> versions)
             .delayedBy(delays.applyAsLong(id))
         : null;
   }
@@ -168,6 +178,15 @@ public final class PeerLinks implements AutoCloseable {
       }
     }
     links.set(others);
+  }
+
+  /**
+   * From now on, refuses replicas whose release does not know rules version 2. Such a replica could
+   * take the state past the switch and then execute under the wrong rules. Also before the start.
+   */
+  public void requireUpgradedPeers() {
+    versions = WireVersions.UPGRADED_PEERS;
+    links.endUnless(versions);
   }
 
   /**
@@ -230,7 +249,12 @@ public final class PeerLinks implements AutoCloseable {
   private void adopt(Connection connection, int replica) {
     connection.moveTo(
         loop,
-        () -> links.adopt(replica, connection),
+        () -> {
+          if (!versions.contains(connection.wireVersion)) {
+            connection.close();
+          }
+          links.adopt(replica, connection);
+        },
         () -> LOG.debug("{}: connection with replica {} came too late", owner, replica));
   }
 

@@ -67,7 +67,7 @@ class WireNegotiationTest {
             new AtomicLong(),
             "test");
     Endpoint endpoint = new Endpoint(0, "127.0.0.1", server.getLocalPort());
-    Dialer dialer = new Dialer(setup, endpoint, dialled::complete, BOTH);
+    Dialer dialer = new Dialer(setup, endpoint, dialled::complete, () -> BOTH);
     dialer.start();
     return dialer;
   }
@@ -131,7 +131,15 @@ class WireNegotiationTest {
     NetworkLimits limits = NetworkLimits.forClients();
     Doorman doorman =
         new Doorman(
-            loops, null, limits, counters, complaints, "test", new AtomicLong(), anybody, BOTH);
+            loops,
+            null,
+            limits,
+            counters,
+            complaints,
+            "test",
+            new AtomicLong(),
+            anybody,
+            () -> BOTH);
     int port = doorman.bind("127.0.0.1", 0).get().getPort();
     for (int offered = 5; offered <= 8; offered++) {
       try (Socket socket = new Socket("127.0.0.1", port)) {

@@ -8,6 +8,7 @@ import dev.lockstep.config.Units;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.network.wire.DirectQuery;
+import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -100,12 +101,18 @@ final class DirectQueryServer {
 
   private @Nullable String refusal(DirectQuery query) {
     if (!query.attest()) {
-      return service instanceof DirectQueries ? null : "its service answers no direct queries";
+      return service instanceof DirectQueries || asksForRules(query)
+          ? null
+          : "its service answers no direct queries";
     } else if (!(service instanceof Attesting)) {
       return "its service attests nothing";
     }
     // Otherwise a power failure could undo what was signed, and two histories would be attested.
     return signs ? null : "only durable replicas of a Byzantine group sign";
+  }
+
+  private static boolean asksForRules(DirectQuery query) {
+    return !query.attest() && query.query().equals(RulesQuery.QUESTION);
   }
 
   /** An admitted query, from the read queue to its reply. */
@@ -119,6 +126,10 @@ final class DirectQueryServer {
     }
 
     private void begin(Replica core) {
+      if (asksForRules(query)) {
+        finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array()));
+        return;
+      }
       if (core.status().isTentative()) {
         finish(DirectQuery.Answer.later());
         return;

@@ -7,6 +7,7 @@ import dev.lockstep.network.PeerLinks;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ final class GroupContacts {
     this.contacts = contacts;
     this.links = links;
     wanted = cluster.members().stream().map(ClusterConfig.Member::id).toList();
+    admitPeersOf(cluster.view());
   }
 
   /**
@@ -34,8 +36,15 @@ final class GroupContacts {
    */
   void follow(View view, List<Integer> peers) {
     contacts.follow(view);
+    admitPeersOf(view);
     wanted = peers;
     connect();
+  }
+
+  private void admitPeersOf(View view) {
+    if (view.rulesVersion() > RulesVersion.FIRST) {
+      links.requireUpgradedPeers();
+    }
   }
 
   /** The configuration says it anew: ports were not known before. */

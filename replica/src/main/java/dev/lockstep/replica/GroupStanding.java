@@ -69,6 +69,7 @@ record GroupStanding(
     String role = view.anyOrNull(self) == null ? "none" : "learner";
     json.put("role", view.contains(self) ? "member" : role)
         .put("faults", view.faults())
+        .put("rules", view.rulesVersion())
         .put("needsRestore", needsRestore)
         .put("misplaced", misplaced());
     ArrayNode members = json.putArray("members");

@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class ReplicaHost implements ServiceHost {
   private static final long STOP_MILLIS = 10_000;
 
   private final ClusterConfig cluster;
+  private final SortedMap<String, String> parameters;
   private final int replica;
 
   /** Null if the replica has no data folder: the service then gets a temporary one. */
@@ -46,6 +48,7 @@ final class ReplicaHost implements ServiceHost {
   private ReplicaHost(
       ClusterConfig cluster, ReplicaSettings settings, String folder, boolean scratch) {
     this.cluster = cluster;
+    parameters = ReservedParameters.forService(cluster.parameters());
     replica = settings.id();
     place = settings.data().map(data -> data.resolve(folder)).orElse(null);
     this.scratch = scratch || place == null;
@@ -68,7 +71,7 @@ final class ReplicaHost implements ServiceHost {
 
   @Override
   public SortedMap<String, String> parameters() {
-    return cluster.parameters();
+    return parameters;
   }
 
   @Override

@@ -11,6 +11,15 @@ public record WireVersions(int oldest, int newest) {
   /** This release's versions. The oldest stays 6 for as long as release 1e4b0723 is supported. */
   public static final WireVersions SUPPORTED = new WireVersions(6, Greeting.VERSION);
 
+  /**
+   * Between replicas. Version 7 has the bytes of version 6, and says that its speaker knows rules
+   * version 2.
+   */
+  public static final WireVersions PEERS = new WireVersions(SUPPORTED.oldest, 7);
+
+  /** Between the replicas of a group under rules version 2. */
+  public static final WireVersions UPGRADED_PEERS = new WireVersions(7, PEERS.newest);
+
   public boolean contains(int version) {
     return version >= oldest && version <= newest;
   }

@@ -208,6 +208,16 @@ public record ViewChange(
         base, members, learners, faults, limits, managers, leader, revoked, leaderOrder, true);
   }
 
+  /** {@link #revoked} without the mark of the rules. */
+  public List<Bytes> revokedIdentities() {
+    return RulesVersion.withoutMark(revoked);
+  }
+
+  /** The {@link RulesVersion} that the change asks for. A view never goes below its base's. */
+  public int rulesVersion() {
+    return upgradesRules ? RulesVersion.SECOND : RulesVersion.statedBy(revoked);
+  }
+
   /** Whether replicas of release 1e4b0723 can read it. */
   public boolean isKnownToAllReleases() {
     return version() <= TIMEOUT_VERSION;

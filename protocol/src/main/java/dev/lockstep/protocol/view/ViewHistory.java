@@ -48,7 +48,7 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
     Known(View view, QuorumRule rule) {
       this.view = view;
       quorums = new QuorumSystem(view, rule);
-      revoked = Set.copyOf(view.revoked());
+      revoked = Set.copyOf(view.revokedIdentities());
     }
   }
 

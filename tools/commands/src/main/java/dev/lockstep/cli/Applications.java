@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ReservedParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -43,7 +44,8 @@ public final class Applications {
     }
   }
 
-  static GroupExtension extension(Map<String, String> parameters) {
+  static GroupExtension extension(Map<String, String> all) {
+    Map<String, String> parameters = ReservedParameters.forService(all);
     List<Application> asked =
         ALL.stream().filter(each -> each.extension(parameters).isPresent()).toList();
     if (asked.size() > 1) {

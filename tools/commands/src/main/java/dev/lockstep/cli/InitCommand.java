@@ -8,6 +8,7 @@ import dev.lockstep.config.LimitsBuilder;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
 import java.io.IOException;
@@ -289,6 +290,7 @@ public class InitCommand implements Callable<Integer> {
     summary.put("mode", cluster.mode() == View.Mode.CRASH ? "crash" : "byzantine");
     summary.put("faults", cluster.faults());
     summary.put("window", cluster.window());
+    summary.put("rules", cluster.view().rulesVersion());
     summary.put("cluster", made.clusterFile().toString());
     summary.put("client", made.firstClient().toString());
     List<Map<String, Object>> replicas = new ArrayList<>();
@@ -333,6 +335,10 @@ public class InitCommand implements Callable<Integer> {
         (path, what) -> out.println("  " + path + " ".repeat(width - path.length() + 2) + what));
     if (managers == Managers.MEMBERS) {
       out.printf("A change needs the approval of %d owners.%n", cluster.managers().needed());
+    }
+    if (cluster.view().rulesVersion() == RulesVersion.FIRST) {
+      out.printf(
+          "The group starts under %s.%n", ViewUpgradeRulesCommand.describe(RulesVersion.FIRST));
     }
     if (!heavy.isEmpty() && !spec.commandLine().getParseResult().hasMatchedOption("--window")) {
       out.println(

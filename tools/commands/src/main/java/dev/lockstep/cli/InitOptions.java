@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -33,6 +34,8 @@ public final class InitOptions extends PlacementOptions {
               + " replica-keygen' wrote, possibly on other machines.")
   private @Nullable List<Path> join;
 
+  @Mixin private RulesOption rules;
+
   /** Called by picocli. */
   public InitOptions() {
     super(DEFAULT_BASE_PORT);
@@ -41,6 +44,11 @@ public final class InitOptions extends PlacementOptions {
   /** Whether the replicas exist already, so that their folders are not written. */
   public boolean joins() {
     return join != null;
+  }
+
+  /** The version of the rules under which the group starts. */
+  int rulesVersion() throws IOException {
+    return rules.version(join == null ? List.of() : join);
   }
 
   /** The owners of the replicas in {@code --join}; empty without that option. */
@@ -98,9 +106,10 @@ public final class InitOptions extends PlacementOptions {
     return ClusterDirectory.join(directory(), cluster, keys);
   }
 
-  private ClusterConfig build(String name, Consumer<ClusterConfig.Builder> settings) {
+  private ClusterConfig build(String name, Consumer<ClusterConfig.Builder> settings)
+      throws IOException {
     try {
-      ClusterConfig.Builder builder = ClusterConfig.builder(name);
+      ClusterConfig.Builder builder = ClusterConfig.builder(name).rulesVersion(rulesVersion());
       settings.accept(builder);
       return builder.build();
     } catch (IllegalArgumentException e) {

@@ -3,13 +3,17 @@ package dev.lockstep.cli;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.Owner;
+import dev.lockstep.config.ReleaseMark;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -61,6 +65,8 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
       description = "As for 'lockstep init' (default: ${DEFAULT-VALUE}).")
   private Durability durability;
 
+  @Mixin private RulesOption rules;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -76,6 +82,7 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
     if (Files.exists(managerFolder)) {
       throw new IOException(managerFolder + " exists already, and keys are never overwritten");
     }
+    int rulesVersion = rules.version(List.of());
     Path made;
     try {
       made =
@@ -85,6 +92,9 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
     Owner.generateKey(directory, id, made);
+    if (rulesVersion > RulesVersion.FIRST) {
+      ReleaseMark.addTo(made.getParent());
+    }
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "Replica %d is in %s/. Give %s to whoever runs 'lockstep init --join', and put the"

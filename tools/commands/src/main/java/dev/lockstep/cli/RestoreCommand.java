@@ -188,7 +188,9 @@ final class RestoreCommand implements Callable<Integer> {
     return "replicas "
         + GroupSession.ids(view.members())
         + (view.learners().isEmpty() ? "" : " and learners " + GroupSession.ids(view.learners()))
-        + (view.revoked().isEmpty() ? "" : " (revocations: " + view.revoked().size() + ")");
+        + (view.revokedIdentities().isEmpty()
+            ? ""
+            : " (revocations: " + view.revokedIdentities().size() + ")");
   }
 
   private void sayWhatIsLeft(PrintWriter out, RestorePlan plan, ClusterDirectory target) {

@@ -84,6 +84,7 @@ public final class StatusCommand implements Callable<Integer> {
       ObjectNode all = JsonNodeFactory.instance.objectNode();
       all.put("cluster", cluster.name());
       all.put("faults", faults);
+      all.put("rules", rules(directory, rows));
       all.put("healthy", healthy);
       all.putArray("replicas").addAll(rows);
       Json.print(spec.commandLine().getOut(), all);
@@ -124,6 +125,12 @@ public final class StatusCommand implements Callable<Integer> {
                     .put("state", "elsewhere")
                     .put("role", role)));
     return newest == null ? known.faults() : newest.path("faults").asInt();
+  }
+
+  private static int rules(ClusterDirectory directory, List<ObjectNode> rows) {
+    return rows.stream()
+        .mapToInt(row -> row.path("rules").asInt())
+        .reduce(directory.view().rulesVersion(), Math::max);
   }
 
   private static ObjectNode row(ClusterConfig.Member member, LocalReplica replica) {
@@ -216,6 +223,12 @@ public final class StatusCommand implements Callable<Integer> {
             text(transfer.path("source")));
       }
     }
+    int rules = rules(directory, rows);
+    out.printf(
+        "The group runs under %s.%n",
+        directory.view().managers().needed() > 0
+            ? ViewUpgradeRulesCommand.describe(rules)
+            : "rules version " + rules);
     DefaultQuota.remindIfNone(directory, rows, out);
     out.flush();
   }

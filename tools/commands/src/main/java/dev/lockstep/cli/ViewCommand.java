@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
     },
     subcommands = {
       ViewRevokeCommand.class,
+      ViewUpgradeRulesCommand.class,
       ViewApproveCommand.class,
       ViewSubmitCommand.class,
       WeightsCommand.class,
@@ -66,7 +67,7 @@ final class ViewCommand implements Runnable {
       names = "--force",
       scope = ScopeType.INHERIT,
       description =
-          "Remove members even if too few of the others have a ledger's whole archive, and change the policy even if members seem to run an older release.")
+          "Remove members even if too few of the others have a ledger's whole archive, and change the policy or the rules even if replicas seem to run an older release.")
   private boolean force;
 
   @Spec private CommandSpec spec;

@@ -41,7 +41,8 @@ final class ViewDifference {
     difference.compare(difference::replicas);
     difference.compare(ViewDifference::settings);
     difference.compare(ViewDifference::managers);
-    difference.compare(each -> each.revoked().stream().map(ViewDifference::revoked).toList());
+    difference.compare(
+        each -> each.revokedIdentities().stream().map(ViewDifference::revoked).toList());
     difference.addTheRest();
     return difference.lines;
   }
@@ -77,6 +78,7 @@ final class ViewDifference {
   private static List<String> settings(ViewChange view) {
     List<String> all = new ArrayList<>();
     all.add("faults " + view.faults());
+    all.add("rules version " + view.rulesVersion());
     all.add("batch-bytes " + Units.SIZE.format(view.limits().batchBytes()));
     all.add("clock-bound " + Units.DURATION.format(view.limits().clockBoundMicros()));
     all.add("request-timeout " + Units.DURATION.format(view.limits().requestTimeoutMicros()));
@@ -148,7 +150,7 @@ final class ViewDifference {
                         limits.policy().tunedUntilMicros() == 0
                             ? 0
                             : before.limits().policy().tunedUntilMicros()));
-    if (!shown.equals(after)) {
+    if (!(after.upgradesRules() ? shown.withUpgradedRules() : shown).equals(after)) {
       lines.add("- " + before);
       lines.add("+ " + after);
     }

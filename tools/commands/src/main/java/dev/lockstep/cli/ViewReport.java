@@ -39,6 +39,7 @@ final class ViewReport {
             ? "set per replica"
             : Units.DURATION.format(limits.requestTimeoutMicros()));
     out.println("leader order " + view.leaderOrder());
+    out.println(ViewUpgradeRulesCommand.describe(view.rulesVersion()));
     if (!limits.policy().equals(Policy.DEFAULT)) {
       out.println("policy " + policy(limits.policy()));
     }
@@ -96,7 +97,8 @@ final class ViewReport {
       replicas.add(replica);
     }
     summary.put("replicas", replicas);
-    summary.put("revoked", view.revoked().size());
+    summary.put("revoked", view.revokedIdentities().size());
+    summary.put("rules", view.rulesVersion());
     summary.put("leader_order", view.leaderOrder());
     summary.put("policy", policy(view.limits().policy()));
     return summary;

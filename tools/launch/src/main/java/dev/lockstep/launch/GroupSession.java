@@ -25,7 +25,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class GroupSession implements AutoCloseable {
   /** How long replicas that are up get to show it, once a quorum has answered. */
   private static final int ANSWER_SECONDS = 10;
-
-  private static final int UPGRADE_CHECK_SECONDS = 3;
 
   /** Follows the work of a session. */
   @FunctionalInterface
@@ -215,34 +212,10 @@ public final class GroupSession implements AutoCloseable {
     if (!canLead.test(up)) {
       throw new GroupException("nothing was changed: replica " + leader + " does not answer");
     }
-    if (!assumesUpgraded
-        && !wanted.isKnownToAllReleases()
-        && ViewChange.of(base).isKnownToAllReleases()) {
-      requireUpgraded(base);
+    if (!assumesUpgraded) {
+      UpgradeCheck.run(this, base, wanted);
     }
     listener.check(this, wanted);
-  }
-
-  /** A member of release 1e4b0723 would halt at the change. Members that are down are not asked. */
-  private void requireUpgraded(View view) throws InterruptedException {
-    Set<Integer> members = new HashSet<>();
-    view.members().forEach(member -> members.add(member.replica()));
-    members.retainAll(manager.answering(up -> up.containsAll(members), UPGRADE_CHECK_SECONDS));
-    List<Integer> unchecked =
-        view.everybody().map(View.Member::replica).filter(id -> !members.contains(id)).toList();
-    if (!unchecked.isEmpty()) {
-      say(
-          "Replicas %s were not checked. Those of an older release halt until they are upgraded.",
-          unchecked);
-    }
-    Set<Integer> old = tuner().notReporting(members, UPGRADE_CHECK_SECONDS);
-    if (!old.isEmpty()) {
-      throw new GroupException(
-          "nothing was changed: replicas "
-              + old
-              + " run an older release, which would halt at this change, or are still catching"
-              + " up. Upgrade them, try again later, or give --force");
-    }
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.lockstep.fabric.consortium.ViewPlan;
 import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.fabric.msp.Identity;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
@@ -134,21 +135,9 @@ public record FabricInit(
       View equal = builder.build().view();
       builder.weights(Weights.of(equal.mode(), equal.faults(), equal.leaderOrder(), heavy));
     }
-    ClusterConfig usual = builder.build();
-    return new ClusterConfig(
-        usual.name(),
-        usual.id(),
-        usual.mode(),
-        usual.faults(),
-        usual.window(),
-        usual.limits(),
-        usual.checkpointPeriod(),
-        usual.tls(),
-        usual.clientAuthorities(),
-        usual.members(),
-        usual.restored(),
-        ViewPlan.managers(usual.members().stream().map(each -> each.signingKey().raw()).toList()),
-        usual.joined());
+    List<Bytes> keys =
+        builder.build().members().stream().map(each -> each.signingKey().raw()).toList();
+    return builder.managers(ViewPlan.managers(keys)).build();
   }
 
   static void writeFabricFile(Path path, List<Path> genesis, List<FabricFile.Node> nodes)

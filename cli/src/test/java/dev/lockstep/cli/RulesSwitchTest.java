@@ -1,0 +1,105 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Groups start under version 2 of the rules or switch to it, and older replicas stay out. */
+class RulesSwitchTest extends GroupTest {
+  private int rules() throws IOException {
+    return group.json("view @g show").path("rules").asInt();
+  }
+
+  @Test
+  void aGroupSwitchesOnceAndARestoreKeepsThat() throws IOException {
+    startOne("--rules 1");
+    assertThat(group.ok("view @g show")).contains("rules version 1", "upgrade-rules");
+    assertThat(group.ok("status @g")).contains("upgrade-rules");
+    group.ok("backup @g/replica-0 @b");
+    group.ok("view @g upgrade-rules --propose @p");
+    assertThat(group.approve("@g", "@p"))
+        .contains("- rules version 1", "+ rules version 2")
+        .doesNotContain("revoked", "ViewChange");
+    group.ok("view @g submit @p");
+
+    assertThat(group.json("view @g show").path("revoked").asInt()).isZero();
+    assertThat(group.ok("status @g")).contains("version 2").doesNotContain("upgrade-rules");
+    loseData(0);
+    assertThat(restore("@b", "")).doesNotContain("revocations:");
+    assertThat(rules()).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("slow")
+  void anOlderClientUsesANewGroupAndAnOlderReplicaDoesNot() throws Exception {
+    assumeTrue(OlderRelease.isAvailable(), "needs -D" + OlderRelease.PROPERTY);
+    try (OlderRelease older = new OlderRelease(group)) {
+      group.init("--replicas 1 --ledger");
+      assertThat(older.run("replica @g/replica-0 --service kv").out())
+          .contains("use the newer release");
+      group.ok("up @g --service kv");
+      assertThat(rules()).isEqualTo(2);
+      older.ok("kv @g put a 1");
+      older.ok("kv @g quota 2MiB");
+      group.ok("view @g replace 0");
+      assertThat(older.ok("kv @g get a")).endsWith("1\n");
+      older.ok("ledger receipt @g 1 --out @receipt");
+      group.ok("trust @g @trust");
+      older.ok("ledger verify --trust @trust @receipt");
+
+      older.ok("replica-keygen @o 5 --host 127.0.0.1 --base-port " + (group.basePort() + 50));
+      assertThat(group.ok("init @j --join @o/replica-5/public.yaml")).contains("rules version 1");
+      assertThat(group.refused("init @k --rules 2 --join @o/replica-5/public.yaml"))
+          .contains("older release");
+      group.ok("view @g add --public @o/replica-5/public.yaml");
+      group.copy("g/cluster.yaml", "o/cluster.yaml");
+      group.copy("g/views", "o/views");
+      Path log = older.startReplica("o/replica-5", "--service kv");
+      TestGroup.await(
+          "it is told to upgrade", () -> Files.readString(log).contains("upgrade this program"));
+      assertThat(
+              LocalReplica.in(group.path("o/replica-5"))
+                  .ask()
+                  .statusOrNull()
+                  .path("lastDelivered")
+                  .asLong())
+          .isZero();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theSwitchWaitsForTheLastUpgradeAndLeavesOlderReplicasOut() throws Exception {
+    assumeTrue(OlderRelease.isAvailable(), "needs -D" + OlderRelease.PROPERTY);
+    try (OlderRelease older = new OlderRelease(group)) {
+      older.ok("init @g --base-port " + group.basePort());
+      group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 10"));
+      group.moveToMachine(0, "m");
+      older.startReplica("m/replica-0", "--service kv");
+      group.ok("up @g --service kv");
+      older.ok("kv @g put a 1");
+      assertThat(group.refused("view @g upgrade-rules --timeout 5"))
+          .contains("[0]", "older release");
+
+      older.kill("m/replica-0");
+      assertThat(group.refused("view @g upgrade-rules --timeout 3")).contains("[0]", "--force");
+      group.ok("view @g upgrade-rules --force");
+      IntStream.range(0, 20).forEach(key -> group.ok("kv @g put " + key + " 1"));
+      older.ok("kv @g put a 2");
+      older.startReplica("m/replica-0", "--service kv");
+      TestGroup.await("it is refused", () -> Files.readString(group.log()).contains("upgrade it"));
+      assertThat(LocalReplica.in(group.path("m/replica-0")).ask().statusOrNull().path("connected"))
+          .isEmpty();
+
+      older.kill("m/replica-0");
+      group.ok("up @m");
+      assertThat(rules()).isEqualTo(2);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.lockstep.config;
+
+import dev.lockstep.protocol.view.RulesVersion;
+import java.util.Collections;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The entries of {@code parameters} that are Lockstep's own, and that services do not see. They are
+ * parameters because clients of earlier releases refuse any other new key in {@code cluster.yaml}.
+ */
+@NullMarked
+public final class ReservedParameters {
+  /** The {@link RulesVersion} of the first view. It is absent for version 1. */
+  static final String RULES = "lockstep.rules";
+
+  /** The first state quota of a service that has none of its own, in bytes. */
+  public static final String QUOTA = "lockstep.quota";
+
+  private ReservedParameters() {}
+
+  /** The parameters without the reserved ones. Unmodifiable. */
+  public static SortedMap<String, String> forService(Map<String, String> parameters) {
+    SortedMap<String, String> rest = new TreeMap<>(parameters);
+    rest.remove(RULES);
+    rest.remove(QUOTA);
+    return Collections.unmodifiableSortedMap(rest);
+  }
+
+  /** The value of {@link #QUOTA}, if the group has one. */
+  public static OptionalLong quota(Map<String, String> parameters) {
+    String bytes = parameters.get(QUOTA);
+    return bytes == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(bytes));
+  }
+
+  static int rulesVersion(Map<String, String> parameters) {
+    return parameters.containsKey(RULES) ? RulesVersion.SECOND : RulesVersion.FIRST;
+  }
+
+  static void check(Map<String, String> parameters) {
+    String rules = parameters.getOrDefault(RULES, "2");
+    Rule.require(
+        rules.equals("2"),
+        RULES + " is '" + rules + "', but this release knows only '2'; upgrade it");
+    String quota = parameters.get(QUOTA);
+    if (quota != null) {
+      Rule.require(
+          quota.matches("[1-9][0-9]{0,17}"),
+          QUOTA + " is '" + quota + "' but must be a number of bytes");
+      Rule.require(parameters.containsKey(RULES), QUOTA + " needs rules version 2");
+    }
+  }
+}
