@@ -3,6 +3,7 @@ package dev.lockstep.protocol.port;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.view.View;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  * @param regency regency in which the batch was first proposed
  * @param leader leader of that regency
  * @param commands the requests to execute, in order; duplicates and requests out of turn are gone
+ * @param view orders the instance; null only in a delivery that a test made
  */
 public record Delivery(
     long instance,
@@ -19,9 +21,21 @@ public record Delivery(
     Digest nonceSeed,
     long regency,
     int leader,
-    List<Command> commands) {
+    List<Command> commands,
+    View view) {
   public Delivery {
     commands = List.copyOf(commands);
+  }
+
+  /** Without a view. */
+  public Delivery(
+      long instance,
+      long timestampMicros,
+      Digest nonceSeed,
+      long regency,
+      int leader,
+      List<Command> commands) {
+    this(instance, timestampMicros, nonceSeed, regency, leader, commands, null);
   }
 
   /** How many commands the service gets: each of a bundle counts. */

@@ -227,7 +227,8 @@ public final class Deliverer implements DeliveryListener {
             header.nonceSeed(),
             header.proposedInRegency(),
             slot.view.leader(header.proposedInRegency()),
-            commands));
+            commands,
+            slot.view));
     work.touchAll();
     return progress;
   }

@@ -227,7 +227,8 @@ public final class RunAhead implements Execution {
         batch.header().nonceSeed(),
         proposedIn,
         view().leader(proposedIn),
-        commands);
+        commands,
+        view());
   }
 
   private void reply(Run run, View view) {
