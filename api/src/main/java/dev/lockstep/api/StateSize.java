@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Implemented by a service that keeps its state on the heap and knows how large it is. The replica
- * publishes the numbers as metrics, and warns when its heap is too small for them. Both methods are
- * called from any thread and must not block.
+ * publishes the numbers as metrics, and warns when its heap is too small for them. The two getters
+ * are called from any thread and must not block.
  */
 @NullMarked
 public interface StateSize {
@@ -17,4 +17,10 @@ public interface StateSize {
   default OptionalLong quotaBytes() {
     return OptionalLong.empty();
   }
+
+  /**
+   * Gives the service the quota with which its group was founded, if there is one. It is the same
+   * on all replicas. The replica calls this before it restores or executes anything.
+   */
+  default void setFirstQuota(long bytes) {}
 }

@@ -231,7 +231,7 @@ class ApprovalsTest {
       group.ok("up @" + owner + " --service counter");
       Files.createSymbolicLink(group.path(owner + "/client"), group.path("g/client"));
     }
-    assertThat(group.refused("ledger quota @g 20GiB")).contains("no key");
+    assertThat(group.refused("ledger quota @g 20GiB")).contains("holds the keys of 0");
     assertThat(group.refused("ledger quota @o0 20GiB")).contains("--approvals");
     assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");
     assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");

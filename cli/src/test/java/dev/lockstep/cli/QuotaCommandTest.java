@@ -55,6 +55,7 @@ class QuotaCommandTest {
     ClusterKeys keys = ClusterKeys.generate(size);
     ClusterConfig config =
         ClusterConfig.builder("quota")
+            .rulesVersion(1)
             .managers(List.of(keys.manager()), 1)
             .hosts(keys, Collections.nCopies(size, "127.0.0.1"), ClusterCommandsTest.freePorts())
             .build();
@@ -111,7 +112,7 @@ class QuotaCommandTest {
     assertThat(metric("lockstep.lag.instances")).isZero();
 
     Files.move(cluster.path().resolve("manager"), folder.resolve("elsewhere"));
-    assertThat(kv("quota", "1GiB")).startsWith("2").contains("Only the managers");
+    assertThat(kv("quota", "1GiB")).startsWith("1").contains("holds the keys of 0");
   }
 
   @Test
@@ -125,8 +126,17 @@ class QuotaCommandTest {
         Connector.overNetwork(cluster.path(), Duration.ofSeconds(60))) {
       QuotaChange change =
           new QuotaChange(
-              cluster, (ServiceProxy) client.invoker(), each -> new KeyValueStore(each).quota());
-      assertThatThrownBy(() -> change.set(OptionalLong.of(1), false, Duration.ofSeconds(1)))
+              cluster.path(),
+              (ServiceProxy) client.invoker(),
+              each -> new KeyValueStore(each).quota());
+      assertThatThrownBy(
+              () ->
+                  change.set(
+                      OptionalLong.of(1),
+                      false,
+                      Duration.ofSeconds(1),
+                      new ApprovalOptions(),
+                      new PrintWriter(new StringWriter())))
           .hasMessageContaining("Not every member confirmed");
     }
     assertThat(metric("lockstep.state.quota.bytes")).isZero();

@@ -117,7 +117,9 @@ public record ClusterConfig(
     restored = List.copyOf(restored);
     joined = joined.stream().sorted(Comparator.comparingInt(Member::id)).toList();
     Rule.require(
-        joined.isEmpty() || managers.needed() > 0,
+        joined.isEmpty()
+            || managers.needed() > 0
+            || restored.stream().anyMatch(each -> each.view() != null),
         "joined is set, but a cluster without managers cannot gain replicas");
     ClusterRules.checkDistinct(Stream.concat(members.stream(), joined.stream()).toList());
     clientAuthorities = List.copyOf(clientAuthorities);

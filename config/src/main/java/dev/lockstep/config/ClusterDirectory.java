@@ -334,7 +334,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
 
   /** The managers' keys that are here. */
   public List<ManagerKey> managerKeys() throws IOException {
-    return Owner.keysIn(path);
+    return ManagerFiles.keysIn(path);
   }
 
   /** The folders of those replicas of the group that are here. */
@@ -419,13 +419,11 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    * Makes a new client authority, whose clients are let in beside those of the others. The folder
    * of the one before is renamed.
    *
-   * @return where the folder of the one before is now
-   * @throws IOException with one sentence if the cluster is open, its authorities cannot change, or
-   *     the one before is not here
+   * @return where the folder of the one before is now, if it was here
+   * @throws IOException with one sentence if the cluster is open, or its authorities cannot change
    */
   public Path renewAuthority() throws IOException {
     ClusterRules.refuseFixedAuthorities(cluster, clusterFile());
-    authority();
     int before = 1;
     while (Files.exists(path.resolve(AUTHORITY + "-" + before), LinkOption.NOFOLLOW_LINKS)) {
       before++;
@@ -434,7 +432,10 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
     List<X509Certificate> all = new ArrayList<>(cluster.clientAuthorities());
     all.add(fresh.certificate());
     ClusterConfig changed = cluster.withAuthorities(all);
-    Path old = Files.move(path.resolve(AUTHORITY), path.resolve(AUTHORITY + "-" + before));
+    Path old = path.resolve(AUTHORITY + "-" + before);
+    if (Files.exists(path.resolve(AUTHORITY), LinkOption.NOFOLLOW_LINKS)) {
+      Files.move(path.resolve(AUTHORITY), old);
+    }
     fresh.write(createPrivate(path.resolve(AUTHORITY)));
     with(changed);
     return old;

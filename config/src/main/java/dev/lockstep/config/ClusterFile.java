@@ -119,7 +119,7 @@ final class ClusterFile {
     int needed = section.integer("needed");
     List<Bytes> keys = new ArrayList<>();
     for (Section each : section.sections("keys")) {
-      keys.add(each.parsed("key", SigningPublicKey::parse).raw());
+      keys.add(each.parsed("key", ClusterFile::publicKey).raw());
       each.end();
     }
     section.end();
@@ -132,7 +132,7 @@ final class ClusterFile {
     List<Owner> owners = new ArrayList<>();
     for (Section replica : top.sections("replicas")) {
       boolean hasKey = replica.has(Owner.MANAGER_KEY);
-      Bytes key = hasKey ? replica.parsed(Owner.MANAGER_KEY, SigningPublicKey::parse).raw() : null;
+      Bytes key = hasKey ? replica.parsed(Owner.MANAGER_KEY, ClusterFile::publicKey).raw() : null;
       owners.add(new Owner(member(replica), key));
     }
     top.end();
@@ -141,8 +141,7 @@ final class ClusterFile {
 
   /** What a replica tells those who make a cluster with it. */
   static String write(Member member) {
-    return "# One replica of a future cluster. Public: for 'lockstep init"
-        + " --join'.\n\nreplicas:\n"
+    return "# One replica of a cluster. Public: for 'lockstep init --join'.\n\nreplicas:\n"
         + replicas(List.of(member));
   }
 
@@ -156,7 +155,8 @@ final class ClusterFile {
 
   private static View view(String base64) {
     try {
-      Decoder in = new Decoder(Base64.getDecoder().decode(base64), CodecLimits.DEFAULTS);
+      Decoder in =
+          new Decoder(Base64.getDecoder().decode(Section.unwrap(base64)), CodecLimits.DEFAULTS);
       View view = View.decode(in);
       in.end();
       return view;
@@ -182,13 +182,17 @@ final class ClusterFile {
     int clientPort = replica.port("client-port");
     int weight = replica.integer("weight");
     Digest pin = replica.parsed("tls-pin", ClusterFile::digest);
-    SigningPublicKey key = replica.parsed("signing-key", SigningPublicKey::parse);
+    SigningPublicKey key = replica.parsed("signing-key", ClusterFile::publicKey);
     replica.end();
     return replica.checked(() -> new Member(id, host, peerPort, clientPort, weight, pin, key));
   }
 
+  static SigningPublicKey publicKey(String hex) {
+    return SigningPublicKey.parse(Section.unwrap(hex));
+  }
+
   private static Digest digest(String hex) {
-    byte[] bytes = HexFormat.of().parseHex(hex);
+    byte[] bytes = HexFormat.of().parseHex(Section.unwrap(hex));
     if (bytes.length != Digest.BYTES) {
       throw new IllegalArgumentException("a pin is 64 hexadecimal digits");
     }

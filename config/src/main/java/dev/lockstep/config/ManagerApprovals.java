@@ -1,13 +1,17 @@
 package dev.lockstep.config;
 
+import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,25 +19,48 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes and checks the approval of a service's statement by the managers in {@code cluster.yaml}.
- * Those keys are part of the configuration digest, so all replicas have the same ones.
+ * Makes and checks the managers' approval of a service's statement.
  *
  * <p>An approval holds exactly as many signatures as are needed, in the order of the managers: one
- * byte for the manager's position, then 64 bytes of Ed25519 signature. It is bound to the cluster,
- * not to its generation, so that a log replays unchanged after a restore.
+ * byte for the manager's position, then 64 bytes of Ed25519 signature.
+ *
+ * <p>Under rules version 2 the managers are those of the view, and an approval is bound to the
+ * group's generation. A restore takes serial numbers back, so the approvals of the discarded
+ * history would otherwise fit again. Under version 1 the managers are the founders, in all
+ * generations.
  */
 @NullMarked
 public final class ManagerApprovals {
   private static final int SIGNATURE_BYTES = 64;
 
+  /** The length of an approval by the most managers that a view can have. */
+  public static final int MAX_APPROVAL_BYTES = 64 * (1 + SIGNATURE_BYTES);
+
   private final Digest cluster;
   private final View.Managers managers;
   private final Verifier verifier;
 
+  /** For a group that still has its founding managers; otherwise pass its current view. */
   public ManagerApprovals(ClusterConfig config) {
-    cluster = config.clusterDigest();
-    managers = config.managers();
-    verifier = config.verifier();
+    this(config, config.view());
+  }
+
+  /** For the next command of a group that is in this view. */
+  public ManagerApprovals(ClusterConfig config, View view) {
+    this(config, view, Long.MAX_VALUE);
+  }
+
+  /** For a command at an instance, which this view orders. */
+  public ManagerApprovals(ClusterConfig config, View view, long instance) {
+    boolean followsView = view.rulesVersion() > RulesVersion.FIRST;
+    cluster = followsView ? config.domains().at(instance) : config.clusterDigest();
+    managers = followsView ? view.managers() : config.managers();
+    verifier = new ClusterVerifier(cluster, Map.of(), List.of());
+  }
+
+  /** Who approves. */
+  public View.Managers managers() {
+    return managers;
   }
 
   /** Whether these keys are enough to approve a statement. */
@@ -74,6 +101,30 @@ public final class ManagerApprovals {
         signatures.put(i, key.get().signer().sign(signed));
       }
     }
+    return encode(signatures);
+  }
+
+  /** Joins the valid signatures of several approvals, up to as many as are needed. */
+  public byte[] merge(byte[] statement, List<byte[]> approvals) {
+    byte[] signed = signed(statement);
+    SortedMap<Integer, Bytes> signatures = new TreeMap<>();
+    int each = 1 + SIGNATURE_BYTES;
+    for (byte[] approval : approvals) {
+      for (int at = 0;
+          at + each <= Math.min(approval.length, MAX_APPROVAL_BYTES)
+              && signatures.size() < managers.needed();
+          at += each) {
+        SortedMap<Integer, Bytes> one =
+            validOrNull(signed, Arrays.copyOfRange(approval, at, at + each));
+        if (one != null) {
+          signatures.putAll(one);
+        }
+      }
+    }
+    return encode(signatures);
+  }
+
+  private static byte[] encode(SortedMap<Integer, Bytes> signatures) {
     ByteBuffer all = ByteBuffer.allocate(signatures.size() * (1 + SIGNATURE_BYTES));
     signatures.forEach((position, each) -> all.put(position.byteValue()).put(each.array()));
     return all.array();

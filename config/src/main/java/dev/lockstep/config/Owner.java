@@ -11,11 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record Owner(ClusterConfig.Member replica, @Nullable Bytes managerKey) {
   static final String MANAGER_KEY = "manager-key";
-  private static final String KEY_FILE = "key.pem";
 
   /** Where the manager key of a replica's owner is, outside the folder that goes to a server. */
   public static Path folder(Path clusterFolder, int replica) {
@@ -41,25 +38,11 @@ public record Owner(ClusterConfig.Member replica, @Nullable Bytes managerKey) {
   public static void generateKey(Path clusterFolder, int replica, Path publicFile)
       throws IOException {
     ManagerKey key = ManagerKey.generate();
-    key.write(Folders.createPrivate(folder(clusterFolder, replica)).resolve(KEY_FILE));
+    key.write(Folders.createPrivate(folder(clusterFolder, replica)).resolve(ManagerFiles.KEY_FILE));
     Files.writeString(
         publicFile,
         "    %s: \"%s\"\n".formatted(MANAGER_KEY, new SigningPublicKey(key.publicKey())),
         StandardOpenOption.APPEND);
-  }
-
-  /** The keys in {@code manager/} and in all {@code manager-N/}. */
-  static List<ManagerKey> keysIn(Path clusterFolder) throws IOException {
-    List<ManagerKey> keys = new ArrayList<>();
-    try (Stream<Path> folders = Files.list(clusterFolder)) {
-      for (Path folder : folders.sorted().toList()) {
-        if (String.valueOf(folder.getFileName()).matches("manager(-\\d+)?")
-            && Files.exists(folder.resolve(KEY_FILE))) {
-          keys.add(ManagerKey.load(folder.resolve(KEY_FILE)));
-        }
-      }
-    }
-    return List.copyOf(new LinkedHashSet<>(keys));
   }
 
   /**

@@ -34,6 +34,11 @@ public final class Section {
     return read(file, 1);
   }
 
+  /** Whether a file of any version has this key, which tells what kind of file it is. */
+  static boolean isKeyOf(Path file, String key) throws IOException {
+    return read(file, Integer.MAX_VALUE).has(key);
+  }
+
   /** Reads a file of a format version up to {@code newest}. */
   static Section read(Path file, int newest) throws IOException {
     return new Section(file, "", YamlDocument.read(file, newest));
@@ -93,6 +98,15 @@ public final class Section {
       throw wrong(key, "a string (in quotes if it looks like a number)");
     }
     return value.textValue();
+  }
+
+  /** A string that has no spaces of its own, without those that wrapping a line adds. */
+  String unwrapped(String key) throws ConfigException {
+    return unwrap(string(key));
+  }
+
+  static String unwrap(String text) {
+    return text.replaceAll("\\s", "");
   }
 
   /** A path, relative to the folder that the file is in. */

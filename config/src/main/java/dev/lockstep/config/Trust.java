@@ -263,10 +263,10 @@ public final class Trust {
    * @throws IOException with one sentence that names the file and what is wrong
    */
   public static Trust read(Path file) throws IOException {
-    Section top = Section.read(file);
-    if (!top.has("proof")) {
+    if (!Section.isKeyOf(file, "proof")) {
       throw new ConfigException(file + " is not a trust file; 'lockstep trust' writes one");
     }
+    Section top = Section.read(file);
     try {
       Trust trust = decode(SignedNote.base64(top.string("proof")));
       List<String> listed = new ArrayList<>();

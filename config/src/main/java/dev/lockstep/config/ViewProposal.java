@@ -4,9 +4,7 @@ import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
-import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.message.Statements;
@@ -17,15 +15,14 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,12 +32,21 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param approvals one for each manager at most, ascending by position
  * @param views not trusted until {@link #base} has checked them
+ * @param heirs signatures of new managers, by their positions in the change. They show that the
+ *     keys are at hand, and do not count as approvals
  */
 @NullMarked
 public record ViewProposal(
-    ClusterConfig cluster, ViewChange change, List<Signed> approvals, List<CertifiedView> views) {
-  /** Keeps the file below 1 MiB. A manager who is further behind needs the file {@code views}. */
-  private static final int MAX_VIEW_BYTES = 400 << 10;
+    ClusterConfig cluster,
+    ViewChange change,
+    List<Signed> approvals,
+    List<CertifiedView> views,
+    List<Signed> heirs) {
+  /** Without signatures of new managers. */
+  public ViewProposal(
+      ClusterConfig cluster, ViewChange change, List<Signed> approvals, List<CertifiedView> views) {
+    this(cluster, change, approvals, views, List.of());
+  }
 
   /**
    * Reads a proposal for this cluster.
@@ -48,59 +54,42 @@ public record ViewProposal(
    * @throws IOException with one sentence that names the file and what is wrong
    */
   public static ViewProposal read(Path file, ClusterConfig cluster) throws IOException {
-    Section top = Section.read(file);
-    if (!top.has("change")) {
-      throw new ConfigException(file + " is not a proposal; 'view ... --propose FILE' writes one");
-    }
-    if (!top.string("group").equals(NoteKey.prefix(cluster.domains().now()))) {
-      throw new ConfigException(file + " is for another group, or for it before a restore");
-    }
+    Section top = ProposalFile.open(file, cluster, "change");
     ViewChange.Request request =
-        ViewChange.Request.decodeOrNull(
-            new Bytes(top.parsed("change", Base64.getDecoder()::decode)));
-    Decoder in =
-        new Decoder(top.parsed("views", Base64.getDecoder()::decode), CodecLimits.DEFAULTS);
-    top.end();
+        ViewChange.Request.decodeOrNull(new Bytes(ProposalFile.bytes(top, "change")));
     if (request == null) {
       throw new ConfigException(file + ": change is damaged, or was written by a newer release");
     }
-    List<CertifiedView> views = new ArrayList<>();
+    List<CertifiedView> views = ProposalFile.views(file, top);
+    List<Signed> heirs;
     try {
-      while (in.remaining() > 0) {
-        views.add(CertifiedView.decode(in));
-      }
+      heirs =
+          top.has("heirs")
+              ? ProposalFile.decoder(top, "heirs")
+                  .list(
+                      request.change().managers().keys().size(),
+                      2 * Integer.BYTES,
+                      "heirs",
+                      in -> new Signed(in.i32(), in.bytes(NoteKey.SIGNATURE_BYTES, "signature")))
+              : List.of();
     } catch (DecodeException e) {
-      throw new ConfigException(file + ": views is damaged (" + e.getMessage() + ")", e);
+      throw new ConfigException(file + ": heirs is damaged (" + e.getMessage() + ")", e);
     }
-    return new ViewProposal(cluster, request.change(), request.approvals(), views);
+    top.end();
+    return new ViewProposal(cluster, request.change(), request.approvals(), views, heirs);
   }
 
   /** Writes or replaces the file. */
   public void write(Path file) throws IOException {
-    Deque<byte[]> newest = new ArrayDeque<>();
-    int bytes = 0;
-    for (int i = views.size() - 1; i >= 0 && bytes < MAX_VIEW_BYTES; i--) {
-      Encoder view = new Encoder();
-      views.get(i).encodeTo(view);
-      newest.addFirst(view.toByteArray());
-      bytes += view.length();
-    }
-    Encoder chain = new Encoder();
-    newest.forEach(chain::raw);
-    Base64.Encoder base64 = Base64.getEncoder();
-    DurableFile.write(
+    Encoder signed = new Encoder().i32(heirs.size());
+    heirs.forEach(each -> signed.i32(each.by()).bytes(each.signature()));
+    ProposalFile.write(
         file,
-        """
-        # A proposed change of a Lockstep group. 'lockstep view DIR approve' shows and signs it.
-        group: "%s"
-        change: "%s"
-        views: "%s"
-        """
-            .formatted(
-                NoteKey.prefix(cluster.domains().now()),
-                base64.encodeToString(
-                    new ViewChange.Request(change, approvals, List.of()).encode().array()),
-                base64.encodeToString(chain.toByteArray())));
+        cluster,
+        ProposalFile.line(
+                "change", new ViewChange.Request(change, approvals, List.of()).encode().array())
+            + (heirs.isEmpty() ? "" : ProposalFile.line("heirs", signed.toByteArray())),
+        views);
   }
 
   /**
@@ -145,19 +134,69 @@ public record ViewProposal(
 
   /** The same with these approvals too. Only valid ones of the view's managers are kept. */
   public ViewProposal withApprovals(View base, List<Signed> more) {
+    return new ViewProposal(cluster, change, valid(base.managers(), approvals, more), views, heirs);
+  }
+
+  /** The same with these signatures of new managers too. Only valid ones are kept. */
+  public ViewProposal withHeirs(List<Signed> more) {
+    return new ViewProposal(
+        cluster, change, approvals, views, valid(change.managers(), heirs, more));
+  }
+
+  /** The same, signed with each key that is a manager's before or after the change. */
+  public ViewProposal signedWith(View base, List<ManagerKey> keys) {
+    List<ManagerKey> newKeys =
+        keys.stream().filter(key -> !base.managers().keys().contains(key.publicKey())).toList();
+    return withApprovals(base, sign(base, keys)).withHeirs(sign(change.managers(), newKeys));
+  }
+
+  private List<Signed> valid(View.Managers signers, List<Signed> some, List<Signed> more) {
     ClusterVerifier verifier = cluster.verifier();
-    List<Bytes> managers = base.managers().keys();
+    List<Bytes> managers = signers.keys();
     Map<Integer, Signed> valid = new TreeMap<>();
-    Stream.concat(approvals.stream(), more.stream())
+    Stream.concat(some.stream(), more.stream())
         .filter(each -> each.by() >= 0 && each.by() < managers.size())
         .filter(each -> verifier.key(managers.get(each.by()), statement(), each.signature()))
         .forEach(each -> valid.put(each.by(), each));
-    return new ViewProposal(cluster, change, List.copyOf(valid.values()), views);
+    return List.copyOf(valid.values());
+  }
+
+  /**
+   * Refuses a change after which those who signed it could not approve the next one. The owner of a
+   * joining member counts as a signer, because its replica signs that it is ready.
+   *
+   * @throws IllegalArgumentException with one sentence
+   */
+  public void requireNoLockOut(View base) {
+    List<Bytes> before = base.managers().keys();
+    List<Bytes> after = change.managers().keys();
+    Set<Bytes> signers = new HashSet<>();
+    valid(base.managers(), approvals, List.of())
+        .forEach(each -> signers.add(before.get(each.by())));
+    valid(change.managers(), heirs, List.of()).forEach(each -> signers.add(after.get(each.by())));
+    if (!Owner.keysOf(base).isEmpty() && after.size() == change.members().size()) {
+      IntStream.range(0, after.size())
+          .filter(
+              at ->
+                  !base.contains(change.members().get(at).replica())
+                      && !before.contains(after.get(at)))
+          .forEach(at -> signers.add(after.get(at)));
+    }
+    signers.retainAll(after);
+    Rule.require(
+        signers.size() >= change.managers().needed(),
+        ("those who approved it could not approve the next change, which would need %d of the new managers;"
+                + " only %d of them have signed. Have more of them approve it")
+            .formatted(change.managers().needed(), signers.size()));
   }
 
   /** Signs with each key that is a manager's in the view. */
   public List<Signed> sign(View base, List<ManagerKey> keys) {
-    List<Bytes> managers = base.managers().keys();
+    return sign(base.managers(), keys);
+  }
+
+  private List<Signed> sign(View.Managers signers, List<ManagerKey> keys) {
+    List<Bytes> managers = signers.keys();
     return keys.stream()
         .filter(key -> managers.contains(key.publicKey()))
         .map(key -> new Signed(managers.indexOf(key.publicKey()), key.signer().sign(statement())))

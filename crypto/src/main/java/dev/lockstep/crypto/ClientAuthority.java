@@ -103,7 +103,7 @@ public record ClientAuthority(PrivateKey key, X509Certificate certificate) {
   public static ClientAuthority load(Path directory) throws IOException {
     Path keyFile = directory.resolve(KEY);
     Path certificateFile = directory.resolve(CERTIFICATE);
-    PrivateKey key = Pem.readPrivateKey(keyFile, "EC");
+    PrivateKey key = Pem.unlockPrivateKey(keyFile, "EC");
     X509Certificate certificate = Pem.readCertificate(certificateFile);
     X509Issuer.requirePair(key, keyFile, certificate, certificateFile);
     return new ClientAuthority(key, certificate);

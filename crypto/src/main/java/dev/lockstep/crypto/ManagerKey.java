@@ -37,7 +37,7 @@ public record ManagerKey(EdECPrivateKey key) {
    * @throws IOException with a sentence that names the file and what is wrong with it
    */
   public static ManagerKey load(Path file) throws IOException {
-    return new ManagerKey((EdECPrivateKey) Pem.readPrivateKey(file, "Ed25519"));
+    return new ManagerKey((EdECPrivateKey) Pem.unlockPrivateKey(file, "Ed25519"));
   }
 
   /** Shows no key. */

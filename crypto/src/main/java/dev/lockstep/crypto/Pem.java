@@ -161,8 +161,30 @@ public final class Pem {
     return e instanceof MalformedInputException ? "it is not a text file" : e.getMessage();
   }
 
+  /** Whether the file is a small one with a text of this kind. */
+  static boolean holds(Path file, String type) throws IOException {
+    return Files.isRegularFile(file)
+        && Files.size(file) <= MAX_FILE
+        && Files.readString(file, StandardCharsets.ISO_8859_1)
+            .contains("-----BEGIN " + type + "-----");
+  }
+
   static PrivateKey readPrivateKey(Path file, String algorithm) throws IOException {
-    byte[] bytes = read(file, PRIVATE_KEY);
+    if (holds(file, Passphrases.ENCRYPTED_KEY)) {
+      throw new IOException(
+          file
+              + " is encrypted, but replicas and clients run unattended; 'lockstep passphrase FILE --remove' decrypts it");
+    }
+    return privateKey(file, algorithm, read(file, PRIVATE_KEY));
+  }
+
+  /** For a key that people use by hand, and that may have a passphrase. */
+  static PrivateKey unlockPrivateKey(Path file, String algorithm) throws IOException {
+    return privateKey(file, algorithm, Passphrases.unlock(file));
+  }
+
+  private static PrivateKey privateKey(Path file, String algorithm, byte[] bytes)
+      throws IOException {
     refuseIfPublic(file);
     try {
       return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(bytes));

@@ -1,12 +1,10 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.Executable;
-import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.StateSize;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
-import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ReplicaSigner;
@@ -259,9 +257,8 @@ final class ReplicaAssembly {
    */
   void start(ServiceReplica.Builder given) throws IOException {
     try {
-      if (given.service instanceof ManagedService managed) {
-        managed.setApprovals(new ManagerApprovals(cluster)::isApproved);
-      }
+      given.approvals.prepare(given.service);
+      executor.beforeEachBatch(batch -> given.approvals.enter(batch.instance(), batch.view()));
       executor.start();
       StartState state =
           GroupContacts.trusting(

@@ -138,6 +138,7 @@ final class ServiceExecutor {
 
   private final TentativeBatches tentative;
   private final Thread thread;
+  private Consumer<Delivery> beforeBatch = delivery -> {};
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
   /**
@@ -195,6 +196,11 @@ final class ServiceExecutor {
     this.onFatal = onFatal;
     this.clock = clock;
     thread = threads.newThread(this::run);
+  }
+
+  /** Called on the executing thread before the commands of a batch. Set it before the start. */
+  void beforeEachBatch(Consumer<Delivery> listener) {
+    beforeBatch = listener;
   }
 
   void start() {
@@ -457,6 +463,7 @@ final class ServiceExecutor {
   }
 
   private BatchExecution begin(Delivery delivery) {
+    beforeBatch.accept(delivery);
     last =
         new MessageContext.BatchContext(
             delivery.instance(),

@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.RequestVerifier;
@@ -103,6 +104,10 @@ public final class ServiceReplica implements AutoCloseable {
     return builder.another(() -> factory.apply(scratch));
   }
 
+  static Executable innermost(Executable service) {
+    return service instanceof ServiceWrapper wrapper ? innermost(wrapper.inner()) : service;
+  }
+
   /**
    * Settings of a replica. Not thread-safe. What it has gathered is for {@link ReplicaAssembly}.
    */
@@ -112,6 +117,7 @@ public final class ServiceReplica implements AutoCloseable {
     final ReplicaCredentials credentials;
     final Executable service;
     final Recoverable state;
+    final ViewApprovals approvals;
     Supplier<? extends Recoverable> another;
     Replier replier;
     RequestVerifier requestVerifier;
@@ -135,17 +141,14 @@ public final class ServiceReplica implements AutoCloseable {
       this.credentials = Objects.requireNonNull(credentials, "credentials");
       this.service = Objects.requireNonNull(service, "service");
       this.state = state;
+      approvals = new ViewApprovals(cluster);
       replier = service instanceof Replier own ? own : null;
       requestVerifier = service instanceof RequestVerifier own ? own : null;
     }
 
     /** The service without its wrappers. */
     Executable innermost() {
-      Executable inner = service;
-      while (inner instanceof ServiceWrapper wrapper) {
-        inner = wrapper.inner();
-      }
-      return inner;
+      return ServiceReplica.innermost(service);
     }
 
     private Builder in(ReplicaDirectory folder) {
@@ -178,6 +181,11 @@ public final class ServiceReplica implements AutoCloseable {
     public Builder decorator(UnaryOperator<Executable> around) {
       decorator = Objects.requireNonNull(around, "around");
       return this;
+    }
+
+    /** The service's guard, for a {@link #decorator} that repeats commands on a copy. */
+    public ManagedService.Approvals approvals() {
+      return approvals;
     }
 
     /**

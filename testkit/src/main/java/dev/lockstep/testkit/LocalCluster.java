@@ -12,7 +12,6 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
-import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ManagerKey;
@@ -163,8 +162,7 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
 
   private void check(ServiceReplica.Builder builder, S service, ServiceHost host) {
     CheckedService<S> checked =
-        new CheckedService<>(
-            service, host, settings.service, new ManagerApprovals(config)::isApproved, findings);
+        new CheckedService<>(service, host, settings.service, builder.approvals(), findings);
     builder.decorator(plain -> checked.executable());
     if (settings.replier != null) {
       builder.replier(checked.replier(settings.replier));

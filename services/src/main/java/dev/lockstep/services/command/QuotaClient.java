@@ -2,6 +2,7 @@ package dev.lockstep.services.command;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.services.ServiceException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
@@ -25,6 +26,38 @@ public final class QuotaClient {
    * @param serial how often the quota was set; 0 if the group can still contain older replicas
    */
   public record Usage(long serial, OptionalLong quotaBytes, long stateBytes) {}
+
+  /**
+   * A change of the quota, as the managers sign it.
+   *
+   * @param serial the {@link Usage#serial} that it follows
+   */
+  public record Change(int format, long serial, OptionalLong quotaBytes) {
+    private static final int BYTES = 2 + 2 * Long.BYTES;
+
+    /** The bytes that the managers approve. */
+    public byte[] statement() {
+      return QuotaService.statement(format, serial + 1, quotaBytes.orElse(0));
+    }
+
+    /** Empty unless the bytes are the {@link #statement} of a change. */
+    public static Optional<Change> of(byte[] statement) {
+      if (statement.length != BYTES || statement[1] != (byte) QuotaService.SET_QUOTA) {
+        return Optional.empty();
+      }
+      ByteBuffer in = ByteBuffer.wrap(statement).position(2);
+      long next = in.getLong();
+      long quota = in.getLong();
+      return quota < 0
+          ? Optional.empty()
+          : Optional.of(new Change(statement[0] & 0xff, next - 1, optional(quota)));
+    }
+  }
+
+  /** The change that follows the current {@link Usage#serial}. */
+  public Change change(long serial, OptionalLong quotaBytes) {
+    return new Change(format, serial, quotaBytes);
+  }
 
   /**
    * Returns empty if no quota was ever set and the read had to be ordered. That happens under

@@ -16,9 +16,9 @@ import org.jspecify.annotations.NullMarked;
  * it. So all replicas refuse the same writes whatever their heaps are, and a replay refuses exactly
  * the writes that were refused at the time.
  *
- * <p>Until the first such command, all ordered replies and all snapshots are byte for byte those of
- * release 1e4b0723, which has no quota. No client can therefore make replicas of the two versions
- * diverge during a rolling upgrade.
+ * <p>In a group without a first quota and until the first such command, all ordered replies and all
+ * snapshots are byte for byte those of release 1e4b0723, which has no quota. No client can
+ * therefore make replicas of the two versions diverge during a rolling upgrade.
  */
 @NullMarked
 public abstract class QuotaService extends CommandService implements StateSize, ManagedService {
@@ -47,6 +47,9 @@ public abstract class QuotaService extends CommandService implements StateSize, 
 
   private long reserved;
 
+  /** In force until the quota is first set; 0 for none. */
+  private long firstQuota;
+
   /**
    * For subclasses.
    *
@@ -72,6 +75,12 @@ public abstract class QuotaService extends CommandService implements StateSize, 
   @Override
   public final void setApprovals(Approvals approvals) {
     this.approvals = approvals;
+  }
+
+  @Override
+  public final void setFirstQuota(long bytes) {
+    firstQuota = bytes;
+    quota = bytes;
   }
 
   @Override
@@ -119,7 +128,7 @@ public abstract class QuotaService extends CommandService implements StateSize, 
   protected final void executeOther(
       int operation, ByteReader command, boolean ordered, ByteWriter reply)
       throws RefusedException {
-    if (operation == GET_QUOTA && (!ordered || serial > 0)) {
+    if (operation == GET_QUOTA && (!ordered || serial > 0 || firstQuota > 0)) {
       command.end();
       reply.i64(serial).i64(quota).i64(size);
     } else if (!(operation == SET_QUOTA && ordered && setQuota(command))) {
@@ -188,7 +197,7 @@ public abstract class QuotaService extends CommandService implements StateSize, 
     SnapshotInput in = new SnapshotInput(stream, name, SNAPSHOT_WITHOUT_QUOTA, SNAPSHOT_WITH_QUOTA);
     boolean withQuota = in.version() == SNAPSHOT_WITH_QUOTA;
     serial = withQuota ? in.count() : 0;
-    quota = withQuota ? in.count() : 0;
+    quota = withQuota ? in.count() : firstQuota;
     size = 0;
     if (withQuota && serial == 0) {
       throw in.refuse("it has a quota that was never set");

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import dev.lockstep.config.ClusterDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -46,8 +47,9 @@ final class ClientAuthorityCommand implements Callable<Integer> {
     } else {
       Path before = cluster.renewAuthority();
       out.printf(
-          "The new authority is in %s/, the previous one in %s/.%n",
-          before.resolveSibling("authority"), before);
+          "The new authority is in %s/%s.%n",
+          before.resolveSibling("authority"),
+          Files.exists(before) ? ", the previous one in " + before + "/" : "");
     }
     out.printf(
         "Copy %s to all machines, and restart the replicas one after the other.%n",

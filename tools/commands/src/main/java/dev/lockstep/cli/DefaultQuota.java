@@ -12,6 +12,7 @@ import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.services.map.MapListService;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -78,7 +79,7 @@ final class DefaultQuota {
             .toList();
     String service = sized.isEmpty() ? null : nameOrNull(sized.get(0));
     if (service != null
-        && directory.cluster().managers().needed() > 0
+        && directory.view().managers().needed() > 0
         && sized.stream().allMatch(each -> each.path("quotaBytes").asLong() == 0)) {
       out.println(
           "The group has no state quota, so clients can fill the heap of all replicas; "
@@ -104,8 +105,13 @@ final class DefaultQuota {
       ClusterDirectory directory, long bytes, Function<Invoker, QuotaClient> clients)
       throws IOException, InterruptedException {
     try (Connector.Connection connection = Connector.overNetwork(directory.path(), TIMEOUT)) {
-      new QuotaChange(directory, (ServiceProxy) connection.invoker(), clients)
-          .set(OptionalLong.of(bytes), false, TIMEOUT);
+      new QuotaChange(directory.path(), (ServiceProxy) connection.invoker(), clients)
+          .set(
+              OptionalLong.of(bytes),
+              false,
+              TIMEOUT,
+              new ApprovalOptions(),
+              new PrintWriter(Writer.nullWriter()));
     }
   }
 }

@@ -42,6 +42,11 @@ public interface GroupExtension {
    */
   default void checkChange(GroupSession group, ViewChange change) throws InterruptedException {}
 
+  /** The application's command with this statement, if it has one. */
+  default Optional<ManagerCommand> managerCommand(byte[] statement) {
+    return Optional.empty();
+  }
+
   /**
    * Copies what belongs to a checkpoint from one {@linkplain ServiceHost#directory service folder}
    * to another, for a backup or a restore.

@@ -37,6 +37,8 @@ public final class Main implements Runnable {
           InitCommand.class,
           ReplicaKeygenCommand.class,
           ReplicaTlsKeyCommand.class,
+          ManagerKeygenCommand.class,
+          PassphraseCommand.class,
           ClientCertCommand.class,
           ClientRevokeCommand.class,
           ClientAuthorityCommand.class,

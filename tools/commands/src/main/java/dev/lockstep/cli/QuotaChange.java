@@ -2,36 +2,33 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.api.Invoker;
-import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ManagerApprovals;
-import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.command.Status;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
-/** Sets the state quota of a group with the manager's key in its folder. */
+/** Sets the state quota of a group as its managers approve it. */
 @NullMarked
 final class QuotaChange {
   private static final long RETRY_MILLIS = 200;
 
-  private final ClusterDirectory directory;
+  private final Path folder;
   private final ServiceProxy proxy;
   private final Function<Invoker, QuotaClient> clients;
 
-  QuotaChange(
-      ClusterDirectory directory, ServiceProxy proxy, Function<Invoker, QuotaClient> clients) {
-    this.directory = directory;
+  QuotaChange(Path folder, ServiceProxy proxy, Function<Invoker, QuotaClient> clients) {
+    this.folder = folder;
     this.proxy = proxy;
     this.clients = clients;
   }
@@ -41,36 +38,31 @@ final class QuotaChange {
    *
    * @param allUpgraded the operator's word that no replica is older than quotas
    * @param patience how long to wait for all members to confirm that
+   * @return false if the change was only proposed
    */
-  void set(OptionalLong bytes, boolean allUpgraded, Duration patience)
+  boolean set(
+      OptionalLong bytes,
+      boolean allUpgraded,
+      Duration patience,
+      ApprovalOptions approval,
+      PrintWriter out)
       throws IOException, InterruptedException {
-    ManagerApprovals approvals = new ManagerApprovals(directory.cluster());
-    List<ManagerKey> keys = directory.managerKeys();
-    if (directory.cluster().managers().needed() == 0) {
-      throw new IOException(
-          directory.clusterFile() + " names no managers, so the group cannot have a quota");
-    } else if (!approvals.areEnough(keys)) {
-      throw new IOException(
-          "Only the managers in cluster.yaml may set the quota, and their key is not in "
-              + directory.path().resolve("manager"));
-    }
     QuotaClient client = clients.apply(proxy);
     long serial = client.usage().map(QuotaClient.Usage::serial).orElse(0L);
-    if (serial == 0 && bytes.isEmpty()) {
-      return;
-    } else if (serial == 0 && !allUpgraded) {
-      requireSupportEverywhere(patience);
+    if (serial == 0 && proxy.view().rulesVersion() == RulesVersion.FIRST) {
+      if (bytes.isEmpty()) {
+        return true;
+      } else if (!allUpgraded) {
+        requireSupportEverywhere(patience);
+      }
     }
-    if (!client.set(serial, bytes, statement -> approvals.approve(statement, keys))) {
-      throw new CommandFailure(
-          "The group refused the quota: it was changed at the same time, or the replicas run a"
-              + " release without quotas");
-    }
+    return approval.carryOut(
+        folder, proxy, new StateQuotaCommand(client.change(serial, bytes)), out);
   }
 
   private void requireSupportEverywhere(Duration patience) throws InterruptedException {
     // The read before this call has brought the proxy to the current view.
-    View view = new GroupManager(directory.cluster(), proxy, List.of()).view();
+    View view = proxy.view();
     String advice =
         " A replica of an older release would diverge. If all replicas are upgraded, give"
             + " --all-upgraded.";

@@ -21,7 +21,7 @@ final class QuotaOptions {
       arity = "0..1",
       description =
           "The new quota, such as 500MiB or 2GB, or 'none'. A quarter of the smallest replica's"
-              + " heap is safe. DIR must hold the manager's key.")
+              + " heap is safe. It needs the managers' approval.")
   private @Nullable String size;
 
   @Option(

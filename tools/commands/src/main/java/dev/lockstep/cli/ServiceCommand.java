@@ -2,7 +2,6 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.services.command.QuotaClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -241,7 +240,8 @@ abstract class ServiceCommand implements Callable<Integer> {
             + " deletes still work."
       },
       mixinStandardHelpOptions = true)
-  final int quota(@Mixin QuotaOptions options) throws IOException, InterruptedException {
+  final int quota(@Mixin QuotaOptions options, @Mixin ApprovalOptions approval)
+      throws IOException, InterruptedException {
     OptionalLong wanted;
     try {
       wanted = options.isChange() ? options.bytes() : OptionalLong.empty();
@@ -252,10 +252,15 @@ abstract class ServiceCommand implements Callable<Integer> {
         invoker -> {
           if (invoker instanceof RoutingClient) {
             throw new IOException("Each group has its own quota; give the folder of a group");
-          } else if (options.isChange()) {
-            new QuotaChange(
-                    ClusterDirectory.open(directory), (ServiceProxy) invoker, this::quotaClient)
-                .set(wanted, options.allUpgraded(), Duration.ofSeconds(timeoutSeconds));
+          } else if (options.isChange()
+              && !new QuotaChange(directory, (ServiceProxy) invoker, this::quotaClient)
+                  .set(
+                      wanted,
+                      options.allUpgraded(),
+                      Duration.ofSeconds(timeoutSeconds),
+                      approval,
+                      out())) {
+            return 0;
           }
           Optional<QuotaClient.Usage> usage = quotaClient(invoker).usage();
           Long size = usage.map(QuotaClient.Usage::stateBytes).orElse(null);

@@ -88,7 +88,7 @@ final class TrustCommand implements Callable<Integer> {
     }
     ClientDirectory client = ClientFolders.open(source);
     Trust known = Trust.of(client.cluster(), client.views().chain());
-    if (offline || client.cluster().managers().needed() == 0) {
+    if (offline || known.view().managers().needed() == 0) {
       return known;
     }
     try (ServiceProxy proxy = ServiceProxy.builder(client).build()) {

@@ -1,8 +1,12 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.CommandProposal;
+import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.config.ViewProposal;
-import dev.lockstep.protocol.view.Signed;
+import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,6 +54,16 @@ final class ViewApproveCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     view.refuseProposal();
     ClusterDirectory directory = view.directory();
+    List<ManagerKey> keys = dryRun ? List.of() : directory.managerKeys();
+    if (CommandProposal.isIn(file)) {
+      approveCommand(directory, keys);
+    } else {
+      approveChange(directory, keys);
+    }
+    return 0;
+  }
+
+  private void approveChange(ClusterDirectory directory, List<ManagerKey> keys) throws IOException {
     ViewProposal proposal = ViewProposal.read(file, directory.cluster());
     View base;
     List<String> difference;
@@ -59,31 +73,75 @@ final class ViewApproveCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new IOException(file + " cannot be approved: " + e.getMessage(), e);
     }
-    List<Signed> own = dryRun ? List.of() : proposal.sign(base, directory.managerKeys());
-    if (own.isEmpty() && !dryRun) {
+    requireKey(directory, keys, base, List.of(base.managers(), proposal.change().managers()));
+    show("changes view " + base.id(), difference, proposal.hash());
+    ViewProposal approved = proposal.signedWith(base, keys);
+    if (!dryRun) {
+      remember(directory, proposal.proven(directory.views().chain()));
+      approved.write(file);
+    }
+    count(approved.approvals().size(), base.managers());
+  }
+
+  private void approveCommand(ClusterDirectory directory, List<ManagerKey> keys)
+      throws IOException {
+    CommandProposal proposal = CommandProposal.read(file, directory.cluster());
+    ManagerCommand command = CommandProposals.command(file, proposal);
+    ProvenViews views = proposal.proven(directory.views().chain());
+    ManagerApprovals managers = new ManagerApprovals(directory.cluster(), views.newest());
+    requireKey(directory, keys, views.newest(), List.of(managers.managers()));
+    show("is a command of the managers", command.describe(), proposal.hash());
+    byte[] statement = command.statement();
+    byte[] approval =
+        managers.extend(
+            statement, managers.merge(statement, List.of(proposal.approval().array())), keys);
+    if (!dryRun) {
+      remember(directory, views);
+      new CommandProposal(
+              proposal.cluster(), proposal.statement(), new Bytes(approval), proposal.views())
+          .write(file);
+    }
+    count(managers.managers().needed() - managers.missing(approval), managers.managers());
+  }
+
+  private void requireKey(
+      ClusterDirectory directory, List<ManagerKey> keys, View base, List<View.Managers> signers) {
+    if (!dryRun
+        && keys.stream()
+            .noneMatch(
+                key -> signers.stream().anyMatch(each -> each.keys().contains(key.publicKey())))) {
       throw new CommandFailure(
           directory.path() + " holds no key of a manager of view " + base.id());
     }
+  }
+
+  /** Prints the proposal, unless it is not the one that the manager has read. */
+  private void show(String what, List<String> lines, String hash) {
     if (expected == null && !dryRun) {
       throw new CommandFailure(
           "nothing was signed: read the change with --dry-run, then give its hash with --expect");
-    } else if (expected != null && !expected.strip().equalsIgnoreCase(proposal.hash())) {
+    } else if (expected != null && !expected.strip().equalsIgnoreCase(hash)) {
       throw new CommandFailure(
           "nothing was signed: " + file + " holds another change than the one with that hash");
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.printf("%s changes view %d:%n", file, base.id());
-    difference.forEach(line -> out.println("  " + Text.printable(line)));
-    ViewProposal approved = proposal.withApprovals(base, own);
-    out.printf("Hash: %s%n", proposal.hash());
-    if (!dryRun) {
-      // A machine without a replica learns of views only here. Without them, stolen keys of
-      // founders could prove any history to it.
-      directory.views().update(proposal.proven(directory.views().chain()).chain());
-      approved.write(file);
-    }
-    out.printf("Approvals: %d of %d.%n", approved.approvals().size(), base.managers().needed());
-    out.flush();
-    return 0;
+    out.printf("%s %s:%n", file, what);
+    lines.forEach(line -> out.println("  " + Text.printable(line)));
+    out.printf("Hash: %s%n", hash);
+  }
+
+  /**
+   * A machine without a replica learns of views only here. Without them, stolen keys of founders
+   * could prove any history to it.
+   */
+  private static void remember(ClusterDirectory directory, ProvenViews views) throws IOException {
+    directory.views().update(views.chain());
+  }
+
+  private void count(int approvals, View.Managers managers) {
+    spec.commandLine()
+        .getOut()
+        .printf("Approvals: %d of %d.%n", approvals, managers.needed())
+        .flush();
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Units;
 import dev.lockstep.launch.GroupSession;
@@ -33,6 +34,8 @@ import picocli.CommandLine.Spec;
     subcommands = {
       ViewRevokeCommand.class,
       ViewUpgradeRulesCommand.class,
+      ViewSetManagersCommand.class,
+      ViewReplaceManagerCommand.class,
       ViewApproveCommand.class,
       ViewSubmitCommand.class,
       WeightsCommand.class,
@@ -260,17 +263,32 @@ final class ViewCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int remove(
       @Parameters(paramLabel = "ID", arity = "1..*", description = "Numbers of replicas.")
-          List<Integer> ids)
+          List<Integer> ids,
+      @Option(
+              names = "--faults",
+              paramLabel = "F",
+              description = "Lower f in the same change, if too few members would remain for it.")
+          Integer faults)
       throws IOException, InterruptedException {
     try (GroupSession group = open()) {
       List<Integer> leaving = notRemovedYet(group, ids);
+      View view = group.manager().view();
+      int staying =
+          (int) view.members().stream().filter(each -> !leaving.contains(each.replica())).count();
+      int most = ClusterConfig.mostFaults(view.mode(), staying);
+      if (faults == null && staying > 0 && most < view.faults()) {
+        throw new CommandFailure(
+            "the change is refused: f = %d needs %d replicas, and %d would remain; add --faults %d, or use 'replace'"
+                .formatted(
+                    view.faults(), (view.byzantine() ? 3 : 2) * view.faults() + 1, staying, most));
+      }
       if (!leaving.isEmpty()) {
         group.change(
             now -> {
               for (int id : leaving) {
                 now = now.without(id);
               }
-              return now;
+              return faults == null ? now : now.withFaults(faults);
             });
       }
       leaving.forEach(group::sayRemoved);

@@ -93,7 +93,7 @@ final class ViewDifference {
     return all;
   }
 
-  private static List<String> managers(ViewChange view) {
+  static List<String> managers(ViewChange view) {
     List<Bytes> keys = view.managers().keys();
     boolean owned = keys.size() > 1 && keys.size() == view.members().size();
     return IntStream.range(0, keys.size())

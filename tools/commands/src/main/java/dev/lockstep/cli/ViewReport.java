@@ -2,11 +2,13 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Units;
+import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -39,6 +41,8 @@ final class ViewReport {
             ? "set per replica"
             : Units.DURATION.format(limits.requestTimeoutMicros()));
     out.println("leader order " + view.leaderOrder());
+    out.printf("a change needs %d of these managers:%n", view.managers().needed());
+    ViewDifference.managers(ViewChange.of(view)).forEach(line -> out.println("  " + line));
     out.println(ViewUpgradeRulesCommand.describe(view.rulesVersion()));
     if (!limits.policy().equals(Policy.DEFAULT)) {
       out.println("policy " + policy(limits.policy()));
@@ -99,6 +103,10 @@ final class ViewReport {
     summary.put("replicas", replicas);
     summary.put("revoked", view.revokedIdentities().size());
     summary.put("rules", view.rulesVersion());
+    summary.put(
+        "managers",
+        view.managers().keys().stream().map(key -> new SigningPublicKey(key).toString()).toList());
+    summary.put("approvals_needed", view.managers().needed());
     summary.put("leader_order", view.leaderOrder());
     summary.put("policy", policy(view.limits().policy()));
     return summary;

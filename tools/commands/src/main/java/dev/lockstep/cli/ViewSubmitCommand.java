@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.CommandProposal;
 import dev.lockstep.config.ViewProposal;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.Signed;
@@ -35,6 +36,12 @@ final class ViewSubmitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     view.refuseProposal();
+    if (CommandProposal.isIn(files.get(0))) {
+      try (GroupSession group = view.open()) {
+        CommandProposals.submit(files, group);
+        return 0;
+      }
+    }
     ClusterConfig cluster = view.directory().cluster();
     ViewProposal proposal = ViewProposal.read(files.get(0), cluster);
     List<Signed> approvals = new ArrayList<>();
@@ -44,6 +51,7 @@ final class ViewSubmitCommand implements Callable<Integer> {
         throw new IOException(file + " and " + files.get(0) + " propose different changes");
       }
       approvals.addAll(copy.approvals());
+      proposal = proposal.withHeirs(copy.heirs());
     }
     try (GroupSession group = view.open()) {
       group.submit(proposal, approvals);

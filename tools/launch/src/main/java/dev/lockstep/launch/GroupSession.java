@@ -42,6 +42,14 @@ public final class GroupSession implements AutoCloseable {
   /** How long replicas that are up get to show it, once a quorum has answered. */
   private static final int ANSWER_SECONDS = 10;
 
+  /** Why a group without managers refuses a change, and what helps. */
+  public static final String NO_MANAGERS =
+      "the group has no managers, so it cannot be changed; 'lockstep restore --managers' gives it some";
+
+  /** What follows a proposal; takes its file and the number of approvals. */
+  public static final String PROPOSED =
+      "%s needs %d of the managers to run 'lockstep view DIR approve'. Then run 'lockstep view DIR submit'.";
+
   /** Follows the work of a session. */
   @FunctionalInterface
   public interface Listener {
@@ -62,10 +70,11 @@ public final class GroupSession implements AutoCloseable {
   private final int timeoutSeconds;
   private final ServiceProxy proxy;
   private final GroupManager manager;
-  private final List<ManagerKey> keys;
+
   private final Map<Integer, Bytes> newcomers = new HashMap<>();
   private ClusterDirectory directory;
   private @Nullable Path proposalFile;
+  private @Nullable List<ManagerKey> keys;
   private boolean assumesUpgraded;
 
   /**
@@ -78,11 +87,9 @@ public final class GroupSession implements AutoCloseable {
     this.directory = directory;
     this.listener = listener;
     this.timeoutSeconds = timeoutSeconds;
-    if (directory.cluster().managers().needed() == 0) {
-      throw new IOException(
-          directory.clusterFile() + " names no managers: this group cannot be changed");
+    if (directory.view().managers().needed() == 0) {
+      throw new IOException(NO_MANAGERS);
     }
-    keys = directory.managerKeys();
     ClientDirectory client = Clients.forManagement(directory);
     Timing timing =
         client.settings().timing().withCallTimeout(TimeUnit.SECONDS.toMicros(timeoutSeconds));
@@ -92,7 +99,7 @@ public final class GroupSession implements AutoCloseable {
             .settings(new ClientSettings(timing, client.settings().queuedCalls()))
             .views(client.views())
             .build();
-    manager = new GroupManager(directory.cluster(), proxy, keys);
+    manager = new GroupManager(directory.cluster(), proxy, List.of());
     try {
       manager.refresh(timeoutSeconds);
     } catch (TimeoutException e) {
@@ -108,7 +115,7 @@ public final class GroupSession implements AutoCloseable {
     listener.closed();
   }
 
-  /** Reads views and submits changes without the checks of this class. */
+  /** Reads views. It has no manager keys. */
   public GroupManager manager() {
     return manager;
   }
@@ -176,15 +183,43 @@ public final class GroupSession implements AutoCloseable {
     List<Bytes> managers = manager.view().managers().keys();
     int needed = manager.view().managers().needed();
     if (!isProposing()
-        && keys.stream().map(ManagerKey::publicKey).filter(managers::contains).count() < needed) {
+        && keys().stream().map(ManagerKey::publicKey).filter(managers::contains).count() < needed) {
       throw new GroupException(
           needed > 1
               ? "changing the group needs the approval of "
                   + needed
                   + " managers; add --propose FILE"
               : "changing the group needs a manager's key in "
-                  + directory.path().resolve("manager").resolve("key.pem"));
+                  + directory.path().resolve("manager").resolve("key.pem")
+                  + "; if that is lost, see 'lockstep restore --managers'");
     }
+  }
+
+  /** Read when they are first needed, because they may have a passphrase. */
+  private List<ManagerKey> keys() {
+    if (keys == null) {
+      try {
+        keys = directory.managerKeys();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return keys;
+  }
+
+  private List<Signed> approve(ViewChange change) {
+    return approvals(
+        new ViewProposal(directory.cluster(), change, List.of(), List.of())
+            .signedWith(manager.view(), keys()));
+  }
+
+  private List<Signed> approvals(ViewProposal signed) {
+    try {
+      signed.requireNoLockOut(manager.view());
+    } catch (IllegalArgumentException e) {
+      throw new GroupException("the change is refused: " + e.getMessage());
+    }
+    return signed.approvals();
   }
 
   /** Refuses a view that could not order anything now, since no further change could undo it. */
@@ -237,7 +272,7 @@ public final class GroupSession implements AutoCloseable {
       return;
     }
     requireManagerKey();
-    carryOut(change, manager::approvals);
+    carryOut(change, this::approve);
   }
 
   private void carryOut(
@@ -263,9 +298,7 @@ public final class GroupSession implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    say(
-        "%s needs %d of the managers to run 'lockstep view DIR approve'. Then run 'lockstep view DIR submit'.",
-        file, base.managers().needed());
+    say(PROPOSED, file, base.managers().needed());
   }
 
   private View baseOf(ViewProposal proposal) {
@@ -284,7 +317,8 @@ public final class GroupSession implements AutoCloseable {
   public void submit(ViewProposal proposal, List<Signed> more)
       throws IOException, InterruptedException {
     View base = baseOf(proposal);
-    List<Signed> approvals = proposal.withApprovals(base, more).approvals();
+    ViewProposal merged = proposal.withApprovals(base, more);
+    List<Signed> approvals = merged.approvals();
     if (approvals.size() < base.managers().needed()) {
       throw new GroupException(
           "the change needs the approval of %d managers and has %d"
@@ -293,7 +327,7 @@ public final class GroupSession implements AutoCloseable {
     for (int id : ids(proposal.change().members())) {
       new Joiner(this, id).awaitReady();
     }
-    carryOut(now -> proposal.change(), change -> approvals);
+    carryOut(now -> proposal.change(), change -> approvals(merged));
     saveReplicas();
     ids(base.everybody().toList()).forEach(this::sayRemoved);
   }
@@ -372,7 +406,7 @@ public final class GroupSession implements AutoCloseable {
       say("Every quorum needs replica %d: the group pauses until it runs at its new address.", id);
     }
     try {
-      submit(change, manager::approvals);
+      submit(change, this::approve);
     } catch (IllegalStateException e) {
       directory = directory.with(before);
       throw refusal(e);

@@ -6,9 +6,11 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.apps.ledger.Archives;
 import dev.lockstep.apps.ledger.Ledger;
 import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.LedgerQuota;
 import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.NotaryService;
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -74,6 +76,11 @@ final class LedgerExtension implements GroupExtension {
       Thread.sleep(POLL_MILLIS);
       complete = client.withCompleteArchive(staying, size);
     }
+  }
+
+  @Override
+  public Optional<ManagerCommand> managerCommand(byte[] statement) {
+    return LedgerQuota.proposedBy(statement).<ManagerCommand>map(LedgerQuotaCommand.SetQuota::new);
   }
 
   @Override

@@ -1,20 +1,14 @@
 package dev.lockstep.cli.ledger;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.lockstep.apps.ledger.LedgerQuota;
+import dev.lockstep.cli.ApprovalsFileOptions;
 import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.PendingFile;
+import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
-import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.config.Units;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -33,7 +26,23 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 @NullMarked
 final class LedgerQuotaCommand implements Callable<Integer> {
-  private static final int MAX_FILE_BYTES = 64 << 10;
+  /** The command for the quota and the serial of {@link LedgerQuota#proposedBy}. */
+  record SetQuota(LedgerQuota wanted) implements ManagerCommand {
+    @Override
+    public byte[] statement() {
+      return wanted.statement(wanted.bytes());
+    }
+
+    @Override
+    public List<String> describe() {
+      return List.of("ledger quota " + Units.SIZE.format(wanted.bytes()));
+    }
+
+    @Override
+    public void submit(ServiceProxy proxy, byte[] approval) {
+      wanted.replace(proxy, wanted.bytes(), approval);
+    }
+  }
 
   @Mixin private GroupArgument group;
 
@@ -41,16 +50,10 @@ final class LedgerQuotaCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "SIZE",
-      description = "The new quota, such as 100GiB. DIR must hold a founding manager's key.")
+      description = "The new quota, such as 100GiB. It needs the managers' approval.")
   private @Nullable String size;
 
-  @Option(
-      names = "--approvals",
-      paramLabel = "FILE",
-      description =
-          "Collects the signatures of several managers. Each runs the command with the same SIZE,"
-              + " and passes the file on. The last one changes the quota.")
-  private @Nullable Path file;
+  @Mixin private ApprovalsFileOptions approval;
 
   @Spec private CommandSpec spec;
 
@@ -59,7 +62,7 @@ final class LedgerQuotaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (size == null && file != null) {
+    if (size == null && approval.hasFile()) {
       throw new IOException("--approvals needs the new SIZE");
     }
     long bytes;
@@ -82,54 +85,18 @@ final class LedgerQuotaCommand implements Callable<Integer> {
 
   /** Returns false if more managers have to approve. */
   private boolean change(ServiceProxy proxy, long bytes) throws IOException {
-    ClusterDirectory directory = ClusterDirectory.open(group.directory());
-    ManagerApprovals managers = new ManagerApprovals(directory.cluster());
+
     LedgerQuota current = LedgerQuota.read(proxy);
     if (bytes < current.usedBytes()) {
       throw new CommandFailure(
           "the ledger already uses %d bytes, which is more than %s; give a larger SIZE"
               .formatted(current.usedBytes(), size));
     }
-    byte[] statement = current.statement(bytes);
-    if (managers.extend(statement, new byte[0], directory.managerKeys()).length == 0) {
-      throw new CommandFailure(directory.path() + " holds no key of a founding manager");
-    }
-    byte[] approval;
-    try {
-      approval = managers.extend(statement, collected(), directory.managerKeys());
-    } catch (IllegalArgumentException e) {
-      throw new IOException(
-          file + " does not hold approvals of this SIZE, or the quota was changed since", e);
-    }
-    int missing = managers.missing(approval);
-    if (missing == 0) {
-      current.replace(proxy, bytes, approval);
-      return true;
-    } else if (file == null) {
-      throw new CommandFailure(
-          "the quota needs " + missing + " more of the managers; add --approvals FILE");
-    }
-    try (PendingFile out = new PendingFile(file, true)) {
-      out.writer().write(HexFormat.of().formatHex(approval) + "\n");
-      out.commit();
-    }
-    say("The quota is not changed yet: pass %s on to %d more of the managers.", file, missing);
-    return false;
-  }
-
-  /** The file is hex digits. Whatever an editor or a mail program adds to them is skipped. */
-  private byte[] collected() throws IOException {
-    if (file == null || !Files.exists(file)) {
-      return new byte[0];
-    }
-    try (InputStream in = TrustOptions.open(file)) {
-      String digits =
-          new String(in.readNBytes(MAX_FILE_BYTES), ISO_8859_1).replaceAll("\\P{XDigit}", "");
-      if (digits.isEmpty()) {
-        throw new IllegalArgumentException("it has no signature");
-      }
-      return HexFormat.of().parseHex(digits);
-    }
+    return approval.carryOut(
+        group.directory(),
+        proxy,
+        new SetQuota(new LedgerQuota(current.serial(), bytes, 0)),
+        spec.commandLine().getOut());
   }
 
   private void say(String format, Object... values) {

@@ -4,6 +4,7 @@ import dev.lockstep.api.Invoker;
 import dev.lockstep.config.Units;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -54,7 +55,7 @@ public record LedgerQuota(long serial, long bytes, long usedBytes) {
     return new LedgerQuota(serial, in.getLong(), in.getLong());
   }
 
-  /** What the founding managers must approve to replace this quota. */
+  /** What the managers must approve to replace this quota. */
   public byte[] statement(long newBytes) {
     return Operation.SET_QUOTA.withNumbers(serial + 1, newBytes);
   }
@@ -70,5 +71,14 @@ public record LedgerQuota(long serial, long bytes, long usedBytes) {
     LedgerClient.number(
         proxy.invokeOrdered(
             ByteBuffer.allocate(head.length + approval.length).put(head).put(approval).array()));
+  }
+
+  /** The new quota of a {@link #statement}, with the serial that it follows and no usage. */
+  public static Optional<LedgerQuota> proposedBy(byte[] statement) {
+    return Operation.of(statement) == Operation.SET_QUOTA
+            && Operation.argument(statement).length == 2 * Long.BYTES
+        ? Optional.of(
+            new LedgerQuota(Operation.number(statement, 0) - 1, Operation.number(statement, 1), 0))
+        : Optional.empty();
   }
 }

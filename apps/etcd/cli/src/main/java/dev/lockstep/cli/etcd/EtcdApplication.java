@@ -5,6 +5,7 @@ import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,11 @@ public final class EtcdApplication implements Application {
           @Override
           public Optional<String> service() {
             return Optional.of(EtcdService.class.getName());
+          }
+
+          @Override
+          public Optional<ManagerCommand> managerCommand(byte[] statement) {
+            return SetPolicy.of(statement);
           }
 
           @Override

@@ -28,8 +28,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Set what a client may do with the keys under a prefix.",
       "A client has the rights of all its rules and of those for 'everyone'. A new store lets"
-          + " everyone do everything, until 'grant DIR everyone none'. DIR must hold a founding"
-          + " manager's key."
+          + " everyone do everything, until 'grant DIR everyone none'. It needs the managers'"
+          + " approval."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

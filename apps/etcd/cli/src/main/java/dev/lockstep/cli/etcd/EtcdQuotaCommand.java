@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
     name = "quota",
     description = {
       "Change the size above which the store refuses puts.",
-      "Each replica needs a heap of four times that size. DIR must hold a founding manager's key."
+      "Each replica needs a heap of four times that size. It needs the managers' approval."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)

@@ -1,11 +1,13 @@
 package dev.lockstep.apps.etcd.store;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.apps.etcd.proto.AccessRule;
 import dev.lockstep.apps.etcd.proto.Policy;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,6 +50,19 @@ public final class AccessRules {
   /** What the managers sign to approve an encoded policy. */
   public static byte[] statement(ByteString policy) {
     return ByteString.copyFromUtf8("lockstep/etcd/policy\n").concat(policy).toByteArray();
+  }
+
+  /** The valid policy of a {@link #statement}; empty for any other bytes. */
+  public static Optional<Policy> policyIn(byte[] statement) {
+    ByteString all = ByteString.copyFrom(statement);
+    ByteString start = ByteString.copyFrom(statement(ByteString.EMPTY));
+    try {
+      return all.startsWith(start)
+          ? Optional.of(new AccessRules(Policy.parseFrom(all.substring(start.size()))).policy)
+          : Optional.empty();
+    } catch (InvalidProtocolBufferException | EtcdException e) {
+      return Optional.empty();
+    }
   }
 
   /** A client's identity as rules name it. */
