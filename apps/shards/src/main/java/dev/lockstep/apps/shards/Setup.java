@@ -48,15 +48,15 @@ public final class Setup {
   /**
    * The clients of these connections become the movers.
    *
-   * @param keys by group, enough keys of its founding managers
+   * @param keys by group, enough keys of its managers
    */
   public Setup(Groups groups, Map<String, List<ManagerKey>> keys) {
     this.groups = groups;
     this.keys = Map.copyOf(keys);
     for (Group group : groups.all()) {
-      if (!new ManagerApprovals(group.cluster()).areEnough(keysOf(group))) {
+      if (!approvalsOf(group).areEnough(keysOf(group))) {
         throw new ShardException(
-            "the keys of the founding managers of group "
+            "the keys of the managers of group "
                 + group.name()
                 + " are needed, in its folder 'manager'");
       }
@@ -82,6 +82,12 @@ public final class Setup {
     return keys.getOrDefault(group.name(), List.of());
   }
 
+  /** Asks the group first, so that the proxy knows the current view. */
+  private static ManagerApprovals approvalsOf(Group group) {
+    statusOf(group);
+    return new ManagerApprovals(group.cluster(), group.proxy().view());
+  }
+
   private static GroupStatus statusOf(Group group) {
     return group.await(group.statusAsync());
   }
@@ -90,7 +96,7 @@ public final class Setup {
     byte[] fields = Wire.encode(writer);
     long serial = statusOf(group).identity().serial();
     byte[] approval =
-        new ManagerApprovals(group.cluster())
+        approvalsOf(group)
             .approve(
                 Membership.statement(operation, serial, group.proxy().id(), fields), keysOf(group));
     group.call(operation, out -> out.bytes(fields).bytes(approval));
