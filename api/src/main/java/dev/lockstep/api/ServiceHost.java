@@ -21,7 +21,8 @@ public interface ServiceHost {
   byte[] cluster();
 
   /**
-   * The {@code parameters} of {@code cluster.yaml}. Unmodifiable, and fixed for the group's life.
+   * The service's {@code parameters} in {@code cluster.yaml}. Unmodifiable, and fixed for the
+   * group's life.
    */
   SortedMap<String, String> parameters();
 
@@ -33,6 +34,15 @@ public interface ServiceHost {
    * @throws java.io.UncheckedIOException if the folder cannot be created
    */
   Path directory();
+
+  /**
+   * For each restore of the group from a backup, the backup's instance; ascending. Restores under
+   * rules version 1 are left out. An ordered command may depend on the entries below its own
+   * instance only, because the others were not there when it first ran.
+   */
+  default List<Long> restores() {
+    return List.of();
+  }
 
   /** The id of this replica. */
   int replica();

@@ -9,26 +9,44 @@ import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Collects equal statements from f+1 members of one view. On the proxy's loop. */
+/** Collects equal statements from f+1 or more members of one view. On the proxy's loop. */
 @NullMarked
 final class Attestation implements DirectCalls.Goal<SignedNote> {
+  /** A member that has let the others wait is not waited for again for so long. */
+  private static final long SILENT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final KnownGroup group;
+  private final long patienceNanos;
+  private final Map<Integer, Long> silentSince;
+
+  /** The text that enough members have signed, and since when. */
+  private @Nullable String agreed;
+
+  private long agreedAt;
 
   /** The latest valid note of each replica, with its one signature. */
   private final Map<Integer, SignedNote> signed = new TreeMap<>();
 
   private final Set<Integer> refused = new HashSet<>();
 
-  Attestation(KnownGroup group) {
+  /**
+   * Waits so long for further members once f+1 have signed. All attestations of a proxy share
+   * {@code silentSince}.
+   */
+  Attestation(KnownGroup group, Duration patience, Map<Integer, Long> silentSince) {
+    patienceNanos = patience.toNanos();
+    this.silentSince = silentSince;
     this.group = group;
   }
 
@@ -50,11 +68,10 @@ final class Attestation implements DirectCalls.Goal<SignedNote> {
   @Override
   public @Nullable SignedNote onAnswer(
       View view, int replica, int replicaView, DirectQuery.Answer answer) {
-    int needed = new QuorumSystem(view, QuorumRule.STANDARD).oneCorrect();
     refused.remove(replica);
     if (answer.status() == DirectQuery.Status.REFUSED) {
       refused.add(replica);
-      if (view.size() - refused.stream().filter(view::contains).count() < needed) {
+      if (view.size() - refused.stream().filter(view::contains).count() < needed(view)) {
         throw DirectCalls.refusal(
             "the group refuses to attest; replica " + replica + " says: " + answer.reason());
       }
@@ -68,13 +85,47 @@ final class Attestation implements DirectCalls.Goal<SignedNote> {
       return null;
     }
     signed.put(replica, note);
-    List<SignedNote.Signature> signatures =
-        signed.entrySet().stream()
-            .filter(each -> view.contains(each.getKey()))
-            .filter(each -> each.getValue().text().equals(note.text()))
-            .map(each -> each.getValue().signatures().get(0))
+    silentSince.remove(replica);
+    if (!note.text().equals(agreed) && signatures(view, note.text()).size() >= needed(view)) {
+      agreedAt = agreed == null ? System.nanoTime() : agreedAt;
+      agreed = note.text();
+    }
+    return settle(view, false);
+  }
+
+  @Override
+  public @Nullable SignedNote settle(View view, boolean isTimeUp) {
+    if (agreed == null || signatures(view, agreed).size() < needed(view)) {
+      return null;
+    }
+    long now = System.nanoTime();
+    silentSince.values().removeIf(since -> now - since > SILENT_NANOS);
+    List<Integer> awaited =
+        view.members().stream()
+            .map(View.Member::replica)
+            .filter(
+                id ->
+                    !signed.containsKey(id)
+                        && !refused.contains(id)
+                        && !silentSince.containsKey(id))
             .toList();
-    return signatures.size() >= needed ? new SignedNote(note.text(), signatures) : null;
+    if (!awaited.isEmpty() && !isTimeUp && now - agreedAt < patienceNanos) {
+      return null;
+    } else if (patienceNanos > 0) {
+      awaited.forEach(id -> silentSince.put(id, now));
+    }
+    return new SignedNote(agreed, signatures(view, agreed));
+  }
+
+  private static int needed(View view) {
+    return new QuorumSystem(view, QuorumRule.STANDARD).oneCorrect();
+  }
+
+  private List<SignedNote.Signature> signatures(View view, String text) {
+    return signed.entrySet().stream()
+        .filter(each -> view.contains(each.getKey()) && each.getValue().text().equals(text))
+        .map(each -> each.getValue().signatures().get(0))
+        .toList();
   }
 
   private @Nullable SignedNote verified(int replica, byte[] payload) {

@@ -52,6 +52,11 @@ final class DirectCalls {
      * @throws InvocationException if there will be none
      */
     @Nullable T onAnswer(View view, int replica, int replicaView, DirectQuery.Answer answer);
+
+    /** Returns the result if it is not worth waiting for more answers, or null. */
+    default @Nullable T settle(View view, boolean isTimeUp) {
+      return null;
+    }
   }
 
   private final ProxyLoop proxy;
@@ -170,6 +175,7 @@ final class DirectCalls {
     }
 
     private void onTimeout() {
+      settle(true);
       String what =
           goal.isAttestation() ? "too few replicas attested" : "the replica did not answer";
       result.completeExceptionally(
@@ -177,7 +183,15 @@ final class DirectCalls {
               InvocationException.Outcome.NOT_EXECUTED, what + " in time"));
     }
 
+    private void settle(boolean isTimeUp) {
+      T done = result.isDone() ? null : goal.settle(proxy.group().view(), isTimeUp);
+      if (done != null) {
+        result.complete(done);
+      }
+    }
+
     private void retry() {
+      settle(false);
       if (!result.isDone()) {
         resting.clear();
         long now = System.nanoTime();

@@ -34,8 +34,11 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +70,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   private final ProxyLoop proxyLoop;
   private final DirectCalls direct;
+  private final ClusterConfig cluster;
+  private final Map<Integer, Long> silentSince = new HashMap<>();
   private final EventLoopGroup ownGroup;
   private final Semaphore inFlight;
 
@@ -83,7 +88,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   private final Lane lane = new Lane(nextHandle.getAndIncrement());
 
   private ServiceProxy(Builder builder) {
-    ClusterConfig cluster = builder.cluster;
+    cluster = builder.cluster;
     ClientCredentials credentials = builder.credentials;
     View view = cluster.view();
     callTimeoutMicros = builder.settings.timing().callTimeoutMicros();
@@ -291,7 +296,20 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
    * @return completes on the client's network thread, or fails with an {@link InvocationException}
    */
   public CompletableFuture<SignedNote> attest(byte[] query) {
-    return ask(query, new Attestation(loop().group()));
+    return attest(query, Duration.ZERO);
+  }
+
+  /**
+   * As {@link #attest(byte[])}, but then waits so long for the other members. Their signatures keep
+   * the note valid when signers leave. A member that stays silent is not awaited for a minute.
+   */
+  public CompletableFuture<SignedNote> attest(byte[] query, Duration patience) {
+    return ask(query, new Attestation(loop().group(), patience, silentSince));
+  }
+
+  /** Verifies the group's notes, with the views that were proved to this client. */
+  public dev.lockstep.config.Trust trust() {
+    return dev.lockstep.config.Trust.of(cluster, loop().group().chain());
   }
 
   private <T> CompletableFuture<T> ask(byte[] query, DirectCalls.Goal<T> goal) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReservedParameters {
   /** The {@link RulesVersion} of the first view. It is absent for version 1. */
-  static final String RULES = "lockstep.rules";
+  public static final String RULES = "lockstep.rules";
 
   /** The first state quota of a service that has none of its own, in bytes. */
   public static final String QUOTA = "lockstep.quota";

@@ -21,13 +21,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,6 +51,9 @@ public final class Trust {
   private final View first;
   private final SortedMap<Integer, SigningPublicKey> founders;
   private final List<CertifiedView> chain;
+
+  /** The keys of the replicas of all views. */
+  private final Map<Integer, SigningPublicKey> known = new HashMap<>();
 
   /** The members of {@link #view}. */
   private final List<NoteKey> keys;
@@ -62,7 +72,7 @@ public final class Trust {
     this.domains = domains;
     this.first = first;
     this.founders = founders;
-    Map<Integer, SigningPublicKey> known = new HashMap<>(founders);
+    known.putAll(founders);
     ClusterVerifier verifier = new ClusterVerifier(domains.founding(), founders, List.of());
     Consumer<View> addKeys =
         proven ->
@@ -129,6 +139,75 @@ public final class Trust {
   /** The view whose members count: the newest known one, unless {@link #atView} chose another. */
   public View view() {
     return view;
+  }
+
+  /** The known view that orders an instance. */
+  public View viewAt(long instance) {
+    for (int i = chain.size() - 1; i >= 0; i--) {
+      if (chain.get(i).view().firstInstance() <= instance) {
+        return chain.get(i).view();
+      }
+    }
+    return first;
+  }
+
+  /** The group's generations. */
+  public Domains domains() {
+    return domains;
+  }
+
+  /**
+   * Names the group's first members, managers and their keys, as 32 hex digits. The origin does
+   * not: anybody can give a group the id of another.
+   */
+  public String fingerprint() {
+    Encoder out =
+        new Encoder()
+            .label("LOCKSTEP-FOUNDERS")
+            .digest(domains.founding())
+            .i32(first.faults())
+            .i32(founders.size());
+    founders.forEach((id, key) -> out.i32(id).bytes(key.raw()));
+    first.managers().keys().forEach(out::bytes);
+    return HexFormat.of().toHexDigits(out.hash().a()) + HexFormat.of().toHexDigits(out.hash().b());
+  }
+
+  /** If the note is of a generation from which this one was restored, the backup's instance. */
+  public OptionalLong cutOf(SignedNote note) {
+    List<Domains.Restored> restored = domains.restored();
+    return IntStream.range(0, restored.size())
+        .filter(
+            count ->
+                note.text()
+                    .startsWith(
+                        NoteKey.prefix(
+                            new Domains(domains.founding(), restored.subList(0, count)).now())))
+        .mapToLong(count -> restored.get(count).after())
+        .findFirst();
+  }
+
+  /**
+   * The newest known view of which enough members have signed the note. Unless that is {@link
+   * #view}, this proves little: the keys of removed replicas may have been stolen.
+   */
+  public OptionalInt signingView(SignedNote note) {
+    Set<Integer> signers = new HashSet<>();
+    known.forEach(
+        (id, signingKey) -> {
+          NoteKey key = NoteKey.ofReplica(domains.now(), id, signingKey);
+          if (note.signatures().stream()
+              .filter(key::isNamedBy)
+              .anyMatch(line -> key.verifies(note.text(), line))) {
+            signers.add(id);
+          }
+        });
+    return Stream.concat(Stream.of(first), chain.stream().map(CertifiedView::view))
+        .filter(
+            each ->
+                signers.stream().filter(each::contains).count()
+                    >= new QuorumSystem(each, QuorumRule.STANDARD).oneCorrect())
+        .mapToInt(View::id)
+        .max();
   }
 
   /** How many members must sign: f+1, whatever their weights are. */
@@ -236,7 +315,8 @@ public final class Trust {
   public void write(Path file) throws IOException {
     String text =
         """
-        # Verifies what a Lockstep group signs. Public. Written by 'lockstep trust'.
+        # Verifies what a Lockstep group signs. Public.
+        # Written by 'lockstep trust'.
         prefix: "%s"
         view: %d
         threshold: %d
@@ -268,13 +348,13 @@ public final class Trust {
     }
     Section top = Section.read(file);
     try {
-      Trust trust = decode(SignedNote.base64(top.string("proof")));
+      Trust trust = decode(SignedNote.base64(top.unwrapped("proof")));
       List<String> listed = new ArrayList<>();
       for (Section each : top.sections("keys")) {
-        listed.add(each.string("key"));
+        listed.add(each.unwrapped("key"));
         each.end();
       }
-      if (!top.string("prefix").equals(trust.prefix())
+      if (!top.unwrapped("prefix").equals(trust.prefix())
           || top.integer("view") != trust.view.id()
           || top.integer("threshold") != trust.threshold()
           || !listed.equals(trust.keys.stream().map(NoteKey::toString).toList())) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
@@ -31,6 +32,7 @@ public final class YamlDocument {
   public static final String VERSION = "version";
 
   static final long MAX_BYTES = 1 << 20;
+  private static final int SHORTEST_WRAP = 60;
   private static final Pattern QUOTED_OR_COMMENT =
       Pattern.compile("\"[^\"]*+\"|'[^']*+'|(?:^|(?<=[ \t]))#.*");
   private static final Pattern INVISIBLE = Pattern.compile("[[\\p{Zs}\\p{Cf}]&&[^ ]]");
@@ -58,7 +60,13 @@ public final class YamlDocument {
               .build()
               .readTree(text);
     } catch (JacksonException e) {
-      throw new ConfigException(file + describe(e, lines), e);
+      throw new ConfigException(
+          file
+              + describe(e, lines)
+              + (seemWrapped(lines)
+                  ? "; its long lines seem wrapped, as by a mail program, so get it as an attachment"
+                  : ""),
+          e);
     }
     if (!(node instanceof ObjectNode mapping)) {
       throw new ConfigException(file + " must hold keys and values, like 'id: 0'");
@@ -115,6 +123,15 @@ public final class YamlDocument {
                 place, character, Character.getName(character).toLowerCase(Locale.ROOT)));
       }
     }
+  }
+
+  /** Whether a long line is followed by an unindented one that is no key, comment or list item. */
+  private static boolean seemWrapped(List<String> lines) {
+    return IntStream.range(1, lines.size())
+        .anyMatch(
+            at ->
+                lines.get(at - 1).length() >= SHORTEST_WRAP
+                    && !lines.get(at).matches("|[#-].*|\\s*[\\w\"][\\w\".-]*:( .*)?|\\s\\s.*"));
   }
 
   private static String describe(JacksonException e, List<String> lines) {

@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Generations;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.bytes.Digest;
@@ -94,6 +95,11 @@ final class ReplicaHost implements ServiceHost {
       delete(place);
     }
     return Files.createDirectories(place);
+  }
+
+  @Override
+  public List<Long> restores() {
+    return Generations.restoresUnderSecondRules(cluster.domains(), cluster.view());
   }
 
   @Override

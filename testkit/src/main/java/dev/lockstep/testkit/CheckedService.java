@@ -221,7 +221,9 @@ final class CheckedService<S extends Executable & Recoverable> {
 
   /** Restores the state into a new object, which is told to withhold its side effects. */
   private void onCopy(Step step, byte[] state, CopyCheck<S> check) {
-    try (TestHost scratch = new TestHost(host.cluster(), host.replica(), host.parameters())) {
+    try (TestHost scratch =
+        new TestHost(host.cluster(), host.replica(), host.parameters())
+            .restoredAfter(host.restores())) {
       S copy = factory.apply(scratch);
       try {
         if (copy instanceof ManagedService managed) {

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ public final class TestHost implements ServiceHost, AutoCloseable {
   private final byte[] cluster;
   private final int replica;
   private final SortedMap<String, String> parameters = new TreeMap<>();
+  private List<Long> restores = List.of();
   private @Nullable Path directory;
 
   /** Replica 0 of a cluster whose digest is all zeros. */
@@ -34,6 +36,17 @@ public final class TestHost implements ServiceHost, AutoCloseable {
     this.cluster = cluster.clone();
     this.replica = replica;
     this.parameters.putAll(parameters);
+  }
+
+  /** Sets {@link #restores}, before a service gets this host. */
+  public TestHost restoredAfter(List<Long> instances) {
+    restores = List.copyOf(instances);
+    return this;
+  }
+
+  @Override
+  public List<Long> restores() {
+    return restores;
   }
 
   @Override

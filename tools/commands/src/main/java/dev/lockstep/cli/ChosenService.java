@@ -3,12 +3,17 @@ package dev.lockstep.cli;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.StateSize;
+import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.replica.ServiceClass;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.Services;
+import dev.lockstep.services.command.QuotaService;
 import java.io.File;
 import java.io.IOException;
 import java.net.MalformedURLException;
@@ -18,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -79,12 +85,36 @@ record ChosenService(ServiceRecord named, boolean isChange) {
   /**
    * A replica of a new instance of the service.
    *
-   * @throws IllegalArgumentException with one sentence if there is no such service
+   * @throws IllegalArgumentException with one sentence if there is no such service, or if this
+   *     replica must not run it
    */
-  ServiceReplica.Builder replica(ReplicaDirectory directory) {
+  ServiceReplica.Builder replica(ReplicaDirectory directory) throws IOException {
+    boolean isFounding = new LocalReplica(directory).isNew();
     GroupExtension extension = Applications.extension(directory.cluster().parameters());
+    extension.checkReplica(directory);
     return builder(
-        directory, host -> (Executable & Recoverable) extension.wrap(host, create(host)));
+        directory,
+        host -> {
+          Executable service = create(host);
+          if (isFounding) {
+            requireRoom(service, directory.cluster());
+          }
+          return (Executable & Recoverable) extension.wrap(host, service);
+        });
+  }
+
+  /** Once the group has data, a replica only warns, because it may be needed to lower the quota. */
+  private static void requireRoom(Executable service, ClusterConfig cluster) {
+    OptionalLong quota =
+        service instanceof QuotaService
+            ? ReservedParameters.quota(cluster.parameters())
+            : service instanceof StateSize sized ? sized.quotaBytes() : OptionalLong.empty();
+    long heap = Runtime.getRuntime().maxMemory();
+    if (cluster.view().rulesVersion() > RulesVersion.FIRST && quota.orElse(0) > heap / 2) {
+      throw new IllegalArgumentException(
+          "clients could fill this heap of %d MiB, because the new group's quota is %d MiB; raise -Xmx to four times that, or make the group again with 'init --heap'"
+              .formatted(heap >> 20, quota.orElse(0) >> 20));
+    }
   }
 
   Executable create(ServiceHost host) {

@@ -5,6 +5,7 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
@@ -21,11 +22,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a new group of {@code kv} or {@code map} its first quota, when {@code up} has started it.
+ * Fits the quota of a new group of {@code kv} or {@code map} to the heap, when {@code up} has
+ * started it and {@code init} did not know the heap.
  */
 @NullMarked
 final class DefaultQuota {
-  private static final int HEAP_PER_QUOTA = 4;
+  private static final long FOR_ANY_HEAP =
+      InitCommand.LEAST_HEAP_BYTES / InitCommand.HEAP_PER_QUOTA;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private DefaultQuota() {}
@@ -42,16 +45,21 @@ final class DefaultQuota {
       }
     }
     String service = status == null ? null : nameOrNull(status);
-    if (service == null) {
+    OptionalLong first = ReservedParameters.quota(directory.cluster().parameters());
+    if (service == null || first.orElse(FOR_ANY_HEAP) != FOR_ANY_HEAP) {
       return;
     }
+    String unchanged =
+        first.isPresent()
+            ? "a state quota of " + QuotaOptions.format(first.getAsLong())
+            : "no state quota";
     boolean kv = service.equals("kv");
     String command = command(service);
     if (replicas.size() < directory.group().size()) {
-      out.println("A new group has no state quota until " + command + " sets one.");
+      out.println("The group has " + unchanged + " until " + command + " sets one.");
     } else {
       // Replicas that this process starts get its Java options, and so a heap of the same size.
-      long bytes = Runtime.getRuntime().maxMemory() / HEAP_PER_QUOTA >> 20 << 20;
+      long bytes = Runtime.getRuntime().maxMemory() / InitCommand.HEAP_PER_QUOTA >> 20 << 20;
       try {
         set(
             directory,
@@ -64,7 +72,7 @@ final class DefaultQuota {
                 + command
                 + " changes it.");
       } catch (IOException | CommandFailure | InvocationException e) {
-        out.println("No state quota was set; use " + command + ". " + e.getMessage());
+        out.println("The group has " + unchanged + "; use " + command + ". " + e.getMessage());
       }
     }
     out.flush();

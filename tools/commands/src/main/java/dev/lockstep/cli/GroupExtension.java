@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
@@ -35,6 +36,9 @@ public interface GroupExtension {
     return service;
   }
 
+  /** Throws {@link IllegalArgumentException} with one sentence if the replica must not start. */
+  default void checkReplica(ReplicaDirectory replica) {}
+
   /**
    * Called before a view change is submitted. It may wait for a while.
    *
@@ -55,6 +59,14 @@ public interface GroupExtension {
 
   /** Checks a backup's service folder before a restore changes anything. */
   default void checkFiles(InputStream snapshot, Path folder) throws IOException {}
+
+  /**
+   * What the application would silently get wrong after a restore under rules version 1, if
+   * anything. Such a restore needs {@code --accept-loss}.
+   */
+  default Optional<String> dangerUnderFirstRules() {
+    return Optional.empty();
+  }
 
   /** What an operator must know before a restore, one sentence each. */
   default List<String> restoreWarnings() {

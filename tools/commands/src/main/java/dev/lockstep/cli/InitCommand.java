@@ -6,6 +6,7 @@ import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.LimitsBuilder;
 import dev.lockstep.config.Owner;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,6 +44,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 public class InitCommand implements Callable<Integer> {
+  /** A state quota is this part of the heap. */
+  protected static final int HEAP_PER_QUOTA = 4;
+
+  /** No replica runs in less. */
+  static final long LEAST_HEAP_BYTES = 64 << 20;
+
   private static final int DEFAULT_FAULTS = 1;
   private static final int MAX_REPLICAS = 64;
 
@@ -108,6 +116,13 @@ public class InitCommand implements Callable<Integer> {
   private String requestBytes;
 
   @Option(
+      names = "--heap",
+      paramLabel = "SIZE",
+      description =
+          "The heap of the smallest replica, like 4GiB. The first state quota is made to fit it (default: 16MiB for kv and map, which 'up' raises; for others, what fits this command's heap).")
+  private String heap;
+
+  @Option(
       names = "--ledger",
       description = "Record every command and result in a ledger that gives verifiable receipts.")
   private boolean ledger;
@@ -169,11 +184,12 @@ public class InitCommand implements Callable<Integer> {
     if (managers == Managers.MEMBERS && owners.size() < 2) {
       throw bad("--managers members needs --join with the files of at least 2 replicas");
     }
+    int rules = options.rulesVersion();
     return options.create(
         name,
         options.joins() ? 0 : count(mode()),
         (builder, keys) -> {
-          configure(builder, keys);
+          configure(builder, keys, rules);
           if (managers == Managers.MEMBERS) {
             builder.managers(Owner.asManagers(owners, builder.build().faults()));
           }
@@ -183,6 +199,26 @@ public class InitCommand implements Callable<Integer> {
 
   /** Lets an application refuse a cluster before it is written, by IllegalArgumentException. */
   protected void check(ClusterConfig cluster, Durability durability) {}
+
+  /**
+   * The parameters that bound the state of a group whose replicas have this heap, if it is known.
+   */
+  protected Map<String, String> firstQuota(OptionalLong heapBytes) {
+    return Map.of(
+        ReservedParameters.QUOTA, "" + heapBytes.orElse(LEAST_HEAP_BYTES) / HEAP_PER_QUOTA);
+  }
+
+  private OptionalLong heapBytes() {
+    if (heap == null) {
+      return OptionalLong.empty();
+    }
+    long bytes = Units.SIZE.parse(heap).orElse(0L);
+    if (bytes < LEAST_HEAP_BYTES) {
+      throw bad(
+          "--heap is '" + Text.printable(heap) + "' but must be a size like 4GiB, at least 64MiB");
+    }
+    return OptionalLong.of(bytes);
+  }
 
   private View.Mode mode() {
     return crashOnly ? View.Mode.CRASH : View.Mode.BYZANTINE;
@@ -222,7 +258,7 @@ public class InitCommand implements Callable<Integer> {
     return count;
   }
 
-  private void configure(ClusterConfig.Builder builder, ClusterKeys keys) {
+  private void configure(ClusterConfig.Builder builder, ClusterKeys keys, int rules) {
     builder
         .mode(mode())
         .window(window)
@@ -251,6 +287,17 @@ public class InitCommand implements Callable<Integer> {
         throw bad("--parameter names " + pair[0] + " twice");
       }
     }
+    if (named.containsKey(ReservedParameters.RULES)) {
+      throw bad("--parameter cannot name " + ReservedParameters.RULES + "; use --rules");
+    }
+    firstQuota(heapBytes())
+        .forEach(
+            (key, value) -> {
+              // Replicas of earlier releases would ignore the reserved one.
+              if (rules > RulesVersion.FIRST || !key.equals(ReservedParameters.QUOTA)) {
+                named.putIfAbsent(key, value);
+              }
+            });
     if (named.containsKey(GroupExtension.LEDGER)
         && (crashOnly || options.durability() != Durability.DURABLE)) {
       throw bad("a ledger needs a Byzantine group with durability 'durable': no other one signs");
@@ -344,6 +391,12 @@ public class InitCommand implements Callable<Integer> {
       out.println(
           "Between distant sites, --window 32 gives lower latency under load. It cannot be changed later.");
     }
+    ReservedParameters.quota(cluster.parameters())
+        .ifPresent(
+            bytes ->
+                out.printf(
+                    "kv and map start with a state quota of %s; 'lockstep kv DIR quota SIZE' changes it.%n",
+                    QuotaOptions.format(bytes)));
     if (cluster.faults() == 0) {
       out.printf(
           "WARNING: this group stalls when any of its replicas is down; use at least %d.%n",

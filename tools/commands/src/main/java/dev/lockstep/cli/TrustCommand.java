@@ -62,10 +62,22 @@ final class TrustCommand implements Callable<Integer> {
     if (before == null && !Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
       throw new IOException("there is no folder for " + file);
     }
+    if (before == null && Files.isRegularFile(source)) {
+      throw new IOException(
+          "there is no file "
+              + file
+              + " against which "
+              + source
+              + " could be checked; if you trust its sender, copy it");
+    }
     Trust trust;
     try {
       Trust found = Files.isRegularFile(source) ? Trust.read(source) : ofFolder();
       trust = before == null ? found : before.updatedBy(found);
+      if (!trust.fingerprint().equals(found.fingerprint())) {
+        throw new VerificationException(
+            source + " has the same origin but other founders, so it is of another group");
+      }
       if (trust.view().id() < found.view().id()) {
         throw new VerificationException("the views of " + source + " do not follow from it");
       }
@@ -77,6 +89,15 @@ final class TrustCommand implements Callable<Integer> {
     out.printf(
         "%s: view %d, in which %d of the replicas %s must sign.%n",
         file, trust.view().id(), trust.threshold(), GroupSession.ids(trust.view().members()));
+    out.printf("The group's fingerprint is %s.%n", trust.fingerprint());
+    trust
+        .domains()
+        .restored()
+        .forEach(
+            each ->
+                out.printf(
+                    "A restore kept the history up to instance %d, and discarded the rest.%n",
+                    each.after()));
     out.flush();
     return 0;
   }

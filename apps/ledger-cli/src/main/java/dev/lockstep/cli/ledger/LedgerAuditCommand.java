@@ -1,22 +1,26 @@
 package dev.lockstep.cli.ledger;
 
 import dev.lockstep.api.Executable;
-import dev.lockstep.api.ManagedService;
 import dev.lockstep.apps.ledger.Audit;
+import dev.lockstep.apps.ledger.EarlierViewException;
 import dev.lockstep.apps.ledger.TreeHead;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.ServiceObjects;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ManagerApprovals;
+import dev.lockstep.config.Generations;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.replica.ViewApprovals;
 import dev.lockstep.testkit.TestHost;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -33,7 +37,8 @@ import picocli.CommandLine.Spec;
     name = "audit",
     description = {
       "Execute all commands of a mirror again, and compare their results with the ledger.",
-      "It needs no connection. The exit code is 1 at the first result that differs."
+      "It needs no connection. The exit code is 1 at the first result that differs, and 2 if"
+          + " the mirror is damaged or its signers have left."
     },
     mixinStandardHelpOptions = true)
 @NullMarked
@@ -75,13 +80,31 @@ final class LedgerAuditCommand implements Callable<Integer> {
             .or(Applications.extension(cluster)::service)
             .orElseThrow(() -> new IOException("give --service: the one that the group runs"));
     byte[] digest = new Encoder().digest(cluster.clusterDigest()).toByteArray();
-    try (TestHost host = new TestHost(digest, 0, cluster.parameters())) {
+    try (TestHost host =
+        new TestHost(digest, 0, ReservedParameters.forService(cluster.parameters()))
+            .restoredAfter(
+                Generations.restoresUnderSecondRules(cluster.domains(), cluster.view()))) {
       Executable fresh = ServiceObjects.create(name, classpath, host);
-      if (fresh instanceof ManagedService managed) {
-        managed.setApprovals(new ManagerApprovals(cluster)::isApproved);
-      }
-      TreeHead head = Audit.run(folder, trust, fresh, new Progress(spec.commandLine().getErr()));
+      ViewApprovals guard = new ViewApprovals(cluster);
+      guard.prepare(fresh);
+      TreeHead head =
+          Audit.run(
+              folder,
+              trust,
+              fresh,
+              (view, instance) -> guard.enter(instance, view),
+              new Progress(spec.commandLine().getErr()));
       spec.commandLine().getOut().printf("All %d entries are reproduced.%n", head.size()).flush();
+    } catch (EarlierViewException e) {
+      throw new IOException(
+          "nothing was audited: "
+              + TrustOptions.remedies(e, "'lockstep ledger mirror --commands' has it signed again"),
+          e);
+    } catch (UncheckedIOException e) {
+      throw new IOException(
+          Objects.requireNonNull(e.getCause()).getMessage()
+              + "; 'lockstep ledger mirror --commands' repairs the mirror",
+          e);
     }
     return 0;
   }

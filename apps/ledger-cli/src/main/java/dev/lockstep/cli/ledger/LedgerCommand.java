@@ -7,9 +7,10 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PendingFile;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.Domains;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,7 +21,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
-import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,7 +38,12 @@ import picocli.CommandLine.Spec;
       "Get and verify receipts of a group that 'init --ledger' made.",
       "The formats are those of transparency logs: RFC 6962 and C2SP."
     },
-    subcommands = {LedgerMirrorCommand.class, LedgerAuditCommand.class, LedgerQuotaCommand.class},
+    subcommands = {
+      LedgerMirrorCommand.class,
+      LedgerAuditCommand.class,
+      LedgerQuotaCommand.class,
+      LedgerAuditorsCommand.class
+    },
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 @NullMarked
@@ -114,6 +119,31 @@ final class LedgerCommand implements Runnable {
     }
   }
 
+  @Command(
+      name = "restores",
+      description = "Show where each restore has cut the ledger.",
+      mixinStandardHelpOptions = true)
+  int restores(@Mixin GroupArgument group) throws IOException {
+    ClientDirectory client = group.openLedger();
+    Domains domains = client.cluster().domains();
+    if (domains.restored().isEmpty()) {
+      say("The ledger was never restored.");
+      return 0;
+    }
+    try (ServiceProxy proxy = group.connect(client)) {
+      LedgerClient ledger = new LedgerClient(proxy);
+      for (int i = 0; i < domains.restored().size(); i++) {
+        long instance = domains.restored().get(i).after();
+        say(
+            "Of %sledger, the first %d entries were kept, up to instance %d.",
+            NoteKey.prefix(new Domains(domains.founding(), domains.restored().subList(0, i)).now()),
+            ledger.sizeAfter(instance),
+            instance);
+      }
+    }
+    return 0;
+  }
+
   private int write(Receipt receipt, PendingFile out, Path target) throws IOException {
     out.writer().write(receipt.toString());
     out.commit();
@@ -148,7 +178,7 @@ final class LedgerCommand implements Runnable {
           @Nullable Path result)
       throws IOException {
     Receipt receipt = TrustOptions.receipt(file);
-    Entry entry = receipt.verify(trust.read());
+    Entry entry = trust.verify(receipt, receipt::verify);
     boolean isCall = entry.kind() == Entry.Kind.CALL;
     if (isCall && appended != null) {
       throw new VerificationException("the receipt is for a command, not for an appended file");
@@ -158,12 +188,10 @@ final class LedgerCommand implements Runnable {
     }
     String commandLine = compare(entry.commandHash(), isCall ? command : appended);
     String resultLine = compare(entry.resultHash(), result);
-    UUID caller = entry.context().client();
+
     say(
         "Valid: entry %d, ordered at %s for client %s.",
-        receipt.index(),
-        entry.time(),
-        new ClientId(caller.getMostSignificantBits(), caller.getLeastSignificantBits()));
+        receipt.index(), entry.time(), ClientNames.show(entry.context().client()));
     say("  %s %s", isCall ? "command" : "file", commandLine);
     if (isCall) {
       say("  result %s", resultLine);

@@ -5,12 +5,16 @@ import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.apps.ledger.Archives;
 import dev.lockstep.apps.ledger.Ledger;
+import dev.lockstep.apps.ledger.LedgerAuditors;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.LedgerQuota;
+import dev.lockstep.apps.ledger.notary.NotaryChange;
 import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.NotaryService;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.config.Durability;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -50,6 +54,14 @@ final class LedgerExtension implements GroupExtension {
     return Ledger.around(host, (Executable & Recoverable) service);
   }
 
+  @Override
+  public void checkReplica(ReplicaDirectory replica) {
+    if (replica.settings().durability() != Durability.DURABLE) {
+      throw new IllegalArgumentException(
+          "a ledger needs 'durability: durable' in replica.yaml: any other replica would execute commands and sign no receipts");
+    }
+  }
+
   /** A member may leave only if a correct one with the whole archive stays. */
   @Override
   public void checkChange(GroupSession group, ViewChange change) throws InterruptedException {
@@ -80,7 +92,10 @@ final class LedgerExtension implements GroupExtension {
 
   @Override
   public Optional<ManagerCommand> managerCommand(byte[] statement) {
-    return LedgerQuota.proposedBy(statement).<ManagerCommand>map(LedgerQuotaCommand.SetQuota::new);
+    return LedgerQuota.proposedBy(statement)
+        .<ManagerCommand>map(LedgerQuotaCommand.SetQuota::new)
+        .or(() -> LedgerAuditors.proposedBy(statement).map(LedgerAuditorsCommand.SetAuditors::new))
+        .or(() -> NotaryChange.of(statement).filter(any -> isNotary).map(NotaryChangeCommand::new));
   }
 
   @Override
@@ -94,13 +109,22 @@ final class LedgerExtension implements GroupExtension {
   }
 
   @Override
+  public Optional<String> dangerUnderFirstRules() {
+    return isNotary
+        ? Optional.of(
+            "the notary forgets all commits since the backup, so their states can be SPENT TWICE")
+        : Optional.empty();
+  }
+
+  @Override
   public List<String> restoreWarnings() {
     List<String> warnings = new ArrayList<>();
     warnings.add(
         "The ledger gets a new origin. Verifiers need a new trust file, and the old one for earlier receipts.");
+    warnings.add("The quotas and auditors go back to those of the backup.");
     if (isNotary) {
       warnings.add(
-          "The notary forgets all commits since the backup, so their states can be SPENT TWICE.");
+          "So do the notary's limits and clients. Under rules version 2 it commits nothing until 'lockstep notary resume'; keep the mirror and the trust file for that.");
     }
     return warnings;
   }

@@ -2,10 +2,11 @@ package dev.lockstep.cli.ledger;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.apps.ledger.ForkException;
-import dev.lockstep.apps.ledger.Ledger;
+import dev.lockstep.apps.ledger.LedgerAuditors;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.Mirror;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.PendingFile;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
@@ -15,7 +16,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Copy the ledger into a folder of checked tiles, for any static web server.",
       "A later run adds what is new, and demands that it extends the folder's checkpoint."
+          + " It also checks every file, and repairs what is damaged."
     },
     mixinStandardHelpOptions = true)
 @NullMarked
@@ -52,7 +53,7 @@ final class LedgerMirrorCommand implements Callable<Integer> {
       names = "--commands",
       description =
           "Also copy the commands and cluster.yaml, for 'audit'. The client must be an auditor, or"
-              + " DIR must hold a replica. Do not publish such a mirror.")
+              + " DIR must hold a replica. Such a mirror is private, and a public one is refused.")
   private boolean withCommands;
 
   @Option(names = "--follow", description = "Keep adding new entries until stopped.")
@@ -72,21 +73,23 @@ final class LedgerMirrorCommand implements Callable<Integer> {
     try (ServiceProxy proxy = group.connect(client)) {
       if (withCommands
           && archives.isEmpty()
-          && !Ledger.auditors(client.cluster().parameters()).test(proxy.id())) {
+          && !LedgerAuditors.read(proxy, client.cluster().parameters()).includes(proxy.id())) {
         throw new CommandFailure(
-            "--commands needs a replica's folder in DIR, or a client that the parameter "
-                + Ledger.AUDITORS
-                + " names");
+            "--commands needs a replica's folder in DIR, or an auditor's client; 'lockstep ledger auditors' names those");
       }
       Mirror mirror = new Mirror(new LedgerClient(proxy), folder, archives);
       long size = update(mirror);
       if (withCommands) {
-        Files.copy(
-            client.clusterFile(),
-            folder.resolve("cluster.yaml"),
-            StandardCopyOption.REPLACE_EXISTING);
+        try (PendingFile copy = new PendingFile(folder.resolve("cluster.yaml"), true)) {
+          copy.writer().write(Files.readString(client.clusterFile()));
+          copy.commit();
+        }
       }
       out.printf("%s has %d entries.%n", folder, size);
+      if (mirror.repaired() > 0) {
+        out.printf(
+            "%d of its parts were missing or damaged, and are repaired.%n", mirror.repaired());
+      }
       out.flush();
       while (follow) {
         Thread.sleep(FOLLOW_MILLIS);
@@ -116,7 +119,7 @@ final class LedgerMirrorCommand implements Callable<Integer> {
       throw new IOException(folder + " is a file but must be a folder");
     }
     if (Files.exists(folder)
-        && Stream.of("checkpoint", "tile", "commands")
+        && Stream.of("checkpoint", "tile", "commands", ".lock")
             .map(folder::resolve)
             .noneMatch(Files::exists)) {
       try (Stream<Path> files = Files.list(folder)) {

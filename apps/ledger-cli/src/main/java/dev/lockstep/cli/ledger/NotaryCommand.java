@@ -1,8 +1,8 @@
 package dev.lockstep.cli.ledger;
 
 import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.apps.ledger.Receipt;
 import dev.lockstep.apps.ledger.notary.NotaryClient;
-import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.Outcome;
 import dev.lockstep.apps.ledger.notary.StateRef;
 import dev.lockstep.apps.ledger.notary.Transaction;
@@ -12,6 +12,8 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PendingFile;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Generations;
 import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Spec;
       "Rule out double spending, with receipts that anybody can verify.",
       "The notary follows Corda's uniqueness rules, but is not a Corda plug-in."
     },
-    subcommands = NotaryInitCommand.class,
+    subcommands = {NotaryInitCommand.class, NotaryLimitsCommand.class, NotaryResumeCommand.class},
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 @NullMarked
@@ -73,7 +75,7 @@ final class NotaryCommand implements Runnable {
       @Option(names = "--force", description = "Replace an existing receipt file.") boolean force)
       throws IOException {
     Transaction transaction = options.transaction();
-    ClientDirectory client = group.open(NotaryApplication.PARAMETER, "lockstep notary init");
+    ClientDirectory client = group.openNotary();
     try (PendingFile out = file == null ? null : new PendingFile(file, force);
         ServiceProxy proxy = group.connect(client)) {
       Outcome outcome = new NotaryClient(new LedgerClient(proxy)).commit(transaction);
@@ -105,8 +107,8 @@ final class NotaryCommand implements Runnable {
       return "this id is committed with other inputs, references or window";
     }
     return outcome instanceof Outcome.Full
-        ? "the quota of the notary or of this client is used up"
-        : "the parameter " + NotaryParameters.CLIENTS + " does not name this client";
+        ? "the quota of the notary or of this client is used up; 'lockstep notary limits' raises it"
+        : "this client may not commit; 'lockstep notary limits' lists those that may";
   }
 
   private static String consumed(StateRef state, Digest consumer) {
@@ -127,9 +129,18 @@ final class NotaryCommand implements Runnable {
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     }
-    try (ServiceProxy proxy =
-        group.connect(group.open(NotaryApplication.PARAMETER, "lockstep notary init"))) {
-      Optional<Digest> consumer = new NotaryClient(new LedgerClient(proxy)).consumed(state);
+    ClientDirectory client = group.openNotary();
+    try (ServiceProxy proxy = group.connect(client)) {
+      NotaryClient notary = new NotaryClient(new LedgerClient(proxy));
+      ClusterConfig cluster = client.cluster();
+      boolean isHeld =
+          !Generations.restoresUnderSecondRules(cluster.domains(), cluster.view()).isEmpty()
+              && notary.status().isHeld();
+      Optional<Digest> consumer = notary.consumed(state);
+      if (consumer.isEmpty() && isHeld) {
+        throw new CommandFailure(
+            "the notary was restored, and cannot tell until 'lockstep notary resume' has run");
+      }
       return say(
           consumer.map(hash -> consumed(state, hash)).orElse(state + " is not consumed") + ".");
     }
@@ -149,7 +160,8 @@ final class NotaryCommand implements Runnable {
       @Parameters(paramLabel = "RECEIPT", description = "The file that 'commit' wrote.") Path file)
       throws IOException {
     Transaction transaction = options.transaction();
-    Instant time = transaction.verify(TrustOptions.receipt(file), trust.read());
+    Receipt receipt = TrustOptions.receipt(file);
+    Instant time = trust.verify(receipt, keys -> transaction.verify(receipt, keys));
     int inputs = transaction.inputs().size();
     return say(
         "Valid: committed by "

@@ -2,7 +2,9 @@ package dev.lockstep.cli.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.apps.ledger.EarlierViewException;
 import dev.lockstep.apps.ledger.Receipt;
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.VerificationException;
 import java.io.IOException;
@@ -14,7 +16,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,6 +26,9 @@ import picocli.CommandLine.Spec;
 /** The options of commands that verify without a connection. */
 @NullMarked
 final class TrustOptions {
+  static final String VIEW =
+      "Accept the members of this earlier view, whose keys may have been stolen since.";
+
   private static final int MAX_RECEIPT_BYTES = 64 << 10;
 
   @Option(
@@ -33,11 +38,7 @@ final class TrustOptions {
       description = "The file that 'lockstep trust' wrote.")
   private Path file;
 
-  @Option(
-      names = "--view",
-      paramLabel = "N",
-      description =
-          "Accept the members of this earlier view, whose keys may have been stolen since.")
+  @Option(names = "--view", paramLabel = "N", description = VIEW)
   private @Nullable Integer view;
 
   @Spec(Spec.Target.MIXEE)
@@ -47,16 +48,35 @@ final class TrustOptions {
   TrustOptions() {}
 
   Trust read() throws IOException {
+    return read(file, view, spec.commandLine().getErr());
+  }
+
+  static Trust read(Path file, @Nullable Integer view, PrintWriter err) throws IOException {
     Trust newest = Trust.read(file);
     if (view == null || view == newest.view().id()) {
       return newest;
     }
     Trust earlier = newest.atView(view);
-    PrintWriter err = spec.commandLine().getErr();
+
     err.printf(
         "WARNING: view %d is over, and stolen keys of its members could forge this proof.%n", view);
     err.flush();
     return earlier;
+  }
+
+  /** Verifies a receipt, and names the remedies if its signers have left. */
+  <T> T verify(Receipt receipt, Function<Trust, T> check) throws IOException {
+    try {
+      return check.apply(read());
+    } catch (EarlierViewException e) {
+      throw new CommandFailure(
+          remedies(e, "'lockstep ledger receipt DIR " + receipt.index() + "' gives a new receipt"));
+    }
+  }
+
+  static String remedies(EarlierViewException cause, String renewal) {
+    return "%s. %s; or --view %d accepts those members, whose keys may have been stolen since"
+        .formatted(cause.getMessage(), renewal, cause.view());
   }
 
   /** Reads a receipt, also one whose encoding or line ends an editor or a mail program changed. */
@@ -72,12 +92,7 @@ final class TrustOptions {
         throw new VerificationException("it has more than 64 KiB");
       }
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return Receipt.parse(
-          text.replace("\uFEFF", "")
-              .strip()
-              .lines()
-              .map(String::strip)
-              .collect(Collectors.joining("\n", "", "\n")));
+      return Receipt.parse(ReceiptText.normalized(text));
     } catch (CharacterCodingException e) {
       throw new IOException(file + " is not a receipt: it is not valid UTF-8", e);
     } catch (VerificationException e) {

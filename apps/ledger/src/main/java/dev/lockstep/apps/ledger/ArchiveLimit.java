@@ -21,16 +21,11 @@ final class ArchiveLimit {
   private static final int WARN_PERCENT = 80;
   private static final int NUMBERS_BYTES = 2 * Long.BYTES;
 
-  private ManagedService.Approvals approvals = (statement, approval) -> false;
   private long serial;
   private volatile long bytes;
 
   ArchiveLimit(long bytes) {
     this.bytes = bytes;
-  }
-
-  void setApprovals(ManagedService.Approvals approvals) {
-    this.approvals = approvals;
   }
 
   boolean allows(long usedBytes) {
@@ -52,7 +47,7 @@ final class ArchiveLimit {
   }
 
   /** Executes {@link Operation#SET_QUOTA}, and returns its reply. */
-  byte[] set(byte[] argument) {
+  byte[] set(byte[] argument, ManagedService.Approvals approvals) {
     if (argument.length >= NUMBERS_BYTES) {
       long next = ByteBuffer.wrap(argument).getLong(Long.BYTES);
       byte[] approval = Arrays.copyOfRange(argument, NUMBERS_BYTES, argument.length);

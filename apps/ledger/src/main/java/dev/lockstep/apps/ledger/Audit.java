@@ -3,28 +3,30 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.config.Trust;
-import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.crypto.VerificationException;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Executes all commands of a mirror again, and compares the results with the ledger. */
 @NullMarked
 public final class Audit {
   private final InnerService service;
+  private final LongConsumer beforeInstance;
   private final List<Entry> group = new ArrayList<>();
   private final List<byte[]> commands = new ArrayList<>();
 
   /** The index of the group's first entry. */
   private long done;
 
-  private Audit(Executable service) {
+  private Audit(Executable service, LongConsumer beforeInstance) {
+    this.beforeInstance = beforeInstance;
     this.service = new InnerService(service);
   }
 
@@ -39,41 +41,42 @@ public final class Audit {
    */
   public static TreeHead run(Path mirror, Trust trust, Executable service, LongConsumer progress)
       throws IOException {
-    try (MirrorFolder folder = new MirrorFolder(mirror, false)) {
-      SignedNote note = folder.checkpoint();
-      if (note == null) {
-        throw new IOException(mirror + " is not a mirror: it has no checkpoint");
-      }
-      TreeHead head = TreeHead.verify(note, trust);
-      Sources sources = new Sources(folder);
-      Tree tree = sources.tree(head);
-      Audit audit = new Audit(service);
-      for (long index = 0; index * Tile.WIDTH < head.size(); index++) {
-        Sources.runs(tree.tile(0, index)).forEach(run -> audit.add(run, sources.commands(run)));
-        progress.accept(audit.done);
-      }
-      audit.executeGroup();
-      return head;
-    }
+    return run(mirror, trust, service, (view, instance) -> {}, progress);
   }
 
-  private void add(List<Entry> run, byte[] concatenated) {
-    ByteBuffer in = ByteBuffer.wrap(concatenated);
-    for (Entry entry : run) {
-      if (entry.kind() == Entry.Kind.APPEND) {
-        executeGroup();
-        done++;
-        continue;
-      }
-      if (!group.isEmpty()
-          && !InnerService.areAdjacent(group.get(group.size() - 1).context(), entry.context())) {
-        executeGroup();
-      }
-      byte[] command = new byte[entry.commandLength()];
-      in.get(command);
-      group.add(entry);
-      commands.add(command);
+  /** The same for a service with managers' commands; {@code guard} is told each instance's view. */
+  public static TreeHead run(
+      Path mirror,
+      Trust trust,
+      Executable service,
+      ObjLongConsumer<View> guard,
+      LongConsumer progress)
+      throws IOException {
+    Trust views;
+    try (MirrorFolder folder = new MirrorFolder(mirror, false)) {
+      views = folder.withViews(trust);
     }
+    Audit audit = new Audit(service, instance -> guard.accept(views.viewAt(instance), instance));
+    TreeHead head = MirrorReader.read(mirror, trust, audit::add, progress);
+    audit.executeGroup();
+    return head;
+  }
+
+  private void add(Entry entry, byte[] command) {
+    if (entry.kind() == Entry.Kind.APPEND) {
+      executeGroup();
+      done++;
+      return;
+    }
+    if (!group.isEmpty()
+        && !InnerService.areAdjacent(group.get(group.size() - 1).context(), entry.context())) {
+      executeGroup();
+    }
+    if (group.isEmpty()) {
+      beforeInstance.accept(entry.context().instance());
+    }
+    group.add(entry);
+    commands.add(command);
   }
 
   private void executeGroup() {

@@ -83,6 +83,14 @@ final class InnerService {
         && guarded(context, () -> reads.isRead(command), false);
   }
 
+  boolean mayRefuse() {
+    return service instanceof Admission;
+  }
+
+  @Nullable String refusal(byte[] command, MessageContext context) {
+    return ((Admission) service).refusal(command, context);
+  }
+
   /** Answers a declared read that was ordered. The service sees it as unordered. */
   byte[] orderedQuery(byte[] query, MessageContext at) {
     MessageContext unordered =

@@ -26,15 +26,19 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Journal implements AutoCloseable {
   private static final int VERSION = 1;
+
+  /** The auditors follow the quota. */
+  private static final int VERSION_WITH_AUDITORS = 2;
+
   private static final long FIRST_RETRY_MILLIS = 250;
   private static final long LAST_RETRY_MILLIS = 8_000;
   private static final long RECHECK_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   /** The replicated state, as it starts a snapshot. */
-  record State(long size, long commandBytes, byte[] frontier) {
+  record State(long size, long commandBytes, byte[] frontier, boolean withAuditors) {
     void writeTo(OutputStream stream) throws IOException {
       DataOutputStream out = new DataOutputStream(stream);
-      out.writeByte(VERSION);
+      out.writeByte(withAuditors ? VERSION_WITH_AUDITORS : VERSION);
       out.writeLong(size);
       out.writeLong(commandBytes);
       out.write(frontier);
@@ -45,12 +49,14 @@ final class Journal implements AutoCloseable {
       int version = in.readUnsignedByte();
       long size = in.readLong();
       long commandBytes = in.readLong();
-      if (version != VERSION || !Frontier.isSize(size) || commandBytes < 0) {
+      if ((version != VERSION && version != VERSION_WITH_AUDITORS)
+          || !Frontier.isSize(size)
+          || commandBytes < 0) {
         throw new IOException("this is not the snapshot of a ledger, or one of a newer release");
       }
       byte[] frontier = new byte[Frontier.encodedBytes(size)];
       in.readFully(frontier);
-      return new State(size, commandBytes, frontier);
+      return new State(size, commandBytes, frontier, version == VERSION_WITH_AUDITORS);
     }
   }
 
@@ -110,8 +116,8 @@ final class Journal implements AutoCloseable {
     usedBytes = frontier.size() * Entry.BYTES + bytes;
   }
 
-  synchronized State state() {
-    return new State(frontier.size(), commandBytes, frontier.encode());
+  synchronized State state(boolean withAuditors) {
+    return new State(frontier.size(), commandBytes, frontier.encode(), withAuditors);
   }
 
   synchronized void restore(State state) {

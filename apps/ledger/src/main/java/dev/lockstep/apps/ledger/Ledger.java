@@ -22,13 +22,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +57,8 @@ public sealed class Ledger
   private final InnerService inner;
   private final Journal journal;
   private final ArchiveLimit limit;
-  private final Predicate<UUID> auditors;
+  private final AuditorList auditors;
+  private volatile Approvals approvals = (statement, approval) -> false;
 
   /** What the inner replier pushed in the current batch, by the position of the command. */
   private final Map<Integer, List<Consumer<Outbox>>> pushes = new HashMap<>();
@@ -69,7 +67,7 @@ public sealed class Ledger
     this.service = service;
     this.state = state;
     checkParameters(host.parameters());
-    auditors = auditors(host.parameters());
+    auditors = new AuditorList(LedgerAuditors.initial(host.parameters()));
     limit = new ArchiveLimit(LedgerQuota.initial(host.parameters()));
     inner = new InnerService(service);
     journal = new Journal(host);
@@ -104,17 +102,9 @@ public sealed class Ledger
     LedgerQuota.initial(parameters);
   }
 
-  /** The clients that a group's parameters name as auditors. Throws as the check does. */
+  /** The clients that a group's parameters name as its first auditors. Throws as the check does. */
   public static Predicate<UUID> auditors(Map<String, String> parameters) {
-    String named = parameters.get(AUDITORS);
-    if (named == null || named.equals("all")) {
-      return client -> named != null;
-    }
-    Set<UUID> clients =
-        Stream.of(named.split(",", -1))
-            .map(each -> ClientIds.parse(AUDITORS, each))
-            .collect(Collectors.toSet());
-    return clients::contains;
+    return LedgerAuditors.initial(parameters)::includes;
   }
 
   /** Whether bytes that a service's {@link RequestVerifier} sees are the append of a hash. */
@@ -125,7 +115,7 @@ public sealed class Ledger
   @Override
   public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
     pushes.clear();
-    LedgerBatch batch = new LedgerBatch(inner, journal, limit, this::outbox);
+    LedgerBatch batch = new LedgerBatch(inner, journal, limit, auditors, approvals, this::outbox);
     for (int i = 0; i < commands.length; i++) {
       batch.add(commands[i], contexts.get(i));
     }
@@ -171,7 +161,7 @@ public sealed class Ledger
       case TILE -> tile(Operation.number(query, 0), Operation.number(query, 1));
       case FRONTIER -> at(Operation.number(query, 0), Tree::frontierAt);
       case COMMANDS ->
-          DirectQueries.isFromPeer(context) || auditors.test(context.client())
+          DirectQueries.isFromPeer(context) || auditors.current().includes(context.client())
               ? journal.commands(Operation.number(query, 0), Operation.number(query, 1))
               : null;
       case COMPLETE -> new byte[] {(byte) (journal.hasAll(Operation.number(query, 0)) ? 1 : 0)};
@@ -210,7 +200,8 @@ public sealed class Ledger
 
   @Override
   public Snapshot snapshot() {
-    Journal.State own = journal.state();
+    LedgerAuditors named = auditors.current();
+    Journal.State own = journal.state(named.serial() > 0);
     Snapshot quota = limit.snapshot();
     Snapshot rest = state.snapshot();
     return new Snapshot() {
@@ -219,6 +210,9 @@ public sealed class Ledger
         journal.sync(); // the log is truncated behind this checkpoint, and cannot rewrite it then
         own.writeTo(out);
         quota.writeTo(out);
+        if (own.withAuditors()) {
+          out.write(named.encode());
+        }
         rest.writeTo(out);
       }
 
@@ -231,8 +225,10 @@ public sealed class Ledger
 
   @Override
   public void restore(InputStream in) throws IOException {
-    journal.restore(Journal.State.read(in));
+    Journal.State own = Journal.State.read(in);
+    journal.restore(own);
     limit.restore(in);
+    auditors.restore(in, own.withAuditors());
     state.restore(in);
   }
 
@@ -250,7 +246,7 @@ public sealed class Ledger
 
   @Override
   public void setApprovals(Approvals approvals) {
-    limit.setApprovals(approvals);
+    this.approvals = approvals;
     if (service instanceof ManagedService managed) {
       managed.setApprovals(approvals);
     }
@@ -285,8 +281,10 @@ public sealed class Ledger
     /** The service's verifier also decides who may append: it sees the operation as it is. */
     @Override
     public boolean isValid(UUID client, byte[] command) {
-      Operation operation = Operation.of(command);
+      Operation operation = Operation.of(command, super.approvals.rulesVersion());
       return operation == Operation.SIZE
+          || operation == Operation.AUDITORS
+          || operation == Operation.SET_AUDITORS
           || operation == Operation.QUOTA
           || operation == Operation.SET_QUOTA
           || ((RequestVerifier) inner())

@@ -1,7 +1,9 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
+import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.protocol.bytes.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -19,6 +21,8 @@ final class LedgerBatch {
   private final InnerService inner;
   private final Journal journal;
   private final ArchiveLimit limit;
+  private final AuditorList auditors;
+  private final ManagedService.Approvals approvals;
   private final Function<MessageContext, Replier.Outbox> outboxes;
   private final List<byte[]> replies = new ArrayList<>();
   private final List<byte[]> entries = new ArrayList<>();
@@ -35,15 +39,19 @@ final class LedgerBatch {
       InnerService inner,
       Journal journal,
       ArchiveLimit limit,
+      AuditorList auditors,
+      ManagedService.Approvals approvals,
       Function<MessageContext, Replier.Outbox> outboxes) {
     this.inner = inner;
     this.journal = journal;
     this.limit = limit;
+    this.auditors = auditors;
+    this.approvals = approvals;
     this.outboxes = outboxes;
   }
 
   void add(byte[] bytes, MessageContext context) {
-    Operation operation = Operation.of(bytes);
+    Operation operation = Operation.of(bytes, approvals.rulesVersion());
     if (!group.isEmpty()
         && !InnerService.areAdjacent(group.get(group.size() - 1).context, context)) {
       executeGroup();
@@ -53,9 +61,15 @@ final class LedgerBatch {
     } else if (operation == Operation.QUOTA) {
       answer(() -> limit.describe(usedBytes()));
     } else if (operation == Operation.SET_QUOTA) {
-      answer(() -> limit.set(Operation.argument(bytes)));
+      answer(() -> limit.set(Operation.argument(bytes), approvals));
+    } else if (operation == Operation.AUDITORS) {
+      answer(() -> auditors.current().encode());
+    } else if (operation == Operation.SET_AUDITORS) {
+      answer(() -> auditors.set(bytes, approvals));
     } else if (operation == Operation.APPEND) {
-      append(Operation.argument(bytes), context);
+      if (isAdmitted(bytes, context)) {
+        append(Operation.argument(bytes), context);
+      }
     } else if (operation == Operation.CALL) {
       call(Operation.argument(bytes), context, true);
     } else {
@@ -67,6 +81,19 @@ final class LedgerBatch {
   private void answer(Supplier<byte[]> reply) {
     executeGroup();
     replies.add(reply.get());
+  }
+
+  /** Replies to a command that the service turns away. The service has seen all earlier ones. */
+  private boolean isAdmitted(byte[] command, MessageContext context) {
+    if (!inner.mayRefuse()) {
+      return true;
+    }
+    executeGroup();
+    String refusal = inner.refusal(command, context);
+    if (refusal != null) {
+      replies.add(ServiceWrapper.refusal(refusal));
+    }
+    return refusal == null;
   }
 
   private long usedBytes() {
@@ -93,6 +120,8 @@ final class LedgerBatch {
       executeGroup();
       byte[] result = inner.orderedQuery(command, context);
       replies.add(wantsIndex ? withNumber(Operation.NO_ENTRY, result) : result);
+    } else if (!isAdmitted(command, context)) {
+      return;
     } else if (limit.allows(usedBytes() + Entry.BYTES + command.length)) {
       group.add(new Call(command, context, offset(), Merkle.sha256(command), wantsIndex));
       archived.writeBytes(command);

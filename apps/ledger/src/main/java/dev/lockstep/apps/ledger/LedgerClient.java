@@ -4,6 +4,7 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.protocol.bytes.Bytes;
 import java.nio.ByteBuffer;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class LedgerClient implements Invoker {
   private static final Duration FETCH_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration SIGNER_PATIENCE = Duration.ofSeconds(1);
   private static final long NUDGE_AFTER_MILLIS = 250;
   private static final long NUDGE_MILLIS = 20;
 
@@ -59,12 +61,21 @@ public final class LedgerClient implements Invoker {
 
   // Guarded by this.
   private @Nullable Signed last;
+  private @Nullable Trust trust;
   private @Nullable RuntimeException failure;
   private long failedAt;
 
   public LedgerClient(ServiceProxy proxy) {
     this.proxy = proxy;
     replicas = new Sources(this::stores, FETCH_PATIENCE);
+  }
+
+  /** Proving a long chain of views is slow, so this is done once for each view. */
+  synchronized Trust trust() {
+    if (trust == null || trust.view().id() != proxy.view().id()) {
+      trust = proxy.trust();
+    }
+    return trust;
   }
 
   List<Store> stores() {
@@ -148,6 +159,21 @@ public final class LedgerClient implements Invoker {
     return Entry.decode(including(index).tree.entry(index));
   }
 
+  /** How many entries the ledger had after an instance. Fails as {@link #receipt} does. */
+  public long sizeAfter(long instance) {
+    long low = 0;
+    long high = size();
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (entry(middle).context().instance() <= instance) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
   private Signed including(long index) {
     if (index < 0 || (index >= known.get() && index >= size())) {
       throw new IndexOutOfBoundsException(
@@ -200,7 +226,8 @@ public final class LedgerClient implements Invoker {
    * An idle group has none, so ordered queries provide them.
    */
   private SignedNote attest(long size) {
-    CompletableFuture<SignedNote> note = proxy.attest(Operation.HEAD.withNumbers(size));
+    CompletableFuture<SignedNote> note =
+        proxy.attest(Operation.HEAD.withNumbers(size), SIGNER_PATIENCE);
     CompletableFuture<byte[]> nudge = CompletableFuture.completedFuture(new byte[0]);
     for (long wait = NUDGE_AFTER_MILLIS; ; wait = NUDGE_MILLIS) {
       try {

@@ -2,26 +2,40 @@ package dev.lockstep.apps.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.SignedNote;
+import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies a group's ledger into a folder of checked tiles, which any static web server can serve.
  */
 @NullMarked
 public final class Mirror {
+  private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final LedgerClient client;
   private final Path folder;
   private final List<Path> serviceFolders;
+
+  /** What this object has last published; null until it has checked all files. */
+  private @Nullable TreeHead published;
+
+  private int repaired;
 
   /**
    * A mirror in a folder that is new, or holds an earlier state of this ledger.
@@ -35,20 +49,25 @@ public final class Mirror {
   }
 
   /**
-   * Brings the folder up to date.
+   * Brings the folder up to date. The first call checks every file, and repairs what is damaged.
+   * Several writers take turns.
    *
-   * @param withCommands also copies the commands, which an {@link Audit} needs
+   * @param withCommands also copies the commands, which an {@link Audit} needs. The folder becomes
+   *     private, and must not be a public mirror
    * @param progress is told how many entries are copied
    * @throws ForkException if the ledger does not extend the folder's checkpoint; both notes are
    *     then in files named {@code evidence-*}
    */
   public TreeHead update(boolean withCommands, LongConsumer progress) throws IOException {
+    Files.createDirectories(folder);
     List<Archive> archives = serviceFolders.stream().map(each -> Archive.in(each, false)).toList();
     Sources sources =
         new Sources(
             () -> Stream.<Store>concat(archives.stream(), client.stores().stream()).toList(),
             PATIENCE);
-    try (MirrorFolder out = new MirrorFolder(folder, true)) {
+    MirrorLock lock = MirrorLock.acquire(folder, PATIENCE);
+    try (lock;
+        MirrorFolder out = new MirrorFolder(folder, true)) {
       try {
         return update(out, sources, withCommands, progress);
       } catch (ForkException e) {
@@ -65,41 +84,101 @@ public final class Mirror {
     }
   }
 
+  /** How many damaged or missing parts of the folder this object has repaired. */
+  public int repaired() {
+    return repaired;
+  }
+
   private TreeHead update(
       MirrorFolder out, Sources sources, boolean withCommands, LongConsumer progress)
       throws IOException {
-    SignedNote stored = out.checkpoint();
-    TreeHead old = stored == null ? null : TreeHead.of(stored);
     LedgerClient.Signed signed = client.covering(client.size());
     TreeHead head = signed.head();
-    Tree tree = new Tree(signed.tree().frontier(), sources);
-    if (old != null && !old.note().lines().get(0).equals(head.note().lines().get(0))) {
-      throw new IOException(
-          folder + " mirrors another group, or this one before a restore; choose a new folder");
-    } else if (old != null && !old.isPrefixOf(tree)) {
+    TreeHead old = stored(out);
+    if (withCommands) {
+      out.makePrivate();
+    }
+    Sources own = new Sources(out);
+    Tree tree =
+        new Tree(
+            signed.tree().frontier(),
+            (level, index, root) -> {
+              try {
+                return own.load(level, index, root);
+              } catch (UncheckedIOException notHere) {
+                return sources.load(level, index, root);
+              }
+            });
+    if (old != null && !old.isPrefixOf(tree)) {
       throw new ForkException(old, head);
     }
     long oldSize = old == null ? 0 : old.size();
-    long from = withCommands && !hasCommands(out, tree, oldSize) ? 0 : oldSize;
-    for (int level = 0; level < Frontier.LEVELS; level++) {
-      long items = tree.size() >> (Tile.HEIGHT * level);
-      long done = from >> (Tile.HEIGHT * level);
-      for (long index = done / Tile.WIDTH; done < items && index * Tile.WIDTH < items; index++) {
-        Tile tile = tree.tile(level, index);
-        if (level == 0) {
-          for (List<Entry> run : withCommands ? Sources.runs(tile) : List.<List<Entry>>of()) {
-            out.commands.writeCommands(run.get(0).commandOffset(), sources.commands(run));
+    boolean checksAll = published == null || (withCommands && !hasCommands(out, tree, oldSize));
+    tree.visitFrom(
+        checksAll ? 0 : oldSize,
+        tile -> {
+          long end = (tile.index * Tile.WIDTH + tile.width()) << (Tile.HEIGHT * tile.level);
+          for (Map.Entry<Path, byte[]> file : out.faultsOf(tile).entrySet()) {
+            repaired += end <= oldSize || Files.exists(file.getKey()) ? 1 : 0;
+            out.write(file.getKey(), file.getValue());
           }
-          progress.accept(index * Tile.WIDTH + tile.width());
-        }
-        out.write(tile);
+          if (tile.level == 0) {
+            for (List<Entry> run : withCommands ? Sources.runs(tile) : List.<List<Entry>>of()) {
+              repaired += copyCommands(run, own, sources, out) && end <= oldSize ? 1 : 0;
+            }
+            progress.accept(end);
+          }
+        });
+    if (checksAll || !head.equals(old)) {
+      if (withCommands) {
+        out.writeViews(client.trust());
       }
-    }
-    if (!head.equals(old)) {
       out.commit(head);
       out.deleteSuperseded(oldSize, head.size());
     }
+    published = head;
     return head;
+  }
+
+  /** Returns false if the folder had them. */
+  private static boolean copyCommands(
+      List<Entry> run, Sources own, Sources others, MirrorFolder out) throws IOException {
+    try {
+      own.commands(run);
+      return false;
+    } catch (UncheckedIOException notHere) {
+      out.commands.writeCommands(run.get(0).commandOffset(), others.commands(run));
+      return true;
+    }
+  }
+
+  /**
+   * The folder's checkpoint if the group has signed it. A damaged one is no evidence of anything.
+   */
+  private @Nullable TreeHead stored(MirrorFolder out) throws IOException {
+    String text = out.checkpointText();
+    if (text == null) {
+      return null;
+    } else if (published != null && text.equals(published.note().toString())) {
+      return published;
+    }
+    Trust trust = client.trust();
+    if (!text.contains(trust.prefix())) {
+      throw new IOException(
+          folder
+              + " mirrors another group, or this one before a restore; choose a new folder."
+              + " If only its file 'checkpoint' is damaged, delete that file");
+    }
+    try {
+      SignedNote note = SignedNote.parse(text);
+      if (trust.signingView(note).isPresent()) {
+        return TreeHead.of(note);
+      }
+    } catch (VerificationException malformed) {
+      LOG.debug("the checkpoint of {} is malformed", folder, malformed);
+    }
+    repaired++;
+    return null;
   }
 
   private static boolean hasCommands(MirrorFolder out, Tree tree, long size) throws IOException {

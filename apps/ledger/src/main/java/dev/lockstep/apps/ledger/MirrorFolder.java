@@ -2,6 +2,7 @@ package dev.lockstep.apps.ledger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.crypto.VerificationException;
 import java.io.ByteArrayOutputStream;
@@ -13,12 +14,16 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class MirrorFolder implements Store, AutoCloseable {
   private static final String CHECKPOINT = "checkpoint";
+  private static final String COMMANDS = "commands";
+
+  /** Of a private mirror: the views, as {@link Trust#encode} writes them. */
+  private static final String VIEWS = "proof";
+
+  private static final int MAX_VIEWS_BYTES = 64 << 20;
   private static final int MAX_FILE_BYTES = 128 << 10;
 
   private final Path folder;
@@ -43,16 +54,52 @@ final class MirrorFolder implements Store, AutoCloseable {
 
   /** The unverified checkpoint, or null in a new folder. */
   @Nullable SignedNote checkpoint() throws IOException {
-    Path file = folder.resolve(CHECKPOINT);
+    String text = checkpointText();
     try {
-      return Files.exists(file) ? SignedNote.parse(new String(read(file), UTF_8)) : null;
+      return text == null ? null : SignedNote.parse(text);
+    } catch (VerificationException e) {
+      throw new IOException(folder.resolve(CHECKPOINT) + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  /** The text of the checkpoint, whatever it is; null in a new folder. */
+  @Nullable String checkpointText() throws IOException {
+    Path file = folder.resolve(CHECKPOINT);
+    return Files.exists(file) ? new String(read(file), UTF_8) : null;
+  }
+
+  /** Prepares the folder for commands, which only its owner may read. */
+  void makePrivate() throws IOException {
+    if (Stream.of(COMMANDS, VIEWS, "cluster.yaml").map(folder::resolve).noneMatch(Files::exists)
+        && Stream.of(CHECKPOINT, "tile").map(folder::resolve).anyMatch(Files::exists)) {
+      throw new IOException(
+          folder + " is a public mirror, which must never hold commands; choose a new folder");
+    }
+    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+    }
+    commands.writeCommands(0, new byte[0]);
+  }
+
+  void writeViews(Trust views) throws IOException {
+    write(folder.resolve(VIEWS), views.encode());
+  }
+
+  /** Adds the views that the folder has; a mirror of an earlier release has none. */
+  Trust withViews(Trust trust) throws IOException {
+    Path file = folder.resolve(VIEWS);
+    if (!Files.exists(file)) {
+      return trust;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return trust.updatedBy(Trust.decode(in.readNBytes(MAX_VIEWS_BYTES)));
     } catch (VerificationException e) {
       throw new IOException(file + " is damaged: " + e.getMessage(), e);
     }
   }
 
   long commandBytes() throws IOException {
-    Path file = folder.resolve("commands");
+    Path file = folder.resolve(COMMANDS);
     return Files.exists(file) ? Files.size(file) : 0;
   }
 
@@ -107,19 +154,40 @@ final class MirrorFolder implements Store, AutoCloseable {
     return commands.commands(offset, length);
   }
 
-  void write(Tile tile) throws IOException {
-    ByteBuffer hashes = ByteBuffer.allocate(tile.width() * Merkle.HASH_BYTES);
-    IntStream.range(0, tile.width()).forEach(i -> hashes.put(tile.node(0, i)));
-    write(path(Integer.toString(tile.level), tile.index, tile.width()), hashes.array());
-    if (tile.level == 0) {
-      ByteBuffer bundle = ByteBuffer.allocate(tile.width() * (Short.BYTES + Entry.BYTES));
-      IntStream.range(0, tile.width())
-          .forEach(i -> bundle.putShort((short) Entry.BYTES).put(tile.item(i)));
-      write(path("entries", tile.index, tile.width()), bundle.array());
+  /**
+   * The files of a tile that are missing or wrong, with their right content. An unfinished tile may
+   * also have files of smaller widths, for earlier checkpoints.
+   */
+  Map<Path, byte[]> faultsOf(Tile tile) throws IOException {
+    Map<Path, byte[]> files = new LinkedHashMap<>();
+    for (int width = tile.width() < Tile.WIDTH ? 1 : Tile.WIDTH; width <= tile.width(); width++) {
+      for (String level : tile.level == 0 ? List.of("0", "entries") : List.of("" + tile.level)) {
+        Path file = path(level, tile.index, width);
+        boolean exists = Files.exists(file);
+        if (exists || width == tile.width()) {
+          byte[] right = level.equals("entries") ? bundle(tile, width) : hashes(tile, width);
+          if (!exists || !Arrays.equals(read(file), right)) {
+            files.put(file, right);
+          }
+        }
+      }
     }
+    return files;
   }
 
-  /** A web server never sees half a file. */
+  private static byte[] hashes(Tile tile, int width) {
+    ByteBuffer hashes = ByteBuffer.allocate(width * Merkle.HASH_BYTES);
+    IntStream.range(0, width).forEach(i -> hashes.put(tile.node(0, i)));
+    return hashes.array();
+  }
+
+  private static byte[] bundle(Tile tile, int width) {
+    ByteBuffer bundle = ByteBuffer.allocate(width * (Short.BYTES + Entry.BYTES));
+    IntStream.range(0, width).forEach(i -> bundle.putShort((short) Entry.BYTES).put(tile.item(i)));
+    return bundle.array();
+  }
+
+  /** A web server never sees half a file. The caller holds the {@link MirrorLock}. */
   void write(Path file, byte[] bytes) throws IOException {
     Path temporary = folder.resolve(".tmp");
     for (Path above = file.getParent();

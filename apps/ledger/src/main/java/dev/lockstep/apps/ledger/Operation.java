@@ -1,5 +1,6 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.protocol.view.RulesVersion;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -31,7 +32,11 @@ enum Operation {
   /** A query for the i64 serial, i64 quota and i64 used bytes of the {@link LedgerQuota}. */
   QUOTA(0),
   /** Ordered; i64 next serial, i64 quota, and the managers' approval of the bytes so far. */
-  SET_QUOTA(-1);
+  SET_QUOTA(-1),
+  /** Ordered. Replies with the encoded {@link LedgerAuditors}. */
+  AUDITORS(0),
+  /** Ordered; the next auditors, and the managers' approval of the bytes so far. */
+  SET_AUDITORS(-1);
 
   /** In place of an index, for a read that made no entry. */
   static final long NO_ENTRY = Long.MAX_VALUE;
@@ -58,6 +63,14 @@ enum Operation {
     return found.argumentBytes < 0 || found.argumentBytes == bytes.length - HEAD_BYTES
         ? found
         : null;
+  }
+
+  /** As {@link #of(byte[])}. Under rules version 1, the auditors' operations are the service's. */
+  static @Nullable Operation of(byte[] bytes, int rulesVersion) {
+    Operation found = of(bytes);
+    return rulesVersion == RulesVersion.FIRST && (found == AUDITORS || found == SET_AUDITORS)
+        ? null
+        : found;
   }
 
   static byte[] argument(byte[] bytes) {

@@ -67,12 +67,23 @@ public final class Receipt {
    * @throws VerificationException with the reason if the receipt is not valid
    */
   public Entry verify(Trust trust) {
+    trust.cutOf(checkpoint).ifPresent(this::refuseAsCut);
     TreeHead head = TreeHead.verify(checkpoint, trust);
     byte[] leaf = Merkle.leaf(entry, 0, entry.length);
     if (!Merkle.isIncluded(index, head.size(), leaf, path, head.root().array())) {
       throw new VerificationException("its entry is not at that index of the signed tree");
     }
     return Entry.decode(entry);
+  }
+
+  private void refuseAsCut(long instance) {
+    long own = Entry.decode(entry).context().instance();
+    throw new VerificationException(
+        "the receipt is from before a restore, which kept the ledger up to instance %d. It names instance %d, "
+                .formatted(instance, own)
+            + (own <= instance
+                ? "which was kept: 'lockstep ledger receipt DIR " + index + "' gives a new receipt"
+                : "which was discarded"));
   }
 
   /** The text for a {@code .tlog-proof} file, to be stored in UTF-8. */

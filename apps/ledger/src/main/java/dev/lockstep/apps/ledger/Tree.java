@@ -1,5 +1,6 @@
 package dev.lockstep.apps.ledger;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,22 @@ record Tree(Frontier frontier, Loader loader) {
     return index == last.index
         ? last
         : loader.load(level, index, node((level + 1) * Tile.HEIGHT, index));
+  }
+
+  /** Works on a tile. */
+  interface Visitor {
+    void visit(Tile tile) throws IOException;
+  }
+
+  /** Visits the tiles that have grown since the tree had a size, level by level. */
+  void visitFrom(long oldSize, Visitor visitor) throws IOException {
+    for (int level = 0; level < Frontier.LEVELS; level++) {
+      long items = size() >> (Tile.HEIGHT * level);
+      long done = oldSize >> (Tile.HEIGHT * level);
+      for (long index = done / Tile.WIDTH; done < items && index * Tile.WIDTH < items; index++) {
+        visitor.visit(tile(level, index));
+      }
+    }
   }
 
   private byte[] node(int height, long index) {

@@ -42,7 +42,14 @@ public record TreeHead(long size, Bytes root, SignedNote note) {
    * @throws VerificationException with the reason if it has not
    */
   public static TreeHead verify(SignedNote note, Trust trust) {
-    trust.verify(note, TOPIC);
+    try {
+      trust.verify(note, TOPIC);
+    } catch (VerificationException e) {
+      int signedIn = trust.signingView(note).orElse(Integer.MAX_VALUE);
+      throw signedIn < trust.view().id()
+          ? new EarlierViewException(signedIn, trust.view().id())
+          : e;
+    }
     return of(note);
   }
 

@@ -2,7 +2,9 @@ package dev.lockstep.cli.etcd;
 
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.InitCommand;
+import dev.lockstep.config.Units;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
@@ -11,7 +13,7 @@ import picocli.CommandLine.Command;
     name = "init",
     description = {
       "Create a store's cluster, as 'lockstep init' does.",
-      "--parameter etcd.quota=SIZE sets its first quota (default: 512MiB). --request-bytes"
+      "--parameter etcd.quota=SIZE sets its first quota (default: what fits the heap). --request-bytes"
           + " defaults to 2MiB, which holds etcd's largest request."
     })
 @NullMarked
@@ -19,5 +21,12 @@ final class EtcdInitCommand extends InitCommand {
   /** Made by picocli. */
   EtcdInitCommand() {
     super(Map.of(StoreParameters.MARK, "1"), "2MiB");
+  }
+
+  @Override
+  protected Map<String, String> firstQuota(OptionalLong heapBytes) {
+    long fitting = heapBytes.orElse(Runtime.getRuntime().maxMemory()) / HEAP_PER_QUOTA >> 20 << 20;
+    long most = heapBytes.isPresent() ? fitting : StoreParameters.check(Map.of());
+    return Map.of(StoreParameters.QUOTA, Units.SIZE.format(Math.min(fitting, most)));
   }
 }

@@ -1,11 +1,14 @@
 package dev.lockstep.apps.ledger.notary;
 
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -32,7 +35,9 @@ public final class NotaryClient {
   /**
    * Commits a transaction, and waits for its receipt.
    *
-   * @throws InvocationException if the group does not answer or sign in time, or its ledger is full
+   * @throws InvocationException if the group does not answer or sign in time, its ledger is full,
+   *     or it was restored and has not resumed. With the outcome {@code EXECUTED} the transaction
+   *     may be committed, and only the receipt is missing
    */
   public Outcome commit(Transaction transaction) {
     LedgerClient.Recorded done;
@@ -48,11 +53,7 @@ public final class NotaryClient {
         done.result().array(),
         (status, in) ->
             switch (status) {
-              case COMMITTED ->
-                  new Outcome.Committed(
-                      ledger.entry(done.index()).time(), ledger.receipt(done.index()));
-              case REPEATED ->
-                  new Outcome.Committed(commitTime(transaction.id()), ledger.receipt(done.index()));
+              case COMMITTED, REPEATED -> committed(transaction, done.index(), status);
               case CONFLICT ->
                   new Outcome.Conflict(
                       in.list(
@@ -68,6 +69,45 @@ public final class NotaryClient {
               case FORBIDDEN -> new Outcome.Forbidden();
               default -> throw in.refuse("the status is " + status);
             });
+  }
+
+  private Outcome committed(Transaction transaction, long index, NotaryWire.Status status) {
+    try {
+      Instant time =
+          status == NotaryWire.Status.COMMITTED
+              ? ledger.entry(index).time()
+              : commitTime(transaction.id());
+      return new Outcome.Committed(time, ledger.receipt(index));
+    } catch (InvocationException | UncheckedIOException e) {
+      String sentence =
+          "the transaction is committed and its inputs are consumed, but there is no receipt yet ("
+              + e.getMessage()
+              + "); commit it again for the receipt";
+      throw e instanceof InvocationTimeoutException
+          ? new InvocationTimeoutException(InvocationException.Outcome.EXECUTED, sentence)
+          : new InvocationException(InvocationException.Outcome.EXECUTED, sentence);
+    }
+  }
+
+  /** The notary's limits, and whether it is held. The group must be under rules version 2. */
+  public NotaryStatus status() {
+    return read(
+        ledger.invokeOrdered(NotaryWire.Request.STATUS.start().toByteArray()),
+        (status, in) -> NotaryStatus.decode(in));
+  }
+
+  /**
+   * Executes a managers' command.
+   *
+   * @throws InvocationException with the outcome {@code REFUSED} if the notary refuses
+   */
+  public void change(NotaryChange change, byte[] approval) {
+    ledger.call(new Encoder().raw(change.statement()).raw(approval).toByteArray());
+  }
+
+  /** Sends one of the {@link LaterCommits#commands}. Fails as {@link #change} does. */
+  public void importPart(byte[] command) {
+    ledger.call(command);
   }
 
   /**

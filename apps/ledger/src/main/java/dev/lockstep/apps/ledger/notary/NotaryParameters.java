@@ -1,6 +1,9 @@
 package dev.lockstep.apps.ledger.notary;
 
 import dev.lockstep.apps.ledger.ClientIds;
+import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.bytes.Decoder;
+import dev.lockstep.protocol.bytes.Encoder;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -9,7 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The notary's parameters. A commit counts its inputs against the quotas, and at least 1.
+ * The notary's limits, which its parameters set first. A commit counts its inputs against the
+ * quotas, and at least 1.
  *
  * @param clients who may commit, each with a quota; empty if everybody may
  */
@@ -21,8 +25,16 @@ public record NotaryParameters(long states, SortedMap<UUID, Long> clients) {
   /** A list like {@code ID,ID:QUOTA}. */
   public static final String CLIENTS = "notary.clients";
 
-  private static final long DEFAULT_STATES = 5_000_000;
-  private static final long MAX_STATES = 500_000_000;
+  /** The default of {@link #STATES}. */
+  public static final long DEFAULT_STATES = 5_000_000;
+
+  /** The largest quota. */
+  public static final long MAX_STATES = 500_000_000;
+
+  /** More than a parameter can name. */
+  private static final int MAX_CLIENTS = 16_384;
+
+  private static final int CLIENT_BYTES = 3 * Long.BYTES;
 
   /**
    * Reads them from a group's parameters.
@@ -50,7 +62,44 @@ public record NotaryParameters(long states, SortedMap<UUID, Long> clients) {
     return new NotaryParameters(states, Collections.unmodifiableSortedMap(clients));
   }
 
-  private static long quota(String name, String text) {
+  boolean mayCommit(UUID client) {
+    return clients.isEmpty() || clients.containsKey(client);
+  }
+
+  Encoder encodeTo(Encoder out) {
+    out.i64(states).i32(clients.size());
+    clients.forEach(
+        (id, quota) ->
+            out.i64(id.getMostSignificantBits()).i64(id.getLeastSignificantBits()).i64(quota));
+    return out;
+  }
+
+  static NotaryParameters decode(Decoder in) throws DecodeException {
+    long states = quota(in);
+    SortedMap<UUID, Long> clients = new TreeMap<>();
+    in.list(
+            MAX_CLIENTS,
+            CLIENT_BYTES,
+            "clients",
+            each -> Map.entry(new UUID(each.i64(), each.i64()), quota(each)))
+        .forEach(each -> clients.put(each.getKey(), each.getValue()));
+    return new NotaryParameters(states, Collections.unmodifiableSortedMap(clients));
+  }
+
+  private static long quota(Decoder in) throws DecodeException {
+    long quota = in.i64();
+    if (quota < 1 || quota > MAX_STATES) {
+      throw in.refuse("a quota of " + quota);
+    }
+    return quota;
+  }
+
+  /**
+   * Reads a quota.
+   *
+   * @throws IllegalArgumentException with one sentence that starts with the name
+   */
+  public static long quota(String name, String text) {
     long quota = text.strip().matches("[0-9]{1,10}") ? Long.parseLong(text.strip()) : 0;
     if (quota < 1 || quota > MAX_STATES) {
       throw new IllegalArgumentException(

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.ledger.notary;
 
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
@@ -7,6 +8,7 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.StateSize;
+import dev.lockstep.apps.ledger.Admission;
 import dev.lockstep.apps.ledger.Ledger;
 import dev.lockstep.apps.ledger.ReadOnlyCommands;
 import dev.lockstep.protocol.bytes.CodecLimits;
@@ -14,10 +16,12 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.RulesVersion;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -30,8 +34,25 @@ import org.jspecify.annotations.Nullable;
 /** The replicated notary. Run it inside a {@link Ledger}. */
 @NullMarked
 public final class NotaryService
-    implements Service, RequestVerifier, ReadOnlyCommands, StateSize, ServiceWarnings {
+    implements Service,
+        RequestVerifier,
+        ReadOnlyCommands,
+        Admission,
+        ManagedService,
+        StateSize,
+        ServiceWarnings {
+  /** The heap that a notary needs for each state of its quota, at most. */
+  public static final int BYTES_PER_STATE =
+      NotaryService.TRANSACTION_BYTES + NotaryService.STATE_BYTES;
+
   private static final int VERSION = 1;
+
+  /** Has what the managers have changed. It is written from their first change on. */
+  private static final int MANAGED_VERSION = 2;
+
+  private static final int MAX_MANAGED_BYTES = 1 << 20;
+  private static final String HELD =
+      "the notary was restored from a backup, and commits nothing until its managers run 'lockstep notary resume'";
 
   // A transaction's row: its id, the digest of its command, the time of its commit.
   private static final int CONTENT = 4;
@@ -45,28 +66,53 @@ public final class NotaryService
   private static final int STATE_BYTES = 64;
   private static final int WARN_PERCENT = 80;
 
-  private final NotaryParameters quotas;
+  private final NotaryParameters firstQuotas;
+  private final RestoreHold hold;
   private final SortedMap<UUID, Long> usedBy = new TreeMap<>();
+  private long serial;
   private RowTable transactions = new RowTable(CONTENT, TIME + 1);
   private RowTable states = new RowTable(CONSUMER, CONSUMER + 1);
 
   // Also read by other threads.
+  private volatile NotaryParameters quotas;
+  private volatile Approvals approvals = (statement, approval) -> false;
   private volatile long used;
   private volatile long bytes;
 
   /** Throws {@link IllegalArgumentException} if the host's {@link NotaryParameters} are wrong. */
   public NotaryService(ServiceHost host) {
-    quotas = NotaryParameters.of(host.parameters());
-    quotas.clients().keySet().forEach(client -> usedBy.put(client, 0L));
+    firstQuotas = NotaryParameters.of(host.parameters());
+    hold = new RestoreHold(host.restores());
+    quotas = firstQuotas;
+    setQuotas(firstQuotas);
   }
 
-  /** Keeps junk, and the commits and appends of unlisted clients, out of the ledger. */
+  private void setQuotas(NotaryParameters next) {
+    quotas = next;
+    usedBy.keySet().retainAll(next.clients().keySet());
+    next.clients().keySet().forEach(client -> usedBy.putIfAbsent(client, 0L));
+  }
+
+  @Override
+  public void setApprovals(Approvals given) {
+    approvals = given;
+  }
+
+  /** Under rules version 1 the notary answers exactly as release c3efe50e does. */
+  private boolean isManaged() {
+    return approvals.rulesVersion() > RulesVersion.FIRST;
+  }
+
+  /** Keeps junk out of the ledger, and unlisted clients too for as long as the list is fixed. */
   @Override
   public boolean isValid(UUID client, byte[] command) {
     if (isRead(command)) {
       return true;
-    } else if (!mayCommit(client)) {
+    } else if (!isManaged() && !quotas.mayCommit(client)) {
       return false;
+    } else if (isManaged()
+        && (is(NotaryWire.Request.CHANGE, command) || is(NotaryWire.Request.IMPORT, command))) {
+      return true;
     }
     try {
       Decoder in = new Decoder(command, CodecLimits.DEFAULTS);
@@ -86,8 +132,91 @@ public final class NotaryService
         && command[1] != NotaryWire.Request.COMMIT.ordinal();
   }
 
-  private boolean mayCommit(UUID client) {
-    return quotas.clients().isEmpty() || quotas.clients().containsKey(client);
+  private static boolean is(NotaryWire.Request request, byte[] command) {
+    return command.length >= 2
+        && command[0] == NotaryWire.FORMAT
+        && command[1] == request.ordinal();
+  }
+
+  @Override
+  public @Nullable String refusal(byte[] command, MessageContext context) {
+    if (!isManaged()) {
+      return null;
+    } else if (is(NotaryWire.Request.CHANGE, command)) {
+      return approvedChange(command, context) != null
+          ? null
+          : "the notary stays as it is: the managers did not approve the change, or another one came first";
+    } else if (is(NotaryWire.Request.IMPORT, command)) {
+      return isAwaited(command, context) ? null : "the notary does not await these commits";
+    } else if (!quotas.mayCommit(context.client())) {
+      return "this client may not commit or append; 'lockstep notary limits' shows who may";
+    }
+    return is(NotaryWire.Request.COMMIT, command) && hold.holds(context.instance()) ? HELD : null;
+  }
+
+  private @Nullable NotaryChange approvedChange(byte[] command, MessageContext context) {
+    return NotaryChange.of(command)
+        .filter(change -> context.isOrdered() && change.serial() == serial + 1)
+        .filter(change -> change instanceof NotaryChange.Limits || hold.holds(context.instance()))
+        .filter(
+            change ->
+                approvals.isApproved(
+                    change.statement(),
+                    Arrays.copyOfRange(command, change.statement().length, command.length)))
+        .orElse(null);
+  }
+
+  private boolean isAwaited(byte[] command, MessageContext context) {
+    return context.isOrdered() && Digest.hash(command).equals(hold.nextPart(context.instance()));
+  }
+
+  private byte[] manage(
+      NotaryWire.Request request, byte[] command, Decoder in, MessageContext context)
+      throws DecodeException {
+    long instance = context.instance();
+    NotaryChange change =
+        request == NotaryWire.Request.CHANGE ? approvedChange(command, context) : null;
+    if (request == NotaryWire.Request.STATUS) {
+      return new NotaryStatus(serial, quotas, used, hold.holds(instance), hold.nextPart(instance))
+          .encodeTo(NotaryWire.Status.FOUND.start())
+          .toByteArray();
+    } else if (change instanceof NotaryChange.Limits limits) {
+      serial++;
+      setQuotas(limits.limits());
+    } else if (change instanceof NotaryChange.Resume resume) {
+      serial++;
+      hold.await(resume.firstPart(), instance);
+    } else if (isAwaited(command, context)) {
+      LaterCommits.Part part = LaterCommits.Part.decode(in);
+      part.commits().forEach(this::take);
+      hold.await(part.next(), instance);
+    } else {
+      return NotaryWire.Status.FORBIDDEN.alone();
+    }
+    return NotaryWire.Status.FOUND.alone();
+  }
+
+  /** Consumes those inputs of a discarded commit that are free, even beyond the quota. */
+  private void take(LaterCommits.Commit commit) {
+    Digest id = commit.id();
+    int row = transactions.find(id.a(), id.b(), id.c(), id.d());
+    int least = row < 0 ? 1 : 0;
+    if (row < 0) {
+      row = addTransaction(id, commit.content(), commit.timeMicros());
+    }
+    int before = states.size();
+    for (StateRef input : commit.inputs()) {
+      if (states.find(row(input, 0)) < 0) {
+        states.add(row(input, row));
+      }
+    }
+    used += Math.max(least, states.size() - before);
+    countBytes();
+  }
+
+  private int addTransaction(Digest id, Digest content, long time) {
+    return transactions.add(
+        id.a(), id.b(), id.c(), id.d(), content.a(), content.b(), content.c(), content.d(), time);
   }
 
   @Override
@@ -105,13 +234,17 @@ public final class NotaryService
     try {
       Decoder in = new Decoder(command, CodecLimits.DEFAULTS);
       NotaryWire.Request request = NotaryWire.head(in, NotaryWire.Request.values());
-      if (request != NotaryWire.Request.COMMIT) {
+      if (request.compareTo(NotaryWire.Request.STATUS) >= 0) {
+        return isManaged()
+            ? manage(request, command, in, context)
+            : NotaryWire.Status.MALFORMED.alone();
+      } else if (request != NotaryWire.Request.COMMIT) {
         byte[] found =
             switch (request) {
               case CONSUMER -> consumer(StateRef.decode(in));
               case COMMIT_TIME -> commitTime(in.digest());
               default ->
-                  (mayCommit(context.client())
+                  (quotas.mayCommit(context.client())
                           ? NotaryWire.Status.FOUND
                           : NotaryWire.Status.FORBIDDEN)
                       .alone();
@@ -129,18 +262,24 @@ public final class NotaryService
   }
 
   private byte[] commit(Transaction transaction, Digest content, MessageContext context) {
-    if (!mayCommit(context.client())) {
+    if (!quotas.mayCommit(context.client()) || hold.holds(context.instance())) {
       return NotaryWire.Status.FORBIDDEN.alone();
     }
     Digest id = transaction.id().value();
     int earlier = transactions.find(id.a(), id.b(), id.c(), id.d());
-    if (earlier >= 0) {
-      return digest(earlier, CONTENT).equals(content)
-          ? NotaryWire.Status.REPEATED.alone()
-          : NotaryWire.Status.ID_REUSED.alone();
+    if (earlier >= 0 && !digest(earlier, CONTENT).equals(content)) {
+      return NotaryWire.Status.ID_REUSED.alone();
     }
     List<Outcome.Consumption> conflicts = new ArrayList<>();
     addConflicts(transaction.inputs(), false, conflicts);
+    if (earlier >= 0) {
+      // An imported commit may name a state that another transaction of the backup consumed.
+      Digest own = transaction.id().hash();
+      conflicts.removeIf(each -> each.consumer().equals(own));
+      if (conflicts.isEmpty()) {
+        return NotaryWire.Status.REPEATED.alone();
+      }
+    }
     addConflicts(transaction.references(), true, conflicts);
     if (!conflicts.isEmpty()) {
       Encoder out = NotaryWire.Status.CONFLICT.start().i32(conflicts.size());
@@ -155,17 +294,7 @@ public final class NotaryService
     if (!charge(context.client(), Math.max(1, transaction.inputs().size()))) {
       return NotaryWire.Status.FULL.alone();
     }
-    int row =
-        transactions.add(
-            id.a(),
-            id.b(),
-            id.c(),
-            id.d(),
-            content.a(),
-            content.b(),
-            content.c(),
-            content.d(),
-            now);
+    int row = addTransaction(id, content, now);
     transaction.inputs().forEach(input -> states.add(row(input, row)));
     countBytes();
     return NotaryWire.Status.COMMITTED.alone();
@@ -231,7 +360,13 @@ public final class NotaryService
 
   @Override
   public Snapshot snapshot() {
-    Encoder head = new Encoder().u8(NotaryWire.FORMAT).u8(VERSION).i64(used);
+    Encoder head = new Encoder().u8(NotaryWire.FORMAT).u8(serial == 0 ? VERSION : MANAGED_VERSION);
+    if (serial > 0) {
+      Encoder managed = quotas.encodeTo(new Encoder().i64(serial));
+      hold.encodeTo(managed);
+      head.i32(managed.length()).raw(managed.toByteArray());
+    }
+    head.i64(used);
     usedBy.values().forEach(head::i64);
     Snapshot transactionRows = transactions.snapshot();
     Snapshot stateRows = states.snapshot();
@@ -245,19 +380,41 @@ public final class NotaryService
   @Override
   public void restore(InputStream stream) throws IOException {
     DataInputStream in = new DataInputStream(stream);
-    if (in.read() != NotaryWire.FORMAT || in.read() != VERSION) {
+    int version = in.read() == NotaryWire.FORMAT ? in.read() : -1;
+    if (version != VERSION && version != MANAGED_VERSION) {
       throw new IOException("this is not the snapshot of a notary, or one of a newer release");
     }
+    restoreManaged(in, version == MANAGED_VERSION);
     used = in.readLong();
+    // The managers may have lowered the quota, and imports ignore it.
+    long maxRows = serial == 0 ? quotas.states() : used;
     for (Map.Entry<UUID, Long> client : usedBy.entrySet()) {
       client.setValue(in.readLong());
     }
     transactions = new RowTable(CONTENT, TIME + 1);
     states = new RowTable(CONSUMER, CONSUMER + 1);
-    transactions.restore(in, quotas.states(), row -> true);
-    states.restore(
-        in, quotas.states(), row -> row[CONSUMER] >= 0 && row[CONSUMER] < transactions.size());
+    transactions.restore(in, maxRows, row -> true);
+    states.restore(in, maxRows, row -> row[CONSUMER] >= 0 && row[CONSUMER] < transactions.size());
     countBytes();
+  }
+
+  private void restoreManaged(DataInputStream stream, boolean inSnapshot) throws IOException {
+    int length = inSnapshot ? stream.readInt() : RestoreHold.BYTES;
+    if (length < 0 || length > MAX_MANAGED_BYTES) {
+      throw new IOException("the notary's snapshot has " + length + " bytes of limits");
+    }
+    Decoder in =
+        new Decoder(
+            inSnapshot ? stream.readNBytes(length) : new byte[length], CodecLimits.DEFAULTS);
+    try {
+      serial = inSnapshot ? in.i64() : 0;
+      setQuotas(inSnapshot ? NotaryParameters.decode(in) : firstQuotas);
+      hold.restore(in);
+      in.end();
+    } catch (DecodeException e) {
+      throw new IOException(
+          "the limits in the notary's snapshot are invalid: " + e.getMessage(), e);
+    }
   }
 
   @Override
@@ -268,11 +425,14 @@ public final class NotaryService
   /** What the quota allows at most: one transaction for each state. */
   @Override
   public OptionalLong quotaBytes() {
-    return OptionalLong.of(quotas.states() * (TRANSACTION_BYTES + STATE_BYTES));
+    return OptionalLong.of(quotas.states() * BYTES_PER_STATE);
   }
 
   @Override
   public List<String> warnings() {
+    if (hold.holdsNow()) {
+      return List.of(HELD);
+    }
     long now = used;
     return now * 100 < quotas.states() * WARN_PERCENT
         ? List.of()
@@ -281,6 +441,6 @@ public final class NotaryService
                 + now
                 + " of its "
                 + quotas.states()
-                + " states; set up another one");
+                + "  states; 'lockstep notary limits' raises that");
   }
 }

@@ -22,7 +22,15 @@ final class NotaryWire {
     /** An id. The reply is FOUND with the i64 time of its commit, or NOT_FOUND. */
     COMMIT_TIME,
     /** The reply is FOUND if the caller may commit, or FORBIDDEN. */
-    PERMISSION;
+    PERMISSION,
+    /** Ordered, from rules version 2 on. The reply is FOUND with the {@link NotaryStatus}. */
+    STATUS,
+    /**
+     * A {@link NotaryChange}, and the managers' approval of the bytes so far. The reply is FOUND.
+     */
+    CHANGE,
+    /** The next part of a {@link LaterCommits}. The reply is FOUND. */
+    IMPORT;
 
     Encoder start() {
       return new Encoder().u8(FORMAT).u8(ordinal());

@@ -28,7 +28,7 @@ public sealed interface Outcome {
   /** The quota of the notary, or of this client, is used up. */
   record Full() implements Outcome {}
 
-  /** The notary's parameters do not name this client. */
+  /** The notary's limits do not name this client. */
   record Forbidden() implements Outcome {}
 
   /**
