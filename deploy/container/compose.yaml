@@ -39,7 +39,7 @@ services:
       - -c
       - >-
         test -f cluster/cluster.yaml
-        || lockstep init cluster --host-list replica-0,replica-1,replica-2,replica-3
+        || lockstep init cluster --heap 512MiB --host-list replica-0,replica-1,replica-2,replica-3
   replica-0:
     <<: *replica
     command: [replica, cluster/replica-0, --service, kv]

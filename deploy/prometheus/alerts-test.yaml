@@ -137,3 +137,15 @@ tests:
           - exp_labels: {job: lockstep, instance: a, severity: warning}
             exp_annotations:
               summary: "More than 90% of the heap of a stays in use."
+  - name: LockstepClientCertificateExpiring
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_client_certificate_remaining_seconds{job="lockstep", instance="a"}', values: 86400x20}
+      - {series: 'lockstep_client_certificate_remaining_seconds{job="lockstep-b", instance="b"}', values: 2000000x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepClientCertificateExpiring
+        exp_alerts:
+          - exp_labels: {job: lockstep, severity: warning}
+            exp_annotations:
+              summary: "The certificate of a connected client expires within 14 days; lockstep status names it."

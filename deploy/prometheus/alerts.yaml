@@ -71,3 +71,10 @@ groups:
           severity: warning
         annotations:
           summary: "More than 90% of the heap of {{ $labels.instance }} stays in use."
+      - alert: LockstepClientCertificateExpiring
+        expr: min by (job) (lockstep_client_certificate_remaining_seconds) < 14 * 24 * 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of a connected client expires within 14 days; lockstep status names it."

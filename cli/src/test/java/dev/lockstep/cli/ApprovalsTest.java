@@ -59,11 +59,6 @@ class ApprovalsTest {
     }
   }
 
-  /** Reads the proposal in a folder, and signs what was shown. */
-  private String approve(String folder, String file) {
-    return group.ok("view %s approve %s --expect %s".formatted(folder, file, hash(folder, file)));
-  }
-
   private String hash(String folder, String file) {
     return group.ok("view " + folder + " approve --dry-run " + file)
         .split("Hash: ")[1]
@@ -71,7 +66,7 @@ class ApprovalsTest {
   }
 
   private void approveAndSubmit(String file, int... owners) {
-    IntStream.of(owners).forEach(id -> approve("@o" + id, file));
+    IntStream.of(owners).forEach(id -> group.approve("@o" + id, file));
     group.ok("view @g submit " + file);
   }
 
@@ -85,9 +80,9 @@ class ApprovalsTest {
     assertThat(group.refused(replace)).contains("--propose");
 
     group.ok(replace + " --propose @first");
-    assertThat(approve("@o0", "@first")).contains("+ learner 4 at 127.0.0.1", "1 of 3");
-    approve("@o0", "@first");
-    approve("@o1", "@first");
+    assertThat(group.approve("@o0", "@first")).contains("+ learner 4 at 127.0.0.1", "1 of 3");
+    group.approve("@o0", "@first");
+    group.approve("@o1", "@first");
     assertThat(group.refused("view @g submit @first")).contains("3 managers and has 2");
     approveAndSubmit("@first", 2);
     assertThat(group.refused("view @g submit @first")).contains("made for view 0");
@@ -98,7 +93,7 @@ class ApprovalsTest {
     group.ok(replace + " --propose @second");
     for (int id = 0; id < 3; id++) {
       copy("second", "second" + id);
-      assertThat(approve("@o" + id, "@second" + id))
+      assertThat(group.approve("@o" + id, "@second" + id))
           .contains("- member 3 ", "+ member 4 ", "of member 3", "of member 4")
           .doesNotContain("- member 2", "+ member 2", "ViewChange");
     }
@@ -107,8 +102,8 @@ class ApprovalsTest {
 
     group.ok("view @g set-limits --batch-bytes 2MiB --propose @third");
     assertThat(group.refused("view @o3 approve @third")).contains("no key of a manager");
-    approve("@o0", "@third");
-    approve("@o1", "@third");
+    group.approve("@o0", "@third");
+    group.approve("@o1", "@third");
     signAsRemovedOwner(group.path("third"));
     assertThat(group.refused("view @g submit @third")).contains("has 2");
     approveAndSubmit("@third", 4);
@@ -160,7 +155,7 @@ class ApprovalsTest {
     group.ok("view @g set-weights 1=2 --propose @weights");
     approveAndSubmit("@weights", 1, 2);
     group.ok("leader @g move 2 --propose @lead");
-    assertThat(approve("@o1", "@lead")).contains("+ leader 2");
+    assertThat(group.approve("@o1", "@lead")).contains("+ leader 2");
     approveAndSubmit("@lead", 2);
     assertThat(Owner.keysOf(ClusterDirectory.open(group.path("g")).view())).containsOnlyKeys(1, 2);
   }
@@ -183,7 +178,7 @@ class ApprovalsTest {
         .contains("+ revoked c12ab-34cd", "0 of 1");
     assertThat(group.refused("view @g submit @revoke")).contains("has 0");
     assertThat(group.refused("view @g submit @revoke @move")).contains("different changes");
-    approve("@g", "@revoke");
+    group.approve("@g", "@revoke");
     group.ok("view @g submit @revoke");
     assertThat(group.refused("view @g approve @move")).contains("made for view 0");
 
@@ -219,7 +214,7 @@ class ApprovalsTest {
     assertThat(group.path("new")).hasContent(unsigned);
     assertThat(group.path("offline/views")).doesNotExist();
 
-    approve("@offline", "@new");
+    group.approve("@offline", "@new");
     assertThat(group.refused("view @offline approve --dry-run @old")).contains("made for view 0");
   }
 
@@ -245,7 +240,7 @@ class ApprovalsTest {
 
   @Test
   @Tag("slow")
-  void anOwnerKeepsItsManagerKeyWhenARestoreReplacesItsReplica() throws IOException {
+  void aSuccessorOfARestoreGetsANewManagerKey() throws IOException {
     found(2, "");
     for (int id = 0; id < 2; id++) {
       Files.move(group.path("o%d/replica-%d".formatted(id, id)), group.path("g/replica-" + id));
@@ -267,7 +262,9 @@ class ApprovalsTest {
     copy("g/cluster.yaml", "o0/cluster.yaml");
     copy("g/cluster.yaml", "o1/cluster.yaml");
     group.ok("view @g revoke c1-2 --propose @revoke");
-    approveAndSubmit("@revoke", 0, 1);
+    assertThat(group.refused("view @o0 approve @revoke")).contains("no key of a manager");
+    group.approve("@g", "@revoke");
+    approveAndSubmit("@revoke", 1);
     assertThat(group.ok("kv @g get a")).isEqualTo("1\n");
   }
 

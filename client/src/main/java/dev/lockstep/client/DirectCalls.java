@@ -61,6 +61,7 @@ final class DirectCalls {
 
   private final ProxyLoop proxy;
   private final ReplicaLinks links;
+  private final CertificateEnd certificateEnd;
   private final Semaphore room = new Semaphore(MAX_CALLS);
   private final Map<Long, Pending<?>> calls = new LinkedHashMap<>();
 
@@ -71,7 +72,8 @@ final class DirectCalls {
   private long lookedAt = System.nanoTime() - LOOK_NANOS;
   private boolean closed;
 
-  DirectCalls(ProxyLoop proxy, ReplicaLinks links) {
+  DirectCalls(ProxyLoop proxy, ReplicaLinks links, CertificateEnd certificateEnd) {
+    this.certificateEnd = certificateEnd;
     this.proxy = proxy;
     this.links = links;
   }
@@ -180,7 +182,7 @@ final class DirectCalls {
           goal.isAttestation() ? "too few replicas attested" : "the replica did not answer";
       result.completeExceptionally(
           new InvocationTimeoutException(
-              InvocationException.Outcome.NOT_EXECUTED, what + " in time"));
+              InvocationException.Outcome.NOT_EXECUTED, certificateEnd.explain(what + " in time")));
     }
 
     private void settle(boolean isTimeUp) {

@@ -43,6 +43,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -70,6 +71,8 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   private final ProxyLoop proxyLoop;
   private final DirectCalls direct;
+  final CertificateEnd certificateEnd;
+  private final Future<?> reminder;
   private final ClusterConfig cluster;
   private final Map<Integer, Long> silentSince = new HashMap<>();
   private final EventLoopGroup ownGroup;
@@ -142,7 +145,10 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
             builder.settings.timing(),
             randomDigest(),
             Math.max(builder.maxInFlight, builder.settings.queuedCalls()));
-    direct = new DirectCalls(proxyLoop, links);
+    certificateEnd = new CertificateEnd(cluster, credentials);
+    certificateEnd.warn();
+    reminder = loop.scheduleWithFixedDelay(certificateEnd::warn, 1, 1, TimeUnit.DAYS);
+    direct = new DirectCalls(proxyLoop, links, certificateEnd);
     proxyLoop.start(
         actions -> new Client(config, Rules.standard().quorum(), signer, verifier, actions),
         links,
@@ -450,6 +456,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
    */
   @Override
   public void close() {
+    reminder.cancel(false);
     CompletableFuture<Void> over = proxyLoop.close(CLOSE_MILLIS);
     if (metrics != null) {
       metrics.close();

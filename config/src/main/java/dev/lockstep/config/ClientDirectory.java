@@ -4,6 +4,7 @@ import dev.lockstep.crypto.ClientCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -68,12 +69,16 @@ public record ClientDirectory(
     }
     if (!cluster.isOpen()
         && !cluster.trust().isClient(new X509Certificate[] {credentials.certificate()})) {
+      Instant end = credentials.certificate().getNotAfter().toInstant();
       throw new ConfigException(
           path
-              + " holds a certificate that the client authority of "
-              + read.cluster()
-              + " did not issue, or that has expired or is not valid yet; 'lockstep"
-              + " client-cert DIR NAME --renew' renews it");
+              + " holds a certificate that "
+              + (end.isBefore(Instant.now())
+                  ? "expired at " + end
+                  : "the client authority of "
+                      + read.cluster()
+                      + " did not issue, or that is not valid yet")
+              + "; 'lockstep client-cert DIR NAME --renew' renews it");
     }
     return new ClientDirectory(
         path,

@@ -9,12 +9,15 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the clients in a cluster's folder able to connect. */
 @NullMarked
 public final class Clients {
   private static final String FIRST = "client";
-  private static final Duration TEMPORARY = Duration.ofDays(1);
+
+  /** Long enough to cause no warning of its end. The key is never stored. */
+  private static final Duration TEMPORARY = Duration.ofDays(30);
 
   private Clients() {}
 
@@ -28,10 +31,11 @@ public final class Clients {
    * Replaces the certificate of a client with one from the current authority. The key stays, and
    * with it the identity; the private key need not be here.
    *
+   * @param life null for that of the old certificate
    * @throws IOException with one sentence if the client's certificate or the authority is not here
    */
-  public static ClientCertificate renew(ClusterDirectory directory, String name, Duration life)
-      throws IOException {
+  public static ClientCertificate renew(
+      ClusterDirectory directory, String name, @Nullable Duration life) throws IOException {
     if (directory.cluster().isOpen()) {
       throw new ConfigException(
           directory.clusterFile() + " is open to everybody, so certificates do not expire");
@@ -52,7 +56,10 @@ public final class Clients {
         directory
             .authority()
             .certify(
-                directory.cluster().clusterDigest(), name, old.certificate().getPublicKey(), life);
+                directory.cluster().clusterDigest(),
+                name,
+                old.certificate().getPublicKey(),
+                life == null ? old.life() : life);
     renewed.replace(folder);
     return renewed;
   }

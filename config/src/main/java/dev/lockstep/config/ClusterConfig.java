@@ -116,11 +116,7 @@ public record ClusterConfig(
     ClusterRules.check(mode, faults, members);
     restored = List.copyOf(restored);
     joined = joined.stream().sorted(Comparator.comparingInt(Member::id)).toList();
-    Rule.require(
-        joined.isEmpty()
-            || managers.needed() > 0
-            || restored.stream().anyMatch(each -> each.view() != null),
-        "joined is set, but a cluster without managers cannot gain replicas");
+
     ClusterRules.checkDistinct(Stream.concat(members.stream(), joined.stream()).toList());
     clientAuthorities = List.copyOf(clientAuthorities);
     ClusterRules.checkAuthorities(clientAuthorities);

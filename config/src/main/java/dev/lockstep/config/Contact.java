@@ -77,6 +77,23 @@ public final class Contact {
   }
 
   /**
+   * The configuration, with the replicas and addresses of the view that it has missed.
+   *
+   * @throws IllegalArgumentException with one sentence if they collide with others in it
+   */
+  public static ClusterConfig addAll(View view, ClusterConfig configured) {
+    ClusterConfig cluster = configured;
+    for (View.Member member : view.everybody().toList()) {
+      ClusterConfig.Member now = of(member, configured);
+      cluster =
+          cluster.everybody().anyMatch(each -> each.id() == now.id())
+              ? cluster.withAddress(now.id(), now.host(), now.peerPort(), now.clientPort())
+              : cluster.withJoined(now);
+    }
+    return cluster;
+  }
+
+  /**
    * The inverse of {@link #toView}.
    *
    * @throws IllegalArgumentException if the keys or the address are missing or malformed

@@ -11,14 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
  * The views that a group was seen to have after its first one: a file beside {@code cluster.yaml},
- * which every client that follows the group keeps up to date. So whoever starts later finds the
- * group, even if none of its first members is there any more. Public; each view is proved by the
- * one before it. Safe for any thread.
+ * which every replica, and every client that follows the group, keeps up to date. So whoever starts
+ * later finds the group, even if none of its first members is there any more. Public; each view is
+ * proved by the one before it. Safe for any thread.
  */
 public final class KnownViews {
   static final String FILE = "views";
@@ -56,6 +57,11 @@ public final class KnownViews {
             ? UnaryOperator.identity()
             : found -> ViewProofs.of(cluster).extend(found).chain();
     return new KnownViews(file, current.apply(read(file)), current);
+  }
+
+  /** All that the file in a cluster's folder holds, of whichever generation. Nothing is proved. */
+  public static List<CertifiedView> unchecked(Path clusterFolder) throws IOException {
+    return read(clusterFolder.resolve(FILE));
   }
 
   private static List<CertifiedView> read(Path file) throws IOException {
@@ -129,7 +135,8 @@ public final class KnownViews {
     seen.forEach(view -> view.encodeTo(out));
     String own = FILE + "-" + Long.toHexString(System.nanoTime()) + ".tmp";
     Path temporary = fileOrNull.resolveSibling(own);
-    Files.write(temporary, out.toByteArray());
+    Files.write(
+        temporary, out.toByteArray(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
     Files.move(
         temporary, fileOrNull, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }

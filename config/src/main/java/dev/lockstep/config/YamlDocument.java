@@ -60,16 +60,11 @@ public final class YamlDocument {
               .build()
               .readTree(text);
     } catch (JacksonException e) {
-      throw new ConfigException(
-          file
-              + describe(e, lines)
-              + (seemWrapped(lines)
-                  ? "; its long lines seem wrapped, as by a mail program, so get it as an attachment"
-                  : ""),
-          e);
+      throw new ConfigException(file + describe(e, lines) + wrapHint(lines), e);
     }
     if (!(node instanceof ObjectNode mapping)) {
-      throw new ConfigException(file + " must hold keys and values, like 'id: 0'");
+      throw new ConfigException(
+          file + " must hold keys and values, like 'id: 0'" + wrapHint(lines));
     }
     JsonNode version = mapping.get(VERSION);
     if (version != null) {
@@ -125,13 +120,20 @@ public final class YamlDocument {
     }
   }
 
-  /** Whether a long line is followed by an unindented one that is no key, comment or list item. */
-  private static boolean seemWrapped(List<String> lines) {
-    return IntStream.range(1, lines.size())
-        .anyMatch(
-            at ->
-                lines.get(at - 1).length() >= SHORTEST_WRAP
-                    && !lines.get(at).matches("|[#-].*|\\s*[\\w\"][\\w\".-]*:( .*)?|\\s\\s.*"));
+  /**
+   * Names wrapping if a long line is followed by an unindented one that is no key, comment or list
+   * item.
+   */
+  private static String wrapHint(List<String> lines) {
+    boolean wrapped =
+        IntStream.range(1, lines.size())
+            .anyMatch(
+                at ->
+                    lines.get(at - 1).length() >= SHORTEST_WRAP
+                        && !lines.get(at).matches("|[#-].*|\\s*[\\w\"][\\w\".-]*:( .*)?|\\s\\s.*"));
+    return wrapped
+        ? "; its long lines seem wrapped, as by a mail program, so get it as an attachment"
+        : "";
   }
 
   private static String describe(JacksonException e, List<String> lines) {

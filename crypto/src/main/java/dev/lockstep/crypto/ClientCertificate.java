@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -28,6 +29,14 @@ public record ClientCertificate(X509Certificate certificate, Bytes endorsement) 
   /** The identity that replicas derive from the key. */
   public ClientId id() {
     return publicKey().id();
+  }
+
+  /** For how long it was issued, in whole days and at least one. */
+  public Duration life() {
+    Duration valid =
+        Duration.between(
+            certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+    return Duration.ofDays(Math.max(1, valid.minus(X509Issuer.BEFORE).toDays()));
   }
 
   /** Writes one or two files. */

@@ -35,7 +35,7 @@ final class X509Issuer {
   private static final int SERIAL_BITS = 127;
 
   /** Clocks of other machines may be behind. */
-  private static final Duration BEFORE = Duration.ofDays(1);
+  static final Duration BEFORE = Duration.ofDays(1);
 
   private X509Issuer() {}
 

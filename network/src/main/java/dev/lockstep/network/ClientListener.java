@@ -13,12 +13,14 @@ import io.netty.handler.ssl.SslProvider;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
@@ -83,6 +85,9 @@ public final class ClientListener implements AutoCloseable {
   private final NetworkCounters counters;
   private final Complaints complaints;
   private final Doorman doorman;
+  private final CertificateWatch certificates;
+  private final EventLoopGroup strangers;
+  private volatile Future<?> watching;
   private final AtomicLong held = new AtomicLong();
 
   // Guarded by seats. A seat is taken when a hello is accepted, and given back at the end.
@@ -120,6 +125,18 @@ public final class ClientListener implements AutoCloseable {
     this.counters = counters;
     String owner = "replica " + config.self;
     complaints = new Complaints(LOG, owner, counters);
+    this.strangers = strangers;
+    certificates =
+        new CertificateWatch(
+            owner,
+            config.trust,
+            () ->
+                connected().stream()
+                    .filter(each -> each.certificateOrNull != null)
+                    .map(
+                        each ->
+                            new CertificateWatch.Shown(
+                                each.client, each.certificateOrNull, each::end)));
     Tls tls = null;
     if (config.tls == null) {
       LOG.warn(
@@ -154,7 +171,18 @@ public final class ClientListener implements AutoCloseable {
    * @return where it listens; fails if it cannot
    */
   public CompletableFuture<InetSocketAddress> start() {
+    watching =
+        strangers.scheduleWithFixedDelay(
+            certificates::look,
+            CertificateWatch.PERIOD_SECONDS,
+            CertificateWatch.PERIOD_SECONDS,
+            TimeUnit.SECONDS);
     return doorman.bind(config.host, config.port);
+  }
+
+  /** The certificates of the connected clients. */
+  public CertificateWatch certificates() {
+    return certificates;
   }
 
   /** Ends the connections of clients that are revoked by now. Any thread. */
@@ -184,6 +212,9 @@ public final class ClientListener implements AutoCloseable {
   /** Ends all connections and listens no more. Any thread. */
   @Override
   public void close() {
+    if (watching != null) {
+      watching.cancel(false);
+    }
     ChannelFuture freed = doorman.close();
     synchronized (seats) {
       closed = true;
@@ -227,6 +258,7 @@ public final class ClientListener implements AutoCloseable {
   private final class Client implements ClientConnection, Connection.Receiver {
     private final ClientId client;
     private final Connection connection;
+    private final X509Certificate certificateOrNull;
     private Object attachment;
     private volatile Place place;
 
@@ -237,6 +269,7 @@ public final class ClientListener implements AutoCloseable {
       this.client = client;
       this.connection = connection;
       this.place = place;
+      certificateOrNull = Tls.peerCertificateOrNull(connection.channel());
     }
 
     void arrive() {

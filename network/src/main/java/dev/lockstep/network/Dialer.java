@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -51,12 +52,14 @@ final class Dialer {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
+  private static final int QUIET_REDIAL_MILLIS = 30_000;
 
   private final Setup setup;
   private final Endpoint endpoint;
   private final Listener listener;
   private final Supplier<WireVersions> spoken;
   private long delayMicros;
+  private BooleanSupplier isQuiet = () -> false;
   private int failures;
   private int attempts;
   private boolean closed;
@@ -82,6 +85,20 @@ final class Dialer {
   Dialer delayedBy(long oneWayMicros) {
     delayMicros = oneWayMicros;
     return this;
+  }
+
+  /** While this holds, failures are not logged and pauses grow longer. Before {@link #start}. */
+  Dialer quietWhile(BooleanSupplier condition) {
+    isQuiet = condition;
+    return this;
+  }
+
+  private void complain(Event event, String what) {
+    if (isQuiet.getAsBoolean()) {
+      LOG.debug("{}: {} {}", setup.owner, endpoint, what);
+    } else {
+      setup.complaints.count(event, endpoint.replica(), endpoint, what);
+    }
   }
 
   Endpoint endpoint() {
@@ -129,7 +146,7 @@ final class Dialer {
 
   private void unreachable(String what) {
     if (!closed) {
-      setup.complaints.count(Event.DIAL_FAILED, endpoint.replica(), endpoint, what);
+      complain(Event.DIAL_FAILED, what);
       again();
     }
   }
@@ -140,7 +157,9 @@ final class Dialer {
     }
     int doublings = Math.min(failures, 20);
     long most =
-        Math.min(setup.limits.redialMostMillis(), (long) setup.limits.redialMillis() << doublings);
+        Math.min(
+            isQuiet.getAsBoolean() ? QUIET_REDIAL_MILLIS : setup.limits.redialMostMillis(),
+            (long) setup.limits.redialMillis() << doublings);
     failures++;
     // Between half and all of it, so that those who lost the same replica do not return as one.
     long micros = ThreadLocalRandom.current().nextLong(most * 500, most * 1000 + 1);
@@ -230,7 +249,7 @@ final class Dialer {
 
     private void end(Event event, String what) {
       counted = true;
-      setup.complaints.count(event, endpoint.replica(), endpoint, what);
+      complain(event, what);
       connection.close();
     }
 
@@ -307,10 +326,8 @@ final class Dialer {
           failures = 0;
         }
       } else if (!counted) {
-        setup.complaints.count(
+        complain(
             Event.HANDSHAKE_FAILED,
-            endpoint.replica(),
-            endpoint,
             "hung up instead of answering our hello; does it trust our certificate?");
       }
       if (offer < version) {

@@ -245,7 +245,7 @@ final class Doorman {
         return;
       }
       if (Tls.isWrongCertificate(failure)) {
-        end(Event.WRONG_CERTIFICATE, "showed a certificate that we do not trust");
+        end(Event.WRONG_CERTIFICATE, Tls.describeWrongCertificate(failure));
       } else {
         end(Event.HANDSHAKE_FAILED, "failed to establish TLS: " + failure.getMessage());
       }

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,6 +72,7 @@ public final class PeerLinks implements AutoCloseable {
   private final Map<Integer, ReconnectRate> rates = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
+  private volatile Set<Integer> removed = Set.of();
   private volatile WireVersions versions = WireVersions.PEERS;
 
   /**
@@ -150,6 +152,7 @@ public final class PeerLinks implements AutoCloseable {
     return config.self > id
         ? new Dialer(setup, other, connection -> adopt(connection, id), () -> versions)
             .delayedBy(delays.applyAsLong(id))
+            .quietWhile(() -> removed.contains(id))
         : null;
   }
 
@@ -178,6 +181,11 @@ public final class PeerLinks implements AutoCloseable {
       }
     }
     links.set(others);
+  }
+
+  /** These are only dialed to learn of their removal: rarely, and without warnings. */
+  public void setRemoved(List<Integer> replicas) {
+    removed = Set.copyOf(replicas);
   }
 
   /**

@@ -11,7 +11,9 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import java.net.Socket;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.function.Predicate;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
@@ -87,6 +89,28 @@ final class Tls {
     return handler.engine().getSession().getPeerCertificates()[0].getPublicKey().getEncoded();
   }
 
+  /** The certificate that the other end has shown, or null without TLS. */
+  static X509Certificate peerCertificateOrNull(Channel channel) {
+    SslHandler handler = channel.pipeline().get(SslHandler.class);
+    try {
+      return handler == null
+          ? null
+          : (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
+    } catch (SSLPeerUnverifiedException closed) {
+      return null;
+    }
+  }
+
+  /** What is wrong with a {@linkplain #isWrongCertificate wrong certificate}. */
+  static String describeWrongCertificate(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateExpiredException) {
+        return "showed a certificate that " + cause.getMessage();
+      }
+    }
+    return "showed a certificate that we do not trust";
+  }
+
   static byte[] keyOf(X509Certificate certificate) {
     return certificate.getPublicKey().getEncoded();
   }
@@ -113,6 +137,10 @@ final class Tls {
         throw new CertificateException("no certificate");
       }
       if (!trusted.test(chain)) {
+        Instant end = chain[0].getNotAfter().toInstant();
+        if (end.isBefore(Instant.now())) {
+          throw new CertificateExpiredException("expired at " + end);
+        }
         throw new CertificateException(
             "unknown certificate: " + chain[0].getSubjectX500Principal());
       }

@@ -10,8 +10,11 @@ import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Keeps connections with those with whom the core wants to talk. On the protocol loop. */
 final class GroupContacts {
@@ -19,9 +22,23 @@ final class GroupContacts {
   private final Contacts contacts;
   private final PeerLinks links;
   private final CompletableFuture<Void> retired = new CompletableFuture<>();
+  private final Consumer<List<Record>> keeper;
   private List<Integer> wanted;
 
-  GroupContacts(int self, ClusterConfig cluster, Contacts contacts, PeerLinks links) {
+  /** The newest view that the core has told of. */
+  private View newest;
+
+  /** Replicas that were gone before the last restore. They belong to another generation. */
+  private final Set<Integer> forgotten = new HashSet<>();
+
+  GroupContacts(
+      int self,
+      ClusterConfig cluster,
+      Contacts contacts,
+      PeerLinks links,
+      Consumer<List<Record>> keeper) {
+    this.keeper = keeper;
+    newest = cluster.view();
     this.self = self;
     this.contacts = contacts;
     this.links = links;
@@ -37,8 +54,29 @@ final class GroupContacts {
   void follow(View view, List<Integer> peers) {
     contacts.follow(view);
     admitPeersOf(view);
+    if (view.equals(contacts.domains().restoredView(view.id()))) {
+      forgotten.addAll(wanted);
+      forgotten.addAll(peers);
+    }
+    view.everybody().forEach(each -> forgotten.remove(each.replica()));
+    newest = view;
     wanted = peers;
     connect();
+  }
+
+  /**
+   * The core's list also gets shorter when a view comes into force, and the core does not say so.
+   */
+  void refresh(List<Integer> peers) {
+    if (!peers.equals(wanted)) {
+      wanted = peers;
+      connect();
+    }
+  }
+
+  /** Passes the certified views among these records on to whoever stores them. */
+  void keep(List<Record> records) {
+    keeper.accept(records);
   }
 
   private void admitPeersOf(View view) {
@@ -55,10 +93,15 @@ final class GroupContacts {
 
   /** Connects to all whose ports are known by now, and ends other connections. */
   void connect() {
+    links.setRemoved(wanted.stream().filter(id -> newest.anyOrNull(id) == null).toList());
     links.setEndpoints(
         contacts
             .of(wanted)
-            .filter(member -> member.id() != self && member.peerPort() != 0)
+            .filter(
+                member ->
+                    member.id() != self
+                        && !forgotten.contains(member.id())
+                        && member.peerPort() != 0)
             .map(member -> new Endpoint(member.id(), member.host(), member.peerPort()))
             .toList());
   }

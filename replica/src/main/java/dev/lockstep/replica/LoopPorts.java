@@ -159,6 +159,9 @@ final class LoopPorts implements Actions {
   @Override
   public void persist(long ticket, Record record) {
     log.append(ticket, record);
+    if (record instanceof Record.Certified) {
+      contacts.keep(List.of(record));
+    }
   }
 
   @Override

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -169,7 +170,14 @@ final class ReplicaAssembly {
               networkCounters);
       peers = network.peers(loop, protocol);
       contacts =
-          new GroupContacts(self, cluster, new Contacts(cluster, network.trust(), verifier), peers);
+          new GroupContacts(
+              self,
+              cluster,
+              new Contacts(cluster, network.trust(), verifier),
+              peers,
+              given.keptViews == null
+                  ? records -> {}
+                  : new ViewsKeeper(self, cluster, given.keptViews, threads.reader())::take);
       clients =
           network.clients(
               threads.clientLoops(),
@@ -264,6 +272,7 @@ final class ReplicaAssembly {
           GroupContacts.trusting(
               log.start(StartCheckpoint.restore(self, store, executor::restore)), given.views);
       started = state.kind();
+      contacts.keep(state.records());
       Actions actions = given.interceptor.apply(ports);
       PeerQueries asked = new PeerQueries(protocol, peers);
       protocol.setDirect(
@@ -286,8 +295,12 @@ final class ReplicaAssembly {
           .begin(protocol.loop());
       new ReplicaWatch(self, given.innermost(), status, metrics.registry())
           .begin(protocol.loop(), threads.reader());
+      metrics.watch(clients.certificates());
       peerAddress = peers.start().join();
       protocol.loop().execute(contacts::connect);
+      protocol
+          .loop()
+          .scheduleWithFixedDelay(() -> contacts.refresh(core.peers()), 1, 1, TimeUnit.SECONDS);
       clientAddress = clients.start().join();
       if (settings.adminPort() != ReplicaSettings.NO_ADMIN) {
         admin =
@@ -300,7 +313,7 @@ final class ReplicaAssembly {
                 status::group,
                 metrics::scrape,
                 given.innermost() instanceof StateSize size ? size : null,
-                given.service instanceof ServiceWarnings own ? own : List::of);
+                () -> warnings(given.service));
         admin.bindTo(metrics.registry());
       }
       hosts.stream().limit(1).forEach(host -> host.start(asked, threads.named("background")));
@@ -315,6 +328,14 @@ final class ReplicaAssembly {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while starting", e);
     }
+  }
+
+  private List<String> warnings(Executable service) {
+    List<String> all = new ArrayList<>(clients.certificates().warnings());
+    if (service instanceof ServiceWarnings own) {
+      all.addAll(own.warnings());
+    }
+    return all;
   }
 
   private ReplicaConfig coreConfig() {

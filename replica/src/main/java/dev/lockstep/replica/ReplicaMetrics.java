@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.network.CertificateWatch;
 import dev.lockstep.network.NetworkCounters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -59,6 +60,15 @@ final class ReplicaMetrics implements AutoCloseable {
         .register(registry);
     Gauge.builder("lockstep.heap.max.bytes", Runtime.getRuntime(), Runtime::maxMemory)
         .description("Heap that this process may use")
+        .register(registry);
+  }
+
+  void watch(CertificateWatch certificates) {
+    Gauge.builder(
+            "lockstep.client.certificate.remaining.seconds",
+            certificates,
+            CertificateWatch::secondsLeft)
+        .description("Time until the first certificate of a connected client expires")
         .register(registry);
   }
 

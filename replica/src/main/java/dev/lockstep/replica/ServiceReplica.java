@@ -8,6 +8,7 @@ import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ReplicaCredentials;
@@ -124,6 +125,7 @@ public final class ServiceReplica implements AutoCloseable {
     UnaryOperator<Actions> interceptor = UnaryOperator.identity();
     boolean first;
     List<CertifiedView> views = List.of();
+    KnownViews keptViews;
     List<ReplicaHost> hosts = List.of();
     UnaryOperator<Executable> decorator = UnaryOperator.identity();
     InstantSource clock = InstantSource.system();
@@ -153,7 +155,7 @@ public final class ServiceReplica implements AutoCloseable {
 
     private Builder in(ReplicaDirectory folder) {
       directory = folder;
-      return views(folder.views().chain());
+      return keepingViews(folder.views());
     }
 
     /**
@@ -246,6 +248,12 @@ public final class ServiceReplica implements AutoCloseable {
     public Builder views(List<CertifiedView> chain) {
       views = List.copyOf(chain);
       return this;
+    }
+
+    /** As {@link #views}, and adds each later view to their file, which a restore reads. */
+    public Builder keepingViews(KnownViews known) {
+      keptViews = known;
+      return views(known.chain());
     }
 
     /**

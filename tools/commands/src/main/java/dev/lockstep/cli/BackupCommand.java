@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
       "The backup holds the newest checkpoint, the decisions after it and the"
           + " chain of views, but no keys or votes. All certificates and the chain of"
           + " decisions are verified. The checkpoint's content cannot be verified, so"
-          + " use a replica that you trust."
+          + " use a replica that you trust. 'lockstep log OUT verify' checks a backup at any time."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -65,12 +65,7 @@ final class BackupCommand implements Callable<Integer> {
           (extension, in) ->
               extension.copyFiles(
                   in, data.resolve(Backup.SERVICE), target.resolve(Backup.SERVICE)));
-      Files.writeString(
-          target.resolve(Backup.FORMAT),
-          "# A backup of a Lockstep group, for 'lockstep restore'.\nversion: "
-              + Backup.VERSION
-              + "\n");
-      Files.copy(replica.clusterFile(), target.resolve("cluster.yaml"));
+      BackupManifest.write(target, replica.clusterFile(), made.lastDecision());
     } catch (IOException | RuntimeException e) {
       if (!Files.exists(target.resolve(Backup.STATE))) {
         Files.deleteIfExists(target);

@@ -126,7 +126,7 @@ record ChosenService(ServiceRecord named, boolean isChange) {
       ReplicaDirectory directory, Function<ServiceHost, S> factory) {
     return ServiceReplica.hosting(
             directory.cluster(), directory.settings(), directory.credentials(), factory)
-        .views(directory.views().chain());
+        .keepingViews(directory.views());
   }
 
   /** Each instance gets its own loader, which stays open: it may load classes at any time. */

@@ -2,11 +2,14 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -49,9 +52,9 @@ final class ClientCertCommand implements Callable<Integer> {
   @Option(
       names = "--days",
       paramLabel = "N",
-      defaultValue = "7300",
-      description = "Days until the certificate expires (default: ${DEFAULT-VALUE}).")
-  private int days;
+      description =
+          "Days until the certificate expires (default: 7300; for --renew, as many as before).")
+  private Integer days;
 
   @Option(
       names = "--renew",
@@ -70,24 +73,26 @@ final class ClientCertCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (days < 1 || days > MOST_DAYS) {
+    if (days != null && (days < 1 || days > MOST_DAYS)) {
       throw new ParameterException(
           spec.commandLine(), "--days is " + days + " but must be 1 to " + MOST_DAYS);
     }
     ClusterDirectory cluster = folder.open();
-    Duration life = Duration.ofDays(days);
-    ClientId id;
+    Duration life = days == null ? ClientAuthority.LONG : Duration.ofDays(days);
+    ClientCertificate issued;
     if (renew && request != null) {
       throw new ParameterException(
           spec.commandLine(),
           "--renew keeps the client's key, so it cannot be combined with --csr");
     } else if (renew) {
-      id = Clients.renew(cluster, name, life).id();
+      issued = Clients.renew(cluster, name, days == null ? null : life);
     } else if (request == null) {
-      id = cluster.issueClient(name, life).credentials().id();
+      issued = cluster.issueClient(name, life).credentials().certified();
     } else {
-      id = cluster.certifyClient(name, life, request).id();
+      issued = cluster.certifyClient(name, life, request);
     }
+    ClientId id = issued.id();
+    Instant end = issued.certificate().getNotAfter().toInstant();
     Path made = Clients.folder(cluster, name);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -95,11 +100,13 @@ final class ClientCertCommand implements Callable<Integer> {
       summary.put("name", name);
       summary.put("id", id.toString());
       summary.put("directory", made.toString());
+      summary.put("expires", end.toString());
       Json.print(out, summary);
     } else {
       out.printf(
           "Client %s (%s) is in %s/%s.%n",
           name, id, made, request == null ? "" : "; its owner must add key.pem");
+      out.printf("Its certificate expires at %s.%n", end);
       out.flush();
     }
     return 0;

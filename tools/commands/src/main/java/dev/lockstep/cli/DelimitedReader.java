@@ -86,6 +86,7 @@ final class DelimitedReader<T> implements RecordReader<T> {
     boolean spaced = trim == null;
     IntSummaryStatistics widths = new IntSummaryStatistics();
     boolean allEndEmpty = true;
+    boolean escaped = false;
     while (true) {
       long line = skippedLines + parser.getCurrentLineNumber() + 1;
       text.beginRecord(line);
@@ -110,13 +111,21 @@ final class DelimitedReader<T> implements RecordReader<T> {
       boolean isFirst = first;
       first = false;
       spaced &= cells.size() > 1 && cells.get(1).startsWith(" ");
-      if (header == null && isHeader(type, cells)) {
+      if (isFirst && !Boolean.FALSE.equals(header) && FormulaEscape.isHeader(type, cells)) {
+        escaped = true;
+        remarks.add(
+            "Line "
+                + line
+                + " is the header of an export with escaped cells, so leading apostrophes are removed.");
+      } else if (header == null && isHeader(type, cells)) {
         checkHeader(line, cells, isFirst);
         remarks.add("Line " + line + " was skipped as a header (--no-header loads it).");
       } else if (!(isFirst && Boolean.TRUE.equals(header))) {
         widths.accept(row.size());
         allEndEmpty &= row.get(row.size() - 1) == null;
-        if (!sink.accept(line, record(line, cells))) {
+        if (!sink.accept(
+            line,
+            record(line, escaped ? cells.stream().map(FormulaEscape::unescape).toList() : cells))) {
           return remarks;
         }
       }

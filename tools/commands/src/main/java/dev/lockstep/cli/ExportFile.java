@@ -20,6 +20,14 @@ final class ExportFile implements AutoCloseable {
   private final CSVFormat delimited;
   private final PendingFile pending;
   private final Writer out;
+
+  /**
+   * The same records with escaped cells; null if they are not wanted. It wins if there is a
+   * formula.
+   */
+  private final @Nullable PendingFile escaped;
+
+  private boolean hasFormula;
   private final @Nullable PrintWriter terminal;
   private @Nullable ProgressBar progress;
   private long steps;
@@ -43,6 +51,13 @@ final class ExportFile implements AutoCloseable {
             .get();
     pending = new PendingFile(file, options.force());
     out = pending.writer();
+    escaped =
+        options.isRaw() || options.format() == RecordFormat.JSONL
+            ? null
+            : new PendingFile(file, options.force());
+    if (escaped != null) {
+      delimited.printRecord(escaped.writer(), FormulaEscape.header(type).toArray());
+    }
     if (options.format() != RecordFormat.JSONL) {
       delimited.printRecord(out, type.header().toArray());
     }
@@ -66,7 +81,15 @@ final class ExportFile implements AutoCloseable {
       out.write(json.writeValueAsString(fields));
       out.write('\n');
     } else {
-      delimited.printRecord(out, row(fields).toArray());
+      List<String> cells = row(fields);
+      if (escaped != null) {
+        hasFormula |= cells.stream().anyMatch(FormulaEscape::isFormula);
+        delimited.printRecord(
+            escaped.writer(), cells.stream().map(FormulaEscape::escape).toArray());
+      }
+      if (!hasFormula) {
+        delimited.printRecord(out, cells.toArray());
+      }
     }
     records++;
   }
@@ -96,7 +119,7 @@ final class ExportFile implements AutoCloseable {
 
   /** Gives the file its name, and returns the number of records. */
   long commit() throws IOException {
-    pending.commit();
+    (escaped != null && hasFormula ? escaped : pending).commit();
     return records;
   }
 
@@ -105,6 +128,10 @@ final class ExportFile implements AutoCloseable {
     if (progress != null) {
       progress.end(steps, records);
     }
-    pending.close();
+    try (pending) {
+      if (escaped != null) {
+        escaped.close();
+      }
+    }
   }
 }

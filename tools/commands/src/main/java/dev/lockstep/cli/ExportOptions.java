@@ -21,6 +21,16 @@ final class ExportOptions {
       description = "The format of the file (default: by its extension).")
   private @Nullable RecordFormat format;
 
+  @Option(
+      names = "--raw",
+      description =
+          "Write CSV and TSV cells as they are. By default an apostrophe, which 'load' removes, keeps a spreadsheet from evaluating a cell as a formula.")
+  private boolean raw;
+
+  boolean isRaw() {
+    return raw;
+  }
+
   Path file() {
     return file;
   }

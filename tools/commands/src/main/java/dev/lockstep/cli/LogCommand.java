@@ -52,7 +52,10 @@ final class LogCommand implements Callable<Integer> {
     DROP
   }
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "The folder of a replica.")
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description = "The folder of a replica; for verify, also a backup.")
   private Path folder;
 
   @Parameters(index = "1", paramLabel = "list|show|verify|drop", description = "What to do.")
@@ -87,6 +90,9 @@ final class LogCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     out = spec.commandLine().getOut();
+    if (action == Action.VERIFY && Backup.isIn(folder)) {
+      return verifyBackup();
+    }
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
     Path data = data(replica);
     int code =
@@ -281,6 +287,30 @@ final class LogCommand implements Callable<Integer> {
       }
     }
     return report.isInOrder() ? 0 : Main.FAILED;
+  }
+
+  private int verifyBackup() {
+    Backup backup;
+    try {
+      backup = Backup.open(folder);
+    } catch (IOException e) {
+      throw new CommandFailure(e.getMessage());
+    }
+    if (json) {
+      Json.print(
+          out,
+          ServiceCommand.fields(
+              "inOrder",
+              true,
+              "lastDecision",
+              backup.instance(),
+              "knownComplete",
+              backup.manifest().isPresent()));
+    } else {
+      out.println(backup.describe());
+    }
+    out.flush();
+    return 0;
   }
 
   private int dropCheckpoint(ClusterConfig cluster, Path data) throws IOException {

@@ -65,6 +65,11 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
       description = "As for 'lockstep init' (default: ${DEFAULT-VALUE}).")
   private Durability durability;
 
+  @Option(
+      names = "--no-manager-key",
+      description = "Make no manager key, for a group that its owners do not manage.")
+  private boolean withoutManagerKey;
+
   @Mixin private RulesOption rules;
 
   @Spec private CommandSpec spec;
@@ -79,7 +84,7 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
           spec.commandLine(), "--base-port is " + basePort + " but must be 1 to " + MOST_PORT);
     }
     Path managerFolder = Owner.folder(directory, id);
-    if (Files.exists(managerFolder)) {
+    if (!withoutManagerKey && Files.exists(managerFolder)) {
       throw new IOException(managerFolder + " exists already, and keys are never overwritten");
     }
     int rulesVersion = rules.version(List.of());
@@ -91,7 +96,9 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
-    Owner.generateKey(directory, id, made);
+    if (!withoutManagerKey) {
+      Owner.generateKey(directory, id, made);
+    }
     if (rulesVersion > RulesVersion.FIRST) {
       ReleaseMark.addTo(made.getParent());
     }
@@ -100,9 +107,11 @@ final class ReplicaKeygenCommand implements Callable<Integer> {
         "Replica %d is in %s/. Give %s to whoever runs 'lockstep init --join', and put the"
             + " cluster.yaml that comes back into %s/.%n",
         id, made.getParent(), made, directory);
-    out.printf(
-        "Your manager key is in %s/. It counts in a group made with '--managers members'.%n",
-        managerFolder);
+    if (!withoutManagerKey) {
+      out.printf(
+          "Your manager key is in %s/. It counts in a group made with '--managers members'.%n",
+          managerFolder);
+    }
     out.flush();
     return 0;
   }

@@ -3,20 +3,23 @@ package dev.lockstep.cli;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.Owner;
+import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,9 +36,9 @@ import picocli.CommandLine.Spec;
           + " lost at most f disks needs no restore, only a restart.",
       "The restore adds a new generation to cluster.yaml, in which the discarded"
           + " history's signatures are invalid. Copy the new file to every machine and"
-          + " client. The backup's certificates are verified, but its checkpoint"
+          + " client, and restore there with the --join option that this command prints. The backup's certificates are verified, but its checkpoint"
           + " cannot be, so use a backup from a replica that you trust.",
-      "The group continues with the members, limits and revocations of the newest view in"
+      "The group continues with the members, managers, limits and revocations of the newest view in"
           + " DIR/views, also when the backup is older than that view.",
       "Data folders must be new or absent: move old ones away first, and keep them."
     },
@@ -60,22 +63,24 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Perform the restore. Without this option the command is a dry run.")
   private boolean confirmed;
 
+  @Mixin private RestoreOptions changes;
+
   @Option(
-      names = "--replace",
-      paramLabel = "ID[=HOST]",
-      split = ",",
-      mapFallbackValue = "",
-      description =
-          "Replicas that are lost with their keys. Each gets a successor with a new id and new keys,"
-              + " for HOST (default: the same host). Its folder is made in DIR.")
-  private Map<Integer, String> lost = new LinkedHashMap<>();
+      names = "--join",
+      paramLabel = "CODE",
+      description = "Join the restore that another machine has begun, and that printed this code.")
+  private String joinCode;
 
   @Option(
       names = "--new-generation",
-      description =
-          "Begin a new restore, even if cluster.yaml names one that this machine has no record of"
-              + " having finished.")
+      description = "Begin a new restore, although cluster.yaml names one that could be joined.")
   private boolean newGeneration;
+
+  @Option(
+      names = "--accept-loss",
+      description =
+          "Restore a notary under rules version 1, although states can then be spent twice.")
+  private boolean acceptsLoss;
 
   @Spec private CommandSpec spec;
 
@@ -87,8 +92,11 @@ final class RestoreCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Backup saved = Backup.open(backup);
     ClusterDirectory target = ClusterDirectory.open(directory);
-    RestorePlan plan = new RestorePlan(saved, target, newGeneration);
-    plan.checkLost(lost.keySet());
+    if (joinCode != null && newGeneration) {
+      throw new IOException("--join cannot be combined with --new-generation");
+    }
+    RestorePlan plan = new RestorePlan(saved, target, changes, joinCode);
+    List<Integer> lost = changes.leaving();
     View today = plan.today();
     List<ReplicaDirectory> here = replicasHere(target, today);
     if (here.isEmpty() && lost.isEmpty()) {
@@ -98,15 +106,32 @@ final class RestoreCommand implements Callable<Integer> {
               + today.everybody().map(View.Member::replica).toList()
               + "; put them there, or use --replace for those that are lost with their keys");
     }
-    if (!plan.isBegun() && !plan.unknownReplicas().isEmpty()) {
+    if (joinCode == null
+        && !newGeneration
+        && plan.couldJoin()
+        && here.size() + lost.size() < today.everybody().count()) {
+      throw new IOException(
+          target.clusterFile()
+              + " already names a restore of this backup. To join it, add the --join option"
+              + " that its first machine printed; to begin another one, add --new-generation");
+    }
+    plan.requireNothingUndone();
+    GroupExtension extension = Applications.extension(target.cluster());
+    if (joinCode == null && plan.group().rulesVersion() == RulesVersion.FIRST) {
+      warnOrRefuse(out, extension);
+    }
+    out.println(saved.describe());
+    out.printf(
+        "The restore cannot know what was decided after that. The newest view known here is %d:"
+            + " any later change of members, managers or revocations is undone.%n",
+        today.id());
+    if (joinCode == null && !plan.unknownReplicas().isEmpty()) {
       out.printf(
           "Replicas %s of cluster.yaml are in no view that is known here, and are left out. If they"
               + " belong to the group, the file 'views' here is out of date.%n",
           plan.unknownReplicas());
     }
-    Applications.extension(target.cluster())
-        .restoreWarnings()
-        .forEach(each -> out.println("WARNING: " + each));
+    extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
     if (!confirmed) {
       out.printf(
           "Would give replicas %s the state in %s, in a group of %s%s. Everything"
@@ -114,16 +139,19 @@ final class RestoreCommand implements Callable<Integer> {
               + " --forget-later-decisions to restore.%n",
           here.stream().map(each -> each.settings().id()).toList(),
           backup,
-          describe(today),
-          lost.isEmpty() ? "" : ", with successors for " + lost.keySet());
+          describe(plan.group()),
+          lost.isEmpty() ? "" : ", with successors for " + lost);
+      sayManagers(out, plan.group());
       out.flush();
       return Main.BAD_INPUT;
     }
     // First: what follows is for a group that forgets, and signs under another name.
-    target =
-        plan.begin(lost, here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability());
+    target = plan.begin(here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability());
     here = replicasHere(target, target.view());
     for (ReplicaDirectory replica : here) {
+      if (target.view().rulesVersion() > RulesVersion.FIRST) {
+        ReleaseMark.addTo(replica.path());
+      }
       restore(out, replica);
     }
     for (ReplicaDirectory replica : here) {
@@ -134,12 +162,35 @@ final class RestoreCommand implements Callable<Integer> {
     return 0;
   }
 
+  private void warnOrRefuse(PrintWriter out, GroupExtension extension) throws IOException {
+    String danger = extension.dangerUnderFirstRules().orElse(null);
+    if (danger != null && !acceptsLoss) {
+      throw new IOException(
+          "under rules version 1 "
+              + danger
+              + "; add --upgrade-rules to prevent that, or --accept-loss");
+    } else if (danger != null) {
+      out.println("WARNING: " + danger + ".");
+    }
+  }
+
+  private static void sayManagers(PrintWriter out, ViewChange group) {
+    if (group.managers().needed() == 0) {
+      out.println("The group has no managers; --managers gives it some.");
+      return;
+    }
+    out.printf(
+        "A change needs %d of these managers; --managers replaces keys that are lost:%n",
+        group.managers().needed());
+    ViewDifference.managers(group).forEach(line -> out.println("  " + line));
+  }
+
   /** The replicas of the view whose folders are here; all must be stopped and without data. */
   private List<ReplicaDirectory> replicasHere(ClusterDirectory target, View view)
       throws IOException {
     List<ReplicaDirectory> here = new ArrayList<>();
     for (int id : view.everybody().map(View.Member::replica).toList()) {
-      if (lost.containsKey(id) || !Files.isDirectory(target.replica(id))) {
+      if (changes.leaving().contains(id) || !Files.isDirectory(target.replica(id))) {
         continue;
       }
       ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));
@@ -184,19 +235,26 @@ final class RestoreCommand implements Callable<Integer> {
     BackupCommand.print(out, false, made, "Restored replica " + id);
   }
 
-  private static String describe(View view) {
+  private static String describe(ViewChange view) {
     return "replicas "
         + GroupSession.ids(view.members())
         + (view.learners().isEmpty() ? "" : " and learners " + GroupSession.ids(view.learners()))
         + (view.revokedIdentities().isEmpty()
             ? ""
-            : " (revocations: " + view.revokedIdentities().size() + ")");
+            : " (revocations: " + view.revokedIdentities().size() + ")")
+        + ", under rules version "
+        + view.rulesVersion();
   }
 
   private void sayWhatIsLeft(PrintWriter out, RestorePlan plan, ClusterDirectory target) {
     View view = target.view();
-    out.printf("The group continues in view %d with %s.%n", view.id(), describe(view));
-    if (plan.isBegun()) {
+    out.printf(
+        "The group continues in view %d with %s.%n", view.id(), describe(ViewChange.of(view)));
+    sayManagers(out, ViewChange.of(view));
+    if (!changes.managers.isEmpty() && view.rulesVersion() == RulesVersion.FIRST) {
+      out.println("WARNING: " + ViewSetManagersCommand.FOUNDERS_KEEP_RIGHTS);
+    }
+    if (joinCode != null) {
       out.printf("This machine joined the restore that %s names.%n", target.clusterFile());
     } else {
       out.printf(
@@ -208,17 +266,22 @@ final class RestoreCommand implements Callable<Integer> {
     for (ClusterConfig.Member member : target.group()) {
       if (!Files.isDirectory(target.replica(member.id()))) {
         elsewhere.add(member.id());
-      } else if (!lost.isEmpty() && plan.today().anyOrNull(member.id()) == null) {
+      } else if (joinCode == null && plan.today().anyOrNull(member.id()) == null) {
+        if (Files.exists(Owner.folder(target.path(), member.id()))) {
+          out.printf(
+              "%s is the manager key of the owner of replica %d.%n",
+              Owner.folder(target.path(), member.id()), member.id());
+        }
         out.printf(
             "Replica %d is new: %s belongs on %s, beside cluster.yaml and views.%n",
             member.id(), target.replica(member.id()), member.host());
       }
     }
-    if (!elsewhere.isEmpty()) {
+    if (!elsewhere.isEmpty() && joinCode == null) {
       out.printf(
-          "Replicas %s are elsewhere: put this cluster.yaml there, and restore this same backup,"
-              + " before any replica is started.%n",
-          elsewhere);
+          "Replicas %s are elsewhere: put this cluster.yaml there, and restore this same backup"
+              + " with --join %s, before any replica is started.%n",
+          elsewhere, plan.joinCode());
     }
   }
 }

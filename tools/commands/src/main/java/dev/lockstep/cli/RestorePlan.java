@@ -2,28 +2,29 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
-import dev.lockstep.config.Hosts;
-import dev.lockstep.config.Owner;
+import dev.lockstep.config.Generations;
+import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ViewProofs;
-import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.crypto.SigningPublicKey;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
-import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which generation and which view a restore continues in, and writes that down. */
 @NullMarked
@@ -31,22 +32,27 @@ final class RestorePlan {
   /** An empty file in a replica's folder, whose name says which restore it has been through. */
   private static final String DONE = "restored-";
 
-  private static final int FIRST_PORT = 7000;
-  private static final int PORTS_PER_REPLICA = 10;
+  private static final int CODE_DIGITS = 12;
 
   private final Backup backup;
+  private final RestoreOptions options;
   private final ProvenViews known;
-  private final boolean begun;
+  private final RestoredGroup group;
+  private final boolean joins;
   private ClusterDirectory target;
 
   /**
    * Checks that the backup fits the cluster; changes nothing.
    *
-   * @param newGeneration begin one even if {@code cluster.yaml} names one that could be joined
+   * @param joinCode to join the restore that {@code cluster.yaml} names; null to begin a generation
    */
-  RestorePlan(Backup backup, ClusterDirectory target, boolean newGeneration) throws IOException {
+  RestorePlan(
+      Backup backup, ClusterDirectory target, RestoreOptions options, @Nullable String joinCode)
+      throws IOException {
     this.backup = backup;
     this.target = target;
+    this.options = options;
+    joins = joinCode != null;
     ClusterConfig cluster = target.cluster();
     ClusterConfig saved = backup.cluster();
     if (!cluster
@@ -64,16 +70,11 @@ final class RestorePlan {
               cluster.configurationDigest()));
     }
     known = ViewProofs.of(cluster).extend(target.views().chain());
-    begun = !newGeneration && isWaitingForThisMachine();
-    if (begun || cluster.restored().equals(saved.restored())) {
-      known.extend(backup.views().chain());
+    if (joinCode != null) {
+      requireJoinable(joinCode);
     }
-    if (begun && last().after() != backup.instance()) {
-      throw new IOException(
-          String.format(
-              "%s was restored to instance %d, and %s holds instance %d: use the same"
-                  + " backup on all machines, or use --new-generation to begin another restore",
-              target.path(), last().after(), backup.path(), backup.instance()));
+    if (isOfBackupsGeneration() || followsBackup()) {
+      known.extend(backup.views().chain());
     }
     if (known.chain().isEmpty() && !unknownReplicas().isEmpty()) {
       throw new IOException(
@@ -83,14 +84,27 @@ final class RestorePlan {
                   + " them from 'joined'",
               target.clusterFile(), unknownReplicas(), target.path()));
     }
+    group = new RestoredGroup(target, known, options);
   }
 
-  /** Whether cluster.yaml names a restore, one generation after the backup, not finished here. */
-  private boolean isWaitingForThisMachine() {
+  private boolean isOfBackupsGeneration() {
+    return target.cluster().restored().equals(backup.cluster().restored());
+  }
+
+  /** Whether the last restore in cluster.yaml is one of this backup. */
+  private boolean followsBackup() {
     List<Domains.Restored> restored = target.cluster().restored();
     int before = backup.cluster().restored().size();
     return restored.size() == before + 1
         && restored.subList(0, before).equals(backup.cluster().restored())
+        && last().after() == backup.instance();
+  }
+
+  /**
+   * Whether cluster.yaml names a restore of this backup, and nothing here shows that it is over.
+   */
+  boolean couldJoin() {
+    return followsBackup()
         && known.newest().firstInstance() <= last().after() + 1
         && target
             .cluster()
@@ -98,14 +112,68 @@ final class RestorePlan {
             .noneMatch(each -> Files.exists(target.replica(each.id()).resolve(DONE + last().id())));
   }
 
+  private void requireJoinable(String code) throws IOException {
+    if (options.changeAnything()) {
+      throw new IOException(
+          "--join takes the group from cluster.yaml; leave out the options that change it");
+    } else if (target.cluster().restored().isEmpty()
+        || !code.strip().equalsIgnoreCase(joinCode())) {
+      throw new IOException(
+          target.clusterFile()
+              + " names no restore with that code; copy it from the machine that printed the code");
+    } else if (!followsBackup()) {
+      throw new IOException(
+          "%s was restored to instance %d, and %s holds instance %d: use the same backup on all machines"
+              .formatted(target.path(), last().after(), backup.path(), backup.instance()));
+    } else if (!couldJoin()) {
+      throw new IOException(
+          "that restore is over here, and joining it again would give two histories one name; leave --join out to begin another one");
+    }
+  }
+
+  /** Shows that the operator has just begun this restore. An old command line has another code. */
+  String joinCode() {
+    Digest hash = new Encoder().label("LOCKSTEP-RESTORE-CODE").digest(last().id()).hash();
+    return HexFormat.of().toHexDigits(hash.a(), CODE_DIGITS);
+  }
+
+  /** Refuses to continue in a group that takes back a safeguard of which this machine knows. */
+  void requireNothingUndone() throws IOException {
+    List<View> seen = new ArrayList<>(List.of(target.cluster().view()));
+    KnownViews.unchecked(target.path()).forEach(each -> seen.add(each.view()));
+    View newest = seen.get(seen.size() - 1);
+    ViewChange next = group.group();
+    List<String> remedies = new ArrayList<>();
+    newest.revokedIdentities().stream()
+        .filter(each -> !next.revoked().contains(each))
+        .forEach(each -> remedies.add("--revoke " + ViewDifference.identity(each)));
+    if (newest.rulesVersion() > next.rulesVersion()) {
+      remedies.add("--upgrade-rules");
+    }
+    if (options.managers.isEmpty()
+        && next.managers().keys().stream()
+            .anyMatch(
+                key ->
+                    !newest.managers().keys().contains(key)
+                        && seen.stream().anyMatch(each -> each.managers().keys().contains(key)))) {
+      remedies.add(
+          "--managers "
+              + newest.managers().keys().stream()
+                  .map(key -> new SigningPublicKey(key).toString())
+                  .collect(Collectors.joining(","))
+              + " --needed "
+              + newest.managers().needed());
+    }
+    if (!remedies.isEmpty()) {
+      throw new IOException(
+          "the restore would undo revocations, rules or managers that %s records. Begin it again with these options, or move that file away: %s"
+              .formatted(target.path().resolve("views"), String.join(" ", remedies)));
+    }
+  }
+
   private Domains.Restored last() {
     List<Domains.Restored> restored = target.cluster().restored();
     return restored.get(restored.size() - 1);
-  }
-
-  /** Whether this continues a restore that was begun on another machine, or was interrupted. */
-  boolean isBegun() {
-    return begun;
   }
 
   /** The newest view that is known here. */
@@ -123,64 +191,29 @@ final class RestorePlan {
     return ids;
   }
 
-  /** Refuses replacements that cannot be made; changes nothing. */
-  void checkLost(Set<Integer> lost) throws IOException {
-    if (lost.isEmpty()) {
-      return;
-    }
-    if (begun) {
-      throw new IOException(
-          target.clusterFile()
-              + " already names a restore of this backup and its replicas: leave out"
-              + " --replace to finish it, or use --new-generation to begin another one");
-    }
-    if (today().managers().needed() == 0) {
-      throw new IOException(
-          target.clusterFile()
-              + " names no managers, so its replicas cannot be replaced: put back their folders,"
-              + " with their keys");
-    }
-    for (int id : lost) {
-      if (today().anyOrNull(id) == null) {
-        throw new IOException(
-            "there is no replica "
-                + id
-                + " in the group; it has "
-                + today().everybody().map(View.Member::replica).toList());
-      }
-    }
+  /** The group in which the restore continues, without its successors. */
+  ViewChange group() {
+    return group.group();
   }
 
   /**
    * Writes the generation to {@code cluster.yaml} and its chain to {@code views}.
    *
-   * @param lost replicas to replace, each with the host of its successor, or "" for its own
+   * @param durability of the successors that are made here
    * @return the cluster folder as it is then
    */
-  ClusterDirectory begin(Map<Integer, String> lost, Durability durability) throws IOException {
-    if (!begun) {
-      ViewChange group = ViewChange.of(today());
-      List<Integer> leaders = new ArrayList<>(today().leaderOrder());
-      Map<Integer, Bytes> owners = Owner.keysOf(today());
-      for (Map.Entry<Integer, String> each : withValidHosts(lost).entrySet()) {
-        View.Member old = today().anyOrNull(each.getKey());
-        View.Member made = make(old, each.getValue(), durability);
-        group = group.without(old.replica());
-        group = today().contains(old.replica()) ? group.withMember(made) : group.withLearner(made);
-        owners.put(made.replica(), owners.get(old.replica()));
-        leaders.replaceAll(id -> id == old.replica() ? made.replica() : id);
-      }
-      group = Owner.withManagers(today(), group, owners);
-      List<Domains.Restored> all =
-          new ArrayList<>(backup.cluster().restoredAfter(backup.instance()).restored());
+  ClusterDirectory begin(Durability durability) throws IOException {
+    if (!joins) {
+      Digest id = Generations.newId(target.cluster().domains().now());
+      target = group.makeSuccessors(target, durability);
+      // After a switch, only the restore's own view tells replicas under which rules it happened.
       boolean same =
-          lost.isEmpty()
+          !options.changeAnything()
               && today().equals(backup.views().newest())
-              && today().firstInstance() <= backup.instance() + 1;
-      if (!same) {
-        Domains.Restored fresh = all.remove(all.size() - 1);
-        all.add(new Domains.Restored(fresh.after(), fresh.id(), view(group, leaders)));
-      }
+              && today().firstInstance() <= backup.instance() + 1
+              && today().rulesVersion() == target.cluster().view().rulesVersion();
+      List<Domains.Restored> all = new ArrayList<>(backup.cluster().restored());
+      all.add(new Domains.Restored(backup.instance(), id, same ? null : group.view(backup)));
       target = target.with(target.cluster().withRestored(all));
     }
     target = ClusterDirectory.open(target.path());
@@ -188,57 +221,7 @@ final class RestorePlan {
     return target;
   }
 
-  private static Map<Integer, String> withValidHosts(Map<Integer, String> lost) throws IOException {
-    Map<Integer, String> checked = new LinkedHashMap<>(lost);
-    try {
-      checked.replaceAll((id, host) -> host.isEmpty() ? host : Hosts.parse(host));
-    } catch (IllegalArgumentException e) {
-      throw new IOException("--replace: " + e.getMessage(), e);
-    }
-    return checked;
-  }
-
-  private View view(ViewChange group, List<Integer> leaders) {
-    return new View(
-        backup.views().at(backup.instance()).id() + 1,
-        backup.instance() + 1,
-        today().mode(),
-        today().window(),
-        group.members(),
-        group.faults(),
-        leaders,
-        0,
-        group.limits(),
-        group.learners(),
-        group.managers(),
-        group.revoked());
-  }
-
-  /** Makes the folder and the keys of a successor. */
-  private View.Member make(View.Member old, String hostOrEmpty, Durability durability)
-      throws IOException {
-    ClusterConfig cluster = target.cluster();
-    List<ClusterConfig.Member> all = new ArrayList<>(cluster.everybody().toList());
-    known.chain().stream()
-        .flatMap(each -> each.view().everybody())
-        .forEach(each -> all.add(Contact.of(each, cluster)));
-    String host = hostOrEmpty.isEmpty() ? Contact.of(old, cluster).host() : hostOrEmpty;
-    int id = 0;
-    int port = 0;
-    for (ClusterConfig.Member each : all) {
-      id = Math.max(id, each.id() + 1);
-      port = each.host().equals(host) ? Math.max(port, each.peerPort() + PORTS_PER_REPLICA) : port;
-    }
-    try {
-      target =
-          target.addReplica(id, host, port > 0 ? port : FIRST_PORT, durability, ReplicaLog::create);
-    } catch (IllegalArgumentException e) {
-      throw new IOException("--replace " + old.replica() + ": " + e.getMessage(), e);
-    }
-    return Contact.toView(target.cluster().member(id)).withWeight(old.weight());
-  }
-
-  /** Notes that a replica has this restore, so that a later one begins another generation. */
+  /** Notes that a replica has this restore, so that it cannot join it again. */
   void finish(Path replica) throws IOException {
     try (DirectoryStream<Path> earlier = Files.newDirectoryStream(replica, DONE + "????????")) {
       for (Path file : earlier) {

@@ -37,8 +37,10 @@ final class TabbedLines {
     if (line.isBlank()) {
       return true;
     }
-    empty = false;
     List<String> cells = List.of(line.split("\t", -1));
+    header |=
+        empty && FormulaEscape.isHeader(type, cells.stream().map(TabbedLines::inner).toList());
+    empty = false;
     allHaveTabs &= cells.size() > 1;
     allHaveThirdColumn &= cells.size() > 2;
     tabInQuotedKey |= cells.size() > 2 && line.startsWith("\"") && !cells.get(0).endsWith("\"");

@@ -42,7 +42,7 @@ final class ViewDifference {
     difference.compare(ViewDifference::settings);
     difference.compare(ViewDifference::managers);
     difference.compare(
-        each -> each.revokedIdentities().stream().map(ViewDifference::revoked).toList());
+        each -> each.revokedIdentities().stream().map(id -> "revoked " + identity(id)).toList());
     difference.addTheRest();
     return difference.lines;
   }
@@ -105,12 +105,11 @@ final class ViewDifference {
         .toList();
   }
 
-  private static String revoked(Bytes identity) {
+  static String identity(Bytes identity) {
     ByteBuffer in = ByteBuffer.wrap(identity.array());
-    return "revoked "
-        + (in.remaining() == 2 * Long.BYTES
-            ? new ClientId(in.getLong(), in.getLong()).toString()
-            : hex(identity.array()));
+    return in.remaining() == 2 * Long.BYTES
+        ? new ClientId(in.getLong(), in.getLong()).toString()
+        : hex(identity.array());
   }
 
   /** Whatever the lines above do not cover is shown raw, so that nothing is signed unseen. */

@@ -418,15 +418,7 @@ public final class GroupSession implements AutoCloseable {
 
   /** The configuration, with the replicas and addresses that it has missed. */
   public ClusterConfig withAddressesOfView() {
-    ClusterConfig cluster = directory.cluster();
-    for (View.Member member : manager.view().everybody().toList()) {
-      ClusterConfig.Member now = contact(member);
-      cluster =
-          cluster.everybody().anyMatch(each -> each.id() == now.id())
-              ? cluster.withAddress(now.id(), now.host(), now.peerPort(), now.clientPort())
-              : cluster.withJoined(now);
-    }
-    return cluster;
+    return Contact.addAll(manager.view(), directory.cluster());
   }
 
   /** Says what becomes of the signing key of a replica that was removed. */

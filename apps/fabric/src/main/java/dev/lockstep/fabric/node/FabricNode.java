@@ -118,7 +118,7 @@ public final class FabricNode implements AutoCloseable {
               executor);
       replica =
           ServiceReplica.builder(settings.cluster, settings.replica, settings.credentials, service)
-              .views(settings.views.chain())
+              .keepingViews(settings.views)
               .start();
     } catch (IOException | RefusedException | RuntimeException e) {
       release();

@@ -3,6 +3,7 @@ package dev.lockstep.cli.ledger;
 import dev.lockstep.apps.ledger.Entry;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.Receipt;
+import dev.lockstep.cli.FileHash;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PendingFile;
 import dev.lockstep.client.ServiceProxy;
@@ -12,12 +13,7 @@ import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Domains;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -80,7 +76,7 @@ final class LedgerCommand implements Runnable {
       @Option(names = "--force", description = FORCE) boolean force)
       throws IOException {
     ClientDirectory client = group.openLedger();
-    byte[] hash = sha256(file);
+    byte[] hash = FileHash.sha256(file);
     Path target = Path.of(file + SUFFIX);
     try (PendingFile out = new PendingFile(target, force);
         ServiceProxy proxy = group.connect(client)) {
@@ -200,21 +196,11 @@ final class LedgerCommand implements Runnable {
   }
 
   private static String compare(Bytes recorded, @Nullable Path file) throws IOException {
-    if (file != null && !Arrays.equals(recorded.array(), sha256(file))) {
+    if (file != null && !Arrays.equals(recorded.array(), FileHash.sha256(file))) {
       throw new VerificationException("the receipt is not for " + file + ": its hash differs");
     }
     return "SHA-256 "
         + HexFormat.of().formatHex(recorded.array())
         + (file == null ? ", not compared with any file" : ", as " + file + " has");
-  }
-
-  private static byte[] sha256(Path file) throws IOException {
-    try (InputStream in = TrustOptions.open(file)) {
-      DigestInputStream hashing = new DigestInputStream(in, MessageDigest.getInstance("SHA-256"));
-      hashing.transferTo(OutputStream.nullOutputStream());
-      return hashing.getMessageDigest().digest();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }

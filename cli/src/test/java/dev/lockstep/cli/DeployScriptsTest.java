@@ -1,0 +1,107 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.YamlDocument;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the scripts under {@code deploy} as their containers do, with a lockstep of this build. */
+@Tag("slow")
+class DeployScriptsTest extends GroupTest {
+  private static final Path DEPLOY = Path.of("..", "deploy").toAbsolutePath();
+
+  private Process start(String... command) throws IOException {
+    Path lockstep = Files.createDirectories(group.path("bin")).resolve("lockstep");
+    Files.writeString(
+        lockstep,
+        "#!/bin/sh\nexec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
+            .formatted(
+                System.getProperty("java.home"),
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+    assertThat(lockstep.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(group.path("").toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(group.path("output").toFile());
+    builder
+        .environment()
+        .merge("PATH", group.path("bin").toString(), (rest, first) -> first + ":" + rest);
+    return builder.start();
+  }
+
+  private String output() throws IOException {
+    return Files.readString(group.path("output"));
+  }
+
+  @Test
+  void everyScriptHasATestHere() throws IOException {
+    try (Stream<Path> files = Files.walk(DEPLOY)) {
+      assertThat(files.filter(Files::isRegularFile).filter(Files::isExecutable))
+          .containsExactly(DEPLOY.resolve("container/prepare-replica"));
+    }
+  }
+
+  private Process prepare() throws IOException {
+    return start(
+        DEPLOY + "/container/prepare-replica",
+        "volume",
+        "0",
+        "127.0.0.1",
+        "g/cluster.yaml",
+        "--base-port",
+        "" + group.basePort());
+  }
+
+  @Test
+  void prepareReplicaWorksAtItsFirstRunAndLeavesNoManagerKey() throws Exception {
+    Files.createDirectory(group.path("volume"));
+    Process first = prepare();
+    try {
+      TestGroup.await(
+          "it waits or ends", () -> !first.isAlive() || output().contains("Waiting for"));
+      assertThat(output()).contains("Waiting for g/cluster.yaml");
+      group.ok("init @g --join @volume/replica-0/public.yaml");
+      assertThat(first.waitFor()).as(output()).isZero();
+    } finally {
+      first.destroy();
+    }
+    assertThat(group.path("volume").toFile().list())
+        .containsExactlyInAnyOrder("replica-0", "cluster.yaml");
+    assertThat(group.path("volume/replica-0/public.yaml")).content().doesNotContain("manager-key");
+    assertThat(prepare().waitFor()).as(output()).isZero();
+
+    // The script opens the admin endpoint to the pod's network.
+    group.edit("volume/replica-0/replica.yaml", text -> text.replace("0.0.0.0", "127.0.0.1"));
+    group.ok("up @volume --service kv");
+    group.ok("kv @g put a 1");
+  }
+
+  @Test
+  void theScriptsOfComposeFoundAGroupAndCheckItsHealth() throws Exception {
+    JsonNode compose = YamlDocument.read(DEPLOY.resolve("container/compose.yaml"), 1);
+    String init = compose.at("/services/init/entrypoint/2").asText();
+    assertThat(start("bash", "-c", init).waitFor()).as(output()).isZero();
+    assertThat(start("bash", "-c", init).waitFor()).as(output()).isZero();
+    assertThat(ClusterDirectory.open(group.path("cluster")).cluster().parameters())
+        .containsEntry("lockstep.quota", "" + (128 << 20));
+
+    String check =
+        compose
+            .at("/x-replica/healthcheck/test/3")
+            .asText()
+            .replace("$$", "$")
+            .replace("7002", "" + (group.basePort() + 2));
+    assertThat(start("bash", "-c", check).waitFor()).isNotZero();
+    startOne("");
+    assertThat(start("bash", "-c", check).waitFor()).as(output()).isZero();
+  }
+}
