@@ -39,6 +39,19 @@ class OperatorSequenceTest {
     System.out.println("operator sequence " + seed + " passed");
   }
 
+  @Tag("slow")
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void years(long seed) throws IOException {
+    try (YearsSequence sequence = new YearsSequence(folder, seed)) {
+      try {
+        System.out.println("years of seed " + seed + " passed: " + sequence.run(5));
+      } catch (Exception | AssertionError e) {
+        throw new AssertionError("seed " + seed + ": " + e + "\n" + sequence.story(), e);
+      }
+    }
+  }
+
   private void run(long seed, int actions) throws IOException {
     try (OperatorSequence sequence = new OperatorSequence(folder, seed)) {
       try {

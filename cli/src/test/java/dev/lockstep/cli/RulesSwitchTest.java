@@ -38,8 +38,8 @@ class RulesSwitchTest extends GroupTest {
   @Test
   @Tag("slow")
   void anOlderClientUsesANewGroupAndAnOlderReplicaDoesNot() throws Exception {
-    assumeTrue(OlderRelease.isAvailable(), "needs -D" + OlderRelease.PROPERTY);
-    try (OlderRelease older = new OlderRelease(group)) {
+    assumeTrue(Jvms.hasOlderRelease(), "needs -D" + Jvms.PROPERTY);
+    try (Jvms older = Jvms.ofOlderRelease(group)) {
       group.init("--replicas 1 --ledger");
       assertThat(older.run("replica @g/replica-0 --service kv").out())
           .contains("use the newer release");
@@ -60,7 +60,7 @@ class RulesSwitchTest extends GroupTest {
       group.ok("view @g add --public @o/replica-5/public.yaml");
       group.copy("g/cluster.yaml", "o/cluster.yaml");
       group.copy("g/views", "o/views");
-      Path log = older.startReplica("o/replica-5", "--service kv");
+      Path log = older.startReplica("o/replica-5", "replica --service kv");
       TestGroup.await(
           "it is told to upgrade", () -> Files.readString(log).contains("upgrade this program"));
       assertThat(
@@ -76,12 +76,12 @@ class RulesSwitchTest extends GroupTest {
   @Test
   @Tag("slow")
   void theSwitchWaitsForTheLastUpgradeAndLeavesOlderReplicasOut() throws Exception {
-    assumeTrue(OlderRelease.isAvailable(), "needs -D" + OlderRelease.PROPERTY);
-    try (OlderRelease older = new OlderRelease(group)) {
+    assumeTrue(Jvms.hasOlderRelease(), "needs -D" + Jvms.PROPERTY);
+    try (Jvms older = Jvms.ofOlderRelease(group)) {
       older.ok("init @g --base-port " + group.basePort());
       group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 10"));
       group.moveToMachine(0, "m");
-      older.startReplica("m/replica-0", "--service kv");
+      older.startReplica("m/replica-0", "replica --service kv");
       group.ok("up @g --service kv");
       older.ok("kv @g put a 1");
       assertThat(group.refused("view @g upgrade-rules --timeout 5"))
@@ -92,7 +92,7 @@ class RulesSwitchTest extends GroupTest {
       group.ok("view @g upgrade-rules --force");
       IntStream.range(0, 20).forEach(key -> group.ok("kv @g put " + key + " 1"));
       older.ok("kv @g put a 2");
-      older.startReplica("m/replica-0", "--service kv");
+      older.startReplica("m/replica-0", "replica --service kv");
       TestGroup.await("it is refused", () -> Files.readString(group.log()).contains("upgrade it"));
       assertThat(LocalReplica.in(group.path("m/replica-0")).ask().statusOrNull().path("connected"))
           .isEmpty();

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /** The picocli mixin of every {@link ManagerCommand}: it is signed here, or proposed to others. */
 @NullMarked
 public class ApprovalOptions {
-  private static final String FOUNDERS_HINT =
+  static final String FOUNDERS_HINT =
       "; 'lockstep view DIR upgrade-rules' gives this right to the current managers";
 
   @Option(

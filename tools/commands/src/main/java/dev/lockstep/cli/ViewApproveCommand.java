@@ -111,7 +111,11 @@ final class ViewApproveCommand implements Callable<Integer> {
             .noneMatch(
                 key -> signers.stream().anyMatch(each -> each.keys().contains(key.publicKey())))) {
       throw new CommandFailure(
-          directory.path() + " holds no key of a manager of view " + base.id());
+          directory.path()
+              + " holds no key of a "
+              + (signers.contains(base.managers())
+                  ? "manager of view " + base.id()
+                  : "founding manager" + ApprovalOptions.FOUNDERS_HINT));
     }
   }
 

@@ -10,18 +10,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The jar of release c3efe50e, which the system property {@value #PROPERTY} names. */
-final class OlderRelease implements AutoCloseable {
+/** Runs commands of a {@link TestGroup} in JVMs of their own, with this build or an older one. */
+final class Jvms implements AutoCloseable {
+  /** Names the jar of release c3efe50e. */
   static final String PROPERTY = "lockstep.previous.jar";
 
   private final TestGroup group;
+  private final String classPath;
   private final Map<String, Process> replicas = new HashMap<>();
 
-  OlderRelease(TestGroup group) {
+  private Jvms(TestGroup group, String classPath) {
     this.group = group;
+    this.classPath = classPath;
   }
 
-  static boolean isAvailable() {
+  static Jvms ofThisBuild(TestGroup group) {
+    return new Jvms(group, System.getProperty("java.class.path"));
+  }
+
+  static Jvms ofOlderRelease(TestGroup group) {
+    return new Jvms(group, System.getProperty(PROPERTY));
+  }
+
+  static boolean hasOlderRelease() {
     return System.getProperty(PROPERTY) != null;
   }
 
@@ -33,8 +44,9 @@ final class OlderRelease implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx400m",
-                "-jar",
-                System.getProperty(PROPERTY)));
+                "-cp",
+                classPath,
+                Main.class.getName()));
     command.addAll(group.arguments(line));
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
@@ -44,7 +56,7 @@ final class OlderRelease implements AutoCloseable {
 
   /** Runs a command line of {@link TestGroup}; all that it prints is the output. */
   Commands.Output run(String line) throws IOException, InterruptedException {
-    Path output = group.path("older.out");
+    Path output = group.path("jvm.out");
     Process process = start(line, output);
     try {
       return new Commands.Output(process.waitFor(), Files.readString(output), "");
@@ -60,14 +72,18 @@ final class OlderRelease implements AutoCloseable {
   }
 
   /** Starts the replica in a folder, and returns its log file once it answers. */
-  Path startReplica(String folder, String options) throws Exception {
-    Path log = group.path(folder + "/older.log");
-    Process process = start("replica @" + folder + " " + options, log);
+  Path startReplica(String folder, String command) throws Exception {
+    Path log = group.path(folder + "/jvm.log");
+    Process process = start(command + " @" + folder, log);
     replicas.put(folder, process);
     LocalReplica replica = LocalReplica.in(group.path(folder));
     TestGroup.await(
         folder + " answers", () -> !process.isAlive() || replica.ask().statusOrNull() != null);
     return log;
+  }
+
+  boolean runs(String folder) {
+    return replicas.containsKey(folder);
   }
 
   /** Kills the replica as {@code kill -9} does. */
