@@ -153,11 +153,13 @@ class BackupAcrossViewsTest {
 
     assertThat(refused("restore @b @g --replace 7" + FORGET)).contains("no replica 7");
     refused("restore @b @g --replace 1,2");
-    assertThat(ok("restore @b @g --replace 1,2" + FORGET))
+    String begun = ok("restore @b @g --replace 1,2" + FORGET);
+    String join = FORGET + RestoreSafetyTest.joinOption(begun);
+    assertThat(begun)
         .contains("replicas [0, 3, 4, 5]", "Replica 4 is new", "Replicas [3] are elsewhere");
     Files.copy(folder.resolve("g/cluster.yaml"), folder.resolve("other/cluster.yaml"));
-    assertThat(refused("restore @b @other --replace 0" + FORGET)).contains("leave out --replace");
-    assertThat(ok("restore @b @other" + FORGET)).contains("joined the restore");
+    assertThat(refused("restore @b @other --replace 0" + join)).contains("leave out the options");
+    assertThat(ok("restore @b @other" + join)).contains("joined the restore");
     assertThat(generation("other")).isEqualTo(generation("g"));
     ok("up @g" + UP);
     ok("up @other" + UP);
@@ -177,7 +179,7 @@ class BackupAcrossViewsTest {
 
   @Test
   void eachRestoreOfTheSameBackupIsAnotherGeneration() throws Exception {
-    start("--replicas 1 --crash-only", 10);
+    start("--replicas 1 --crash-only --rules 1", 10);
     put("kept", 1);
     backup(0, "b");
     stopAndMoveData(0);
@@ -198,7 +200,7 @@ class BackupAcrossViewsTest {
     assertThat(get()).isEqualTo("kept");
     assertThat(folder.resolve("g/replica-1/data/service.yaml")).exists();
 
-    Files.writeString(folder.resolve("b/backup.yaml"), "version: 2\n");
-    assertThat(refused("restore @b @g" + FORGET)).contains("has format version 2");
+    Files.writeString(folder.resolve("b/backup.yaml"), "version: 3\n");
+    assertThat(refused("restore @b @g" + FORGET)).contains("has format version 3");
   }
 }

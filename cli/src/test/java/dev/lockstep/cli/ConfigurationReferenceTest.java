@@ -70,7 +70,9 @@ class ConfigurationReferenceTest {
     for (String key : acceptedKeys(file, root, section)) {
       JsonNode value = section.path(key);
       String name = prefix + key;
-      if (value instanceof ObjectNode inner) {
+      if (key.equals("parameters")) {
+        defaults.put(name, ""); // its keys are free
+      } else if (value instanceof ObjectNode inner) {
         collect(file, root, inner, name + ".", defaults);
       } else if (value.path(0) instanceof ObjectNode first) {
         collect(file, root, first, name + "[].", defaults);

@@ -17,7 +17,7 @@ class FormatVersionsTest {
   @CsvSource({
     "`cluster.yaml`, config.ClusterFile",
     "`service.yaml`, config.ServiceRecord",
-    "backup folder, cli.Backup",
+    "backup folder, cli.BackupManifest",
     "`views`, config.KnownViews",
     "`log.header`, storage.LogHeader",
     "segment, storage.SegmentHeader",

@@ -9,6 +9,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.LogConfig;
@@ -73,7 +74,8 @@ class InitCommandTest {
             "7MiB");
     assertThat(result.err).isEmpty();
     ClusterConfig cluster = ReplicaDirectory.open(Path.of(dir(), "replica-0")).cluster();
-    assertThat(cluster.parameters()).isEqualTo(Map.of("url", "a=b,c", "empty", ""));
+    assertThat(ReservedParameters.forService(cluster.parameters()))
+        .isEqualTo(Map.of("url", "a=b,c", "empty", ""));
     assertThat(cluster.limits().requestBytes()).isEqualTo(7 << 20);
   }
 

@@ -52,9 +52,10 @@ class LedgerCommandsTest {
     group.ok("ledger receipt @g 0 --out @call");
     group.ok("trust @g @trust");
     assertThat(group.refused("ledger mirror @g @g")).contains("neither empty nor a mirror");
-    assertThat(group.refused("ledger mirror @g/client @m --commands")).contains("ledger.auditors");
-    group.ok("ledger mirror @g/client @m");
-    assertThat(group.refused("ledger audit @m --trust @trust --service kv")).contains("--commands");
+    assertThat(group.refused("ledger mirror @g/client @m --commands")).contains("ledger auditors");
+    group.ok("ledger mirror @g/client @public");
+    assertThat(group.refused("ledger audit @public --trust @trust --service kv"))
+        .contains("--commands");
     group.ok("ledger mirror @g @m --commands");
     group.ok("down @g");
 

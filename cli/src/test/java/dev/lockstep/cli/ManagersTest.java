@@ -7,6 +7,7 @@ import dev.lockstep.config.ClusterDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,14 +108,19 @@ class ManagersTest extends GroupTest {
 
   @Test
   @Tag("slow")
-  void theManagersChangeWhoAuditsALedger() {
-    startOne("--ledger");
+  void theManagersChangeWhoAuditsALedger() throws IOException {
+    group.init("--ledger --replicas 1");
+    group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 10"));
+    group.ok("up @g --service kv");
     group.ok("client-cert @g auditor");
     group.ok("kv @g put a 1");
     String mirror = "ledger mirror @g/client-auditor @m --commands";
     assertThat(group.refused(mirror)).contains("ledger auditors");
 
     group.ok("ledger auditors @g --add auditor");
+    IntStream.range(0, 10).forEach(key -> group.ok("kv @g put " + key + " 1"));
+    group.ok("down @g");
+    group.ok("up @g");
     group.ok(mirror);
     group.ok("ledger auditors @g --remove auditor");
     group.refused(mirror);

@@ -131,8 +131,9 @@ class NotaryCommandsTest {
       Files.move(group.path("g/replica-" + id + "/data"), group.path("lost-" + id));
     }
     assertThat(group.ok("restore @backup @g --forget-later-decisions"))
-        .contains("SPENT TWICE", "new origin");
+        .contains("notary resume", "new origin");
     group.ok("up @g --timeout 300");
+    group.ok("notary resume @g --accept-loss");
     group.ok("notary commit @g --receipt @again" + spend(401, 400));
     assertThat(group.refused("notary commit @g" + spend(999, 0))).contains("is consumed");
     assertThat(group.refused("trust @g @trust")).contains("restored");
@@ -143,6 +144,6 @@ class NotaryCommandsTest {
         .contains("generation");
     assertThat(group.refused("ledger mirror @g @before")).contains("before a restore");
     group.ok("ledger mirror @g @after --commands");
-    assertThat(group.ok("ledger audit @after --trust @restored")).contains("All 304 entries");
+    assertThat(group.ok("ledger audit @after --trust @restored")).contains("All 305 entries");
   }
 }

@@ -115,7 +115,7 @@ class RestoreSafetyTest extends GroupTest {
     assertThat(group.json("view @g show").path("revoked").asInt()).isOne();
   }
 
-  private static String joinOption(String said) {
+  static String joinOption(String said) {
     return said.replaceFirst("(?s).*( --join \\p{XDigit}+).*", "$1");
   }
 

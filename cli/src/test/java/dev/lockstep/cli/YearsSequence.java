@@ -3,19 +3,12 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.lockstep.client.GroupManager;
-import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.CommandProposal;
-import dev.lockstep.config.ManagerApprovals;
-import dev.lockstep.config.ViewProposal;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.SigningPublicKey;
-import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.RulesVersion;
-import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +26,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -162,7 +154,9 @@ final class YearsSequence implements AutoCloseable {
       }
     }
     checkPresentManagers();
-    checkFormerManagers();
+    if (!owners.formerKeys.isEmpty()) {
+      FormerManagers.assertPowerless(group, owners, someManagers(), workload, commands++, random);
+    }
   }
 
   private void write() {
@@ -191,56 +185,6 @@ final class YearsSequence implements AutoCloseable {
       done = owners.carryOut(command, someManagers());
     }
     assertThat(done.code()).as("the present managers can do everything: %s", done.err()).isZero();
-  }
-
-  /** Signs as the managers of an earlier view, past all checks of the commands. */
-  private void checkFormerManagers() throws Exception {
-    ClusterDirectory cluster = cluster();
-    if (owners.formerKeys.isEmpty()) {
-      return;
-    }
-    ManagerKey former = pick(owners.formerKeys);
-    List<ManagerKey> keys = new ArrayList<>(List.of(former));
-    for (int manager : someManagers().subList(1, cluster.view().managers().needed())) {
-      keys.add(ManagerKey.load(group.path(owners.keys.get(manager) + "/key.pem")));
-    }
-    // The former key takes the place of a manager who does not help.
-    List<Bytes> places = new ArrayList<>(cluster.view().managers().keys());
-    List<Bytes> accomplices = keys.stream().map(ManagerKey::publicKey).toList();
-    places.set(
-        pick(
-            IntStream.range(0, places.size())
-                .filter(at -> !accomplices.contains(places.get(at)))
-                .boxed()
-                .toList()),
-        former.publicKey());
-    View claimed = cluster.view().managedBy(new View.Managers(places, keys.size()));
-    story.add("# former managers try " + places.indexOf(former.publicKey()));
-    try (ServiceProxy proxy =
-        ClientFolders.connect(ClientFolders.open(group.path("g")), Duration.ofSeconds(60))) {
-      GroupManager manager = new GroupManager(cluster.cluster(), proxy, List.of());
-      assertThatThrownBy(
-              () ->
-                  manager.change(
-                      now -> now,
-                      change ->
-                          new ViewProposal(cluster.cluster(), change, List.of(), List.of())
-                              .sign(claimed, keys),
-                      60))
-          .as("former managers change the group")
-          .hasMessageContaining("signatures");
-      if (workload != Workload.SQL && claimed.rulesVersion() > RulesVersion.FIRST) {
-        Path file = group.path(owners.newName("forged"));
-        owners.ok(workload.managersCommand(commands++) + " --propose " + file);
-        ManagerCommand command =
-            CommandProposals.command(file, CommandProposal.read(file, cluster.cluster()));
-        byte[] approval =
-            new ManagerApprovals(cluster.cluster(), claimed).approve(command.statement(), keys);
-        assertThatThrownBy(() -> command.submit(proxy, approval))
-            .as("former managers give a command")
-            .hasMessageMatching("(?i).*(refused|not approve|permission denied).*");
-      }
-    }
   }
 
   // -------- owners and keys

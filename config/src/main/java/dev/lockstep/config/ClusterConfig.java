@@ -14,7 +14,6 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -220,9 +219,8 @@ public record ClusterConfig(
 
   /** The same cluster in its next generation, which begins after this instance. */
   public ClusterConfig restoredAfter(long instance) {
-    byte[] fresh = new byte[Digest.BYTES];
-    new SecureRandom().nextBytes(fresh);
-    return withRestored(domains().restoredAfter(instance, Digest.hash(fresh)).restored());
+    return withRestored(
+        domains().restoredAfter(instance, Generations.newId(domains().now())).restored());
   }
 
   /** The same cluster in another of its generations. */
@@ -331,7 +329,6 @@ public record ClusterConfig(
   public static final class Builder {
     private static final int DEFAULT_WINDOW = 8;
     private static final long DEFAULT_CHECKPOINT_PERIOD = 10_000;
-    private static final int PORTS_PER_REPLICA = 10;
 
     private final String name;
     private final List<Member> members = new ArrayList<>();
@@ -401,10 +398,7 @@ public record ClusterConfig(
 
     /** The {@link RulesVersion}: 2 by default, or 1 for replicas of earlier releases. */
     public Builder rulesVersion(int version) {
-      Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.SECOND);
-      parameters.compute(
-          ReservedParameters.RULES,
-          (key, old) -> version == RulesVersion.FIRST ? null : "" + version);
+      ReservedParameters.setRulesVersion(parameters, version);
       return this;
     }
 
@@ -451,14 +445,9 @@ public record ClusterConfig(
      * (admin, see {@link ReplicaSettings#defaults}); further ones on the same host, ten more each.
      */
     public Builder hosts(ClusterKeys keys, List<String> hosts, int basePort) {
-      Rule.require(
-          hosts.size() == keys.replicas().size(),
-          "there are " + hosts.size() + " hosts for " + keys.replicas().size() + " replicas");
-      Map<String, Integer> nextPort = new HashMap<>();
+      List<Integer> ports = Placement.ports(hosts, keys.replicas().size(), basePort);
       for (int i = 0; i < hosts.size(); i++) {
-        int port = nextPort.getOrDefault(hosts.get(i), basePort);
-        replica(keys.replicas().get(i), hosts.get(i), port, port + 1);
-        nextPort.put(hosts.get(i), port + PORTS_PER_REPLICA);
+        replica(keys.replicas().get(i), hosts.get(i), ports.get(i), ports.get(i) + 1);
       }
       return clientAuthority(keys.authority().certificate());
     }

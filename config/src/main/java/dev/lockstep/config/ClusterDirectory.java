@@ -16,7 +16,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.PublicKey;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -423,22 +422,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    * @throws IOException with one sentence if the cluster is open, or its authorities cannot change
    */
   public Path renewAuthority() throws IOException {
-    ClusterRules.refuseFixedAuthorities(cluster, clusterFile());
-    int before = 1;
-    while (Files.exists(path.resolve(AUTHORITY + "-" + before), LinkOption.NOFOLLOW_LINKS)) {
-      before++;
-    }
-    ClientAuthority fresh = ClientAuthority.generate("client-authority");
-    List<X509Certificate> all = new ArrayList<>(cluster.clientAuthorities());
-    all.add(fresh.certificate());
-    ClusterConfig changed = cluster.withAuthorities(all);
-    Path old = path.resolve(AUTHORITY + "-" + before);
-    if (Files.exists(path.resolve(AUTHORITY), LinkOption.NOFOLLOW_LINKS)) {
-      Files.move(path.resolve(AUTHORITY), old);
-    }
-    fresh.write(createPrivate(path.resolve(AUTHORITY)));
-    with(changed);
-    return old;
+    return AuthorityRenewal.run(this, path.resolve(AUTHORITY));
   }
 
   /**

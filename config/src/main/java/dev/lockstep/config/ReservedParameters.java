@@ -40,6 +40,11 @@ public final class ReservedParameters {
     return parameters.containsKey(RULES) ? RulesVersion.SECOND : RulesVersion.FIRST;
   }
 
+  static void setRulesVersion(Map<String, String> parameters, int version) {
+    Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.SECOND);
+    parameters.compute(RULES, (key, old) -> version == RulesVersion.FIRST ? null : "" + version);
+  }
+
   static void check(Map<String, String> parameters) {
     String rules = parameters.getOrDefault(RULES, "2");
     Rule.require(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.protocol.view.View;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,12 +26,34 @@ class ManagerApprovalsTest {
   }
 
   @Test
-  void anApprovalHoldsForItsStatementAndClusterInEveryGeneration() {
+  void anApprovalHoldsForItsStatementClusterAndGeneration() {
     assertThat(approvals.isApproved(STATEMENT, approval)).isTrue();
-    assertThat(new ManagerApprovals(cluster.restoredAfter(5)).isApproved(STATEMENT, approval))
+    ClusterConfig restored = cluster.restoredAfter(5);
+    assertThat(new ManagerApprovals(restored, restored.view(), 5).isApproved(STATEMENT, approval))
         .isTrue();
+    assertThat(new ManagerApprovals(restored, restored.view(), 6).isApproved(STATEMENT, approval))
+        .isFalse();
     assertThat(approvals.isApproved(new byte[] {1, 2}, approval)).isFalse();
     assertThat(new ManagerApprovals(cluster(keys, 2)).isApproved(STATEMENT, approval)).isFalse();
+  }
+
+  @Test
+  void theFoundersApproveUnderTheFirstRulesAndTheViewsManagersUnderTheSecond() {
+    ClusterConfig old =
+        ClusterConfig.builder("c")
+            .rulesVersion(1)
+            .managers(keys, 2)
+            .local(ClusterKeys.generate(1))
+            .build();
+    byte[] founders = new ManagerApprovals(old).approve(STATEMENT, keys);
+    View changed =
+        old.view().managedBy(new View.Managers(List.of(ManagerKey.generate().publicKey()), 1));
+
+    assertThat(new ManagerApprovals(old.restoredAfter(5), changed).isApproved(STATEMENT, founders))
+        .isTrue();
+    assertThat(
+            new ManagerApprovals(old, changed.withRulesVersion(2)).isApproved(STATEMENT, founders))
+        .isFalse();
   }
 
   @Test

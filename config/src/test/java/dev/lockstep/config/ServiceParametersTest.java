@@ -18,7 +18,7 @@ class ServiceParametersTest {
   @TempDir private Path folder;
 
   private static ClusterConfig.Builder cluster() {
-    return ClusterConfig.builder("test").hosts(KEYS, List.of("a"), 7000);
+    return ClusterConfig.builder("test").rulesVersion(1).hosts(KEYS, List.of("a"), 7000);
   }
 
   private ClusterConfig read(String yaml) throws IOException {
@@ -64,6 +64,21 @@ class ServiceParametersTest {
             read(yaml + "parameters: {ab: c, d: e}\n").configurationDigest(),
             read(yaml + "parameters: {a: bc, d: f}\n").configurationDigest());
     assertThat(digests).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void theRulesAndTheQuotaAreInTheDigestAndHiddenFromServices() throws IOException {
+    String yaml = ClusterFile.write(cluster().build());
+    ClusterConfig second =
+        read(yaml + "parameters: {lockstep.rules: '2', lockstep.quota: '9', a: b}\n");
+    assertThat(second.view().rulesVersion()).isEqualTo(2);
+    assertThat(ReservedParameters.forService(second.parameters())).containsOnlyKeys("a");
+    assertThat(second.configurationDigest())
+        .isNotEqualTo(read(yaml + "parameters: {a: b}\n").configurationDigest());
+    assertThatThrownBy(() -> read(yaml + "parameters: {lockstep.rules: '3'}\n"))
+        .hasMessageContaining("upgrade");
+    assertThatThrownBy(() -> read(yaml + "parameters: {lockstep.quota: '9'}\n"))
+        .hasMessageContaining("rules version 2");
   }
 
   @Test

@@ -25,7 +25,10 @@ class YamlDocumentTest {
   @BeforeEach
   void create() throws IOException {
     ClusterConfig cluster =
-        ClusterConfig.builder("test").hosts(KEYS, Collections.nCopies(4, "a"), 7000).build();
+        ClusterConfig.builder("test")
+            .rulesVersion(1)
+            .hosts(KEYS, Collections.nCopies(4, "a"), 7000)
+            .build();
     ClusterDirectory.create(folder, cluster, KEYS, Durability.DURABLE, (data, digest, id) -> {});
   }
 

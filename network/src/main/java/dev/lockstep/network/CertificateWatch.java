@@ -6,9 +6,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +22,7 @@ public final class CertificateWatch {
   /** How long before its end a certificate is warned of. */
   public static final Duration NOTICE = Duration.ofDays(14);
 
-  static final int PERIOD_SECONDS = 5;
+  private static final int PERIOD_SECONDS = 5;
 
   private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
   private static final int MAX_NAMED = 3;
@@ -31,20 +35,40 @@ public final class CertificateWatch {
   }
 
   private final String owner;
+  private final ScheduledExecutorService timer;
   private final Trust trust;
   private final Supplier<Stream<Shown>> connections;
 
   /** When a warning was last logged. Belongs to the thread that calls {@link #look}. */
   private Instant warnedAt = Instant.EPOCH;
 
-  CertificateWatch(String owner, Trust trust, Supplier<Stream<Shown>> connections) {
+  private volatile @Nullable ScheduledFuture<?> looking;
+
+  CertificateWatch(
+      String owner,
+      ScheduledExecutorService timer,
+      Trust trust,
+      Supplier<Stream<Shown>> connections) {
     this.owner = owner;
+    this.timer = timer;
     this.trust = trust;
     this.connections = connections;
   }
 
+  void start() {
+    looking =
+        timer.scheduleWithFixedDelay(this::look, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+  }
+
+  void stop() {
+    ScheduledFuture<?> started = looking;
+    if (started != null) {
+      started.cancel(false);
+    }
+  }
+
   /** Closes the connections whose certificates have expired, and warns once an hour of the next. */
-  void look() {
+  private void look() {
     Instant now = Instant.now();
     // A cluster that is open to everybody does not look at the dates.
     connections

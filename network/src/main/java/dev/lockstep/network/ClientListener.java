@@ -14,13 +14,10 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
@@ -86,14 +83,14 @@ public final class ClientListener implements AutoCloseable {
   private final Complaints complaints;
   private final Doorman doorman;
   private final CertificateWatch certificates;
-  private final EventLoopGroup strangers;
-  private volatile Future<?> watching;
+
   private final AtomicLong held = new AtomicLong();
 
-  // Guarded by seats. A seat is taken when a hello is accepted, and given back at the end.
-  private final Map<ClientId, Integer> seats = new HashMap<>();
+  private final Seats seats;
+
+  // Guarded by clients.
   private final Set<Client> clients = new HashSet<>();
-  private volatile int seated;
+
   private boolean closed;
 
   private volatile Guests guestsOrNull;
@@ -125,10 +122,12 @@ public final class ClientListener implements AutoCloseable {
     this.counters = counters;
     String owner = "replica " + config.self;
     complaints = new Complaints(LOG, owner, counters);
-    this.strangers = strangers;
+
+    seats = new Seats(config.limits);
     certificates =
         new CertificateWatch(
             owner,
+            strangers,
             config.trust,
             () ->
                 connected().stream()
@@ -171,12 +170,7 @@ public final class ClientListener implements AutoCloseable {
    * @return where it listens; fails if it cannot
    */
   public CompletableFuture<InetSocketAddress> start() {
-    watching =
-        strangers.scheduleWithFixedDelay(
-            certificates::look,
-            CertificateWatch.PERIOD_SECONDS,
-            CertificateWatch.PERIOD_SECONDS,
-            TimeUnit.SECONDS);
+    certificates.start();
     return doorman.bind(config.host, config.port);
   }
 
@@ -196,7 +190,7 @@ public final class ClientListener implements AutoCloseable {
   }
 
   private List<Client> connected() {
-    synchronized (seats) {
+    synchronized (clients) {
       return List.copyOf(clients);
     }
   }
@@ -212,35 +206,14 @@ public final class ClientListener implements AutoCloseable {
   /** Ends all connections and listens no more. Any thread. */
   @Override
   public void close() {
-    if (watching != null) {
-      watching.cancel(false);
-    }
+    certificates.stop();
     ChannelFuture freed = doorman.close();
-    synchronized (seats) {
+    synchronized (clients) {
       closed = true;
     }
     end(connected(), client -> true);
     if (freed != null && !freed.channel().eventLoop().inEventLoop()) {
       freed.awaitUninterruptibly();
-    }
-  }
-
-  private boolean take(ClientId client) {
-    synchronized (seats) {
-      int held = seats.getOrDefault(client, 0);
-      if (seated >= config.limits.connections() || held >= config.limits.connectionsPerClient()) {
-        return false;
-      }
-      seats.put(client, held + 1);
-      seated++;
-      return true;
-    }
-  }
-
-  private void giveBack(ClientId client) {
-    synchronized (seats) {
-      seats.computeIfPresent(client, (id, held) -> held == 1 ? null : held - 1);
-      seated--;
     }
   }
 
@@ -372,7 +345,7 @@ public final class ClientListener implements AutoCloseable {
     /** When all clients together hold too much, those go that hold more than their share. */
     private boolean hasRoom() {
       long most = config.limits.outboundBytesOfAll();
-      return held.get() <= most || connection.pending() <= most / Math.max(1, seated);
+      return held.get() <= most || connection.pending() <= most / Math.max(1, seats.taken());
     }
 
     @Override
@@ -425,8 +398,8 @@ public final class ClientListener implements AutoCloseable {
       if (place == Place.GUEST || place == Place.LEAVING) {
         guestsOrNull.leave();
       }
-      giveBack(client);
-      synchronized (seats) {
+      seats.giveBack(client);
+      synchronized (clients) {
         clients.remove(this);
       }
       counters.count(Event.DISCONNECTED);
@@ -455,7 +428,7 @@ public final class ClientListener implements AutoCloseable {
       if (config.trust.isRevoked(hello.client())) {
         return Greeting.Reason.REVOKED;
       }
-      return take(hello.client()) ? null : Greeting.Reason.FULL;
+      return seats.take(hello.client()) ? null : Greeting.Reason.FULL;
     }
 
     @Override
@@ -470,7 +443,7 @@ public final class ClientListener implements AutoCloseable {
 
     @Override
     public void lost(Greeting hello) {
-      giveBack(((Greeting.ClientHello) hello).client());
+      seats.giveBack(((Greeting.ClientHello) hello).client());
     }
 
     @Override
@@ -484,13 +457,13 @@ public final class ClientListener implements AutoCloseable {
             if (isGuest) {
               guestsOrNull.leave();
             }
-            giveBack(id);
+            seats.giveBack(id);
           });
     }
   }
 
   private void adopt(Client client) {
-    synchronized (seats) {
+    synchronized (clients) {
       clients.add(client);
       if (closed) {
         client.close();

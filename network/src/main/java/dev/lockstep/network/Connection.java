@@ -71,9 +71,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Between two checks; a correct end sends one, and some more after a pause of its process. */
   private static final int MOST_KEEP_ALIVES = 1000;
 
-  /** The version of its greetings. Set before the connection is handed to its user. */
-  int wireVersion;
-
   private final String owner;
   private final NetworkLimits limits;
   private final NetworkCounters counters;

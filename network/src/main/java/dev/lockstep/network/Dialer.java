@@ -304,7 +304,7 @@ final class Dialer {
                 + certified);
       } else {
         dialled = true;
-        connection.wireVersion = version;
+        channel.attr(Link.VERSION).set(version);
         dialledAt = System.nanoTime();
         deadline.cancel(false);
         connection.pause();

@@ -298,7 +298,7 @@ final class Doorman {
       deadline.cancel(false);
       strangers.leave(address, channel);
       accepted = hello;
-      connection.wireVersion = version;
+      channel.attr(Link.VERSION).set(version);
       connection.pause();
       connection
           .greet(judge.hello(), version)

@@ -2,6 +2,7 @@ package dev.lockstep.network;
 
 import dev.lockstep.network.NetworkCounters.Event;
 import dev.lockstep.network.wire.WireVersions;
+import io.netty.util.AttributeKey;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -24,6 +25,9 @@ final class Link {
       NetworkCounters counters,
       Logger log,
       Level level) {}
+
+  /** The wire version of a connection's greetings. Whoever greets sets it. */
+  static final AttributeKey<Integer> VERSION = AttributeKey.valueOf(Link.class, "version");
 
   private final Owner owner;
   private final Endpoint endpoint;
@@ -126,7 +130,8 @@ final class Link {
 
   /** Ends a connection that was greeted in none of these versions. */
   void endUnless(WireVersions versions) {
-    if (connectionOrNull != null && !versions.contains(connectionOrNull.wireVersion)) {
+    if (connectionOrNull != null
+        && !versions.contains(connectionOrNull.channel().attr(VERSION).get())) {
       connectionOrNull.close();
     }
   }

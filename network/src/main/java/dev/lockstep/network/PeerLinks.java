@@ -258,7 +258,7 @@ public final class PeerLinks implements AutoCloseable {
     connection.moveTo(
         loop,
         () -> {
-          if (!versions.contains(connection.wireVersion)) {
+          if (!versions.contains(connection.channel().attr(Link.VERSION).get())) {
             connection.close();
           }
           links.adopt(replica, connection);

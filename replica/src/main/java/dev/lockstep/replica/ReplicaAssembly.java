@@ -11,15 +11,11 @@ import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.network.ClientListener;
 import dev.lockstep.network.NetworkCounters;
 import dev.lockstep.network.PeerLinks;
-import dev.lockstep.protocol.bytes.CodecLimits;
-import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.replica.Replica;
-import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.rules.Rules;
-import dev.lockstep.protocol.state.CheckpointSchedule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogListener;
@@ -27,7 +23,6 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -280,7 +275,7 @@ final class ReplicaAssembly {
           asked);
       Replica core =
           new Replica(
-              coreConfig(),
+              CoreConfig.of(cluster, settings),
               cluster.legacyRules() ? Rules.standard().withLegacyDelivery() : Rules.standard(),
               signer,
               verifier,
@@ -336,28 +331,6 @@ final class ReplicaAssembly {
       all.addAll(own.warnings());
     }
     return all;
-  }
-
-  private ReplicaConfig coreConfig() {
-    return new ReplicaConfig(
-        self,
-        cluster.domains(),
-        view,
-        settings.timing(),
-        settings.budgets(),
-        randomDigest(),
-        new ReplicaConfig.Checkpointing(
-            cluster.checkpointPeriod(),
-            CodecLimits.PIECE_BYTES,
-            cluster.legacyRules()
-                ? CheckpointSchedule.NO_BYTE_LIMIT
-                : ReplicaConfig.Checkpointing.LOG_BYTES));
-  }
-
-  private static Digest randomDigest() {
-    byte[] secret = new byte[Digest.BYTES];
-    new SecureRandom().nextBytes(secret);
-    return Digest.hash(secret);
   }
 
   /** How the votes were found. */

@@ -46,10 +46,10 @@ public final class LocalReplicas {
   static List<LocalReplica> toEnd(ClusterDirectory cluster) throws IOException {
     Applications.checkUse(Application.CoreCommand.DOWN, cluster.path());
     List<LocalReplica> replicas = new ArrayList<>(of(cluster));
-    List<Path> group = cluster.replicas();
+    List<Integer> found = replicas.stream().map(LocalReplica::id).toList();
     for (ClusterConfig.Member member : cluster.cluster().everybody().toList()) {
       Path folder = cluster.replica(member.id());
-      if (Files.isDirectory(folder) && !group.contains(folder)) {
+      if (Files.isDirectory(folder) && !found.contains(member.id())) {
         LocalReplica replica = LocalReplica.in(folder);
         if (replica.process().isPresent()) {
           replicas.add(replica);

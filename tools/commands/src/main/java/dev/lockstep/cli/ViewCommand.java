@@ -278,7 +278,7 @@ final class ViewCommand implements Runnable {
       int most = ClusterConfig.mostFaults(view.mode(), staying);
       if (faults == null && staying > 0 && most < view.faults()) {
         throw new CommandFailure(
-            "the change is refused: f = %d needs %d replicas, and %d would remain; add --faults %d, or use 'replace'"
+            "the group refused the change: f = %d needs %d replicas, and %d would remain; add --faults %d, or use 'replace'"
                 .formatted(
                     view.faults(), (view.byzantine() ? 3 : 2) * view.faults() + 1, staying, most));
       }

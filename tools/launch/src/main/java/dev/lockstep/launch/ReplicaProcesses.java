@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,13 +68,24 @@ public final class ReplicaProcesses {
   }
 
   /**
-   * Opens the folders of the group's replicas that are here, without reading their keys.
+   * Opens the folders of the group's replicas that are here, without reading their keys. On a
+   * machine whose replicas have all left the group, it opens those.
    *
    * @throws IOException if there is none
    */
   public static List<ReplicaDirectory> directories(ClusterDirectory cluster) throws IOException {
+    List<Path> folders = cluster.replicas();
+    if (folders.isEmpty()) {
+      folders =
+          cluster
+              .cluster()
+              .everybody()
+              .map(each -> cluster.replica(each.id()))
+              .filter(Files::isDirectory)
+              .toList();
+    }
     List<ReplicaDirectory> replicas = new ArrayList<>();
-    for (Path folder : cluster.replicas()) {
+    for (Path folder : folders) {
       replicas.add(ReplicaDirectory.openWithoutKeys(folder));
     }
     if (replicas.isEmpty()) {

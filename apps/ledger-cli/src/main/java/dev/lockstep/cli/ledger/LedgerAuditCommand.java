@@ -87,12 +87,14 @@ final class LedgerAuditCommand implements Callable<Integer> {
       Executable fresh = ServiceObjects.create(name, classpath, host);
       ViewApprovals guard = new ViewApprovals(cluster);
       guard.prepare(fresh);
+      // The first view of a trust file that an older client wrote lacks the version.
+      int founded = cluster.view().rulesVersion();
       TreeHead head =
           Audit.run(
               folder,
               trust,
               fresh,
-              (view, instance) -> guard.enter(instance, view),
+              (view, instance) -> guard.enter(instance, view.withRulesVersion(founded)),
               new Progress(spec.commandLine().getErr()));
       spec.commandLine().getOut().printf("All %d entries are reproduced.%n", head.size()).flush();
     } catch (EarlierViewException e) {

@@ -57,7 +57,8 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
       names = "--add",
       paramLabel = "CLIENT",
       description =
-          ClientNames.HELP + " Where all clients were auditors, only the added ones remain.")
+          ClientNames.HELP
+              + " Or 'all'. Where all clients were auditors, only the added ones remain.")
   private List<String> added = new ArrayList<>();
 
   @Option(names = "--remove", paramLabel = "CLIENT", description = "An auditor, or 'all'.")
@@ -90,6 +91,9 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
   }
 
   private LedgerAuditors changed(LedgerAuditors now) throws IOException {
+    if (added.contains("all")) {
+      return new LedgerAuditors(now.serial() + 1, true, new TreeSet<>());
+    }
     SortedSet<UUID> clients = new TreeSet<>(now.clients());
     for (String name : removed) {
       if (name.equals("all")) {

@@ -161,7 +161,7 @@ final class NotaryResumeCommand implements Callable<Integer> {
     } else if (commits.end().isEmpty()) {
       return "has nothing that is newer than the backup";
     }
-    return Generations.restoresUnderSecondRules(mirrored.domains(), mirrored.viewAt(0)).stream()
+    return Generations.restoresUnderSecondRules(mirrored.domains(), now.viewAt(0)).stream()
             .anyMatch(after -> after >= commits.resumedAt())
         ? "ends before that ledger had resumed from a restore of its own"
         : null;

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -68,14 +69,15 @@ final class MirrorFolder implements Store, AutoCloseable {
     return Files.exists(file) ? new String(read(file), UTF_8) : null;
   }
 
-  /** Prepares the folder for commands, which only its owner may read. */
+  /** Prepares the folder for commands, which not every user may read. */
   void makePrivate() throws IOException {
-    if (Stream.of(COMMANDS, VIEWS, "cluster.yaml").map(folder::resolve).noneMatch(Files::exists)
+    if (Stream.of(COMMANDS, VIEWS).map(folder::resolve).noneMatch(Files::exists)
         && Stream.of(CHECKPOINT, "tile").map(folder::resolve).anyMatch(Files::exists)) {
       throw new IOException(
           folder + " is a public mirror, which must never hold commands; choose a new folder");
     }
-    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")
+        && Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
     }
     commands.writeCommands(0, new byte[0]);

@@ -77,7 +77,10 @@ class ReceiptsTest {
           .isEqualTo(cluster.client().id());
       assertThatThrownBy(() -> client.receipt(301)).hasMessageContaining("has 301 entries");
 
-      byte[] text = bytes(receipt.toString());
+      // Spare signatures are left out, because a verifier ignores one whose name was changed.
+      byte[] text =
+          bytes(receipt.toString().replaceFirst("(?s)(\n\u2014[^\n]*\n\u2014[^\n]*\n).*", "$1"));
+      Receipt.parse(new String(text, UTF_8)).verify(trust);
       for (int i = 0; i < text.length; i++) {
         byte[] changed = text.clone();
         changed[i] ^= 1;

@@ -45,6 +45,18 @@ class NotaryAccessTest {
   }
 
   @Test
+  void aCommitWithoutAReceiptSaysThatItsInputsAreConsumed() {
+    // Replicas without a disk sign nothing.
+    try (LocalCluster<Ledger> cluster =
+        LocalCluster.<Ledger>hosting(1, 0, host -> Ledger.around(host, new NotaryService(host)))
+            .start()) {
+      assertThatThrownBy(() -> new NotaryClient(new LedgerClient(cluster.client())).commit(SPEND))
+          .hasMessageContaining(
+              "is committed and its inputs are consumed, but there is no receipt yet");
+    }
+  }
+
+  @Test
   void aListedClientMayCommitAndAppendButNotSendJunk() {
     RequestVerifier verifier =
         new NotaryService(new TestHost(Map.of(NotaryParameters.CLIENTS, "c1-1")));

@@ -1,0 +1,38 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.state.CheckpointSchedule;
+import java.security.SecureRandom;
+import org.jspecify.annotations.NullMarked;
+
+/** Translates a replica's files into the configuration of its protocol core. */
+@NullMarked
+final class CoreConfig {
+  private CoreConfig() {}
+
+  static ReplicaConfig of(ClusterConfig cluster, ReplicaSettings settings) {
+    return new ReplicaConfig(
+        settings.id(),
+        cluster.domains(),
+        cluster.view(),
+        settings.timing(),
+        settings.budgets(),
+        randomDigest(),
+        new ReplicaConfig.Checkpointing(
+            cluster.checkpointPeriod(),
+            CodecLimits.PIECE_BYTES,
+            cluster.legacyRules()
+                ? CheckpointSchedule.NO_BYTE_LIMIT
+                : ReplicaConfig.Checkpointing.LOG_BYTES));
+  }
+
+  private static Digest randomDigest() {
+    byte[] secret = new byte[Digest.BYTES];
+    new SecureRandom().nextBytes(secret);
+    return Digest.hash(secret);
+  }
+}
