@@ -227,15 +227,16 @@ class ApprovalsTest {
       Files.createSymbolicLink(group.path(owner + "/client"), group.path("g/client"));
     }
     assertThat(group.refused("ledger quota @g 20GiB")).contains("holds the keys of 0");
-    assertThat(group.refused("ledger quota @o0 20GiB")).contains("--approvals");
+    assertThat(group.refused("ledger quota @o0 20GiB")).contains("--propose");
     assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");
     assertThat(group.ok("ledger quota @o0 20GiB --approvals @a")).contains("1 more");
-    assertThat(group.refused("ledger quota @o1 21GiB --approvals @a")).contains("this SIZE");
+    assertThat(group.refused("ledger quota @o1 21GiB --approvals @a")).contains("this change");
     assertThat(group.refused("ledger quota @o1 20GiB --approvals @o1/cluster.yaml"))
         .contains("does not hold approvals");
     assertThat(group.ok("ledger quota @g")).contains("16 GiB");
     assertThat(group.ok("ledger quota @o1 20GiB --approvals @a")).contains("20 GiB");
-    assertThat(group.refused("ledger quota @o1 20GiB --approvals @a")).contains("changed since");
+    assertThat(group.refused("ledger quota @o1 20GiB --approvals @a"))
+        .contains("another change came first");
   }
 
   @Test

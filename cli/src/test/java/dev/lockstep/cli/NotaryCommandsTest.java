@@ -115,7 +115,7 @@ class NotaryCommandsTest {
     assertThat(group.ok("trust @g @newer")).contains("[5, 6, 7, 8, 9]");
     group.ok("trust @newer @trust");
     assertThat(group.refused("notary verify --trust @trust @early" + spend(0, 0)))
-        .contains("sign again");
+        .contains("gives a new receipt");
     assertThat(group.run("notary verify --trust @trust --view 0 @early" + spend(0, 0)).err())
         .startsWith("WARNING");
     group.ok("ledger receipt @g 0 --out @renewed");

@@ -67,7 +67,11 @@ final class GroupContacts {
   /**
    * The core's list also gets shorter when a view comes into force, and the core does not say so.
    */
-  void refresh(List<Integer> peers) {
+  void refresh(List<Integer> peers, View inForce) {
+    links.setRemoved(
+        peers.stream()
+            .filter(id -> inForce.anyOrNull(id) == null && newest.anyOrNull(id) == null)
+            .toList());
     if (!peers.equals(wanted)) {
       wanted = peers;
       connect();
@@ -93,7 +97,7 @@ final class GroupContacts {
 
   /** Connects to all whose ports are known by now, and ends other connections. */
   void connect() {
-    links.setRemoved(wanted.stream().filter(id -> newest.anyOrNull(id) == null).toList());
+
     links.setEndpoints(
         contacts
             .of(wanted)

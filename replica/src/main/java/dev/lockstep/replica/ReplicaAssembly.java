@@ -295,7 +295,8 @@ final class ReplicaAssembly {
       protocol.loop().execute(contacts::connect);
       protocol
           .loop()
-          .scheduleWithFixedDelay(() -> contacts.refresh(core.peers()), 1, 1, TimeUnit.SECONDS);
+          .scheduleWithFixedDelay(
+              () -> contacts.refresh(core.peers(), protocol.view()), 1, 1, TimeUnit.SECONDS);
       clientAddress = clients.start().join();
       if (settings.adminPort() != ReplicaSettings.NO_ADMIN) {
         admin =

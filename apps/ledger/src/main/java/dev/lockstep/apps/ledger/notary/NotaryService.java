@@ -441,6 +441,6 @@ public final class NotaryService
                 + now
                 + " of its "
                 + quotas.states()
-                + "  states; 'lockstep notary limits' raises that");
+                + " states; 'lockstep notary limits' raises that");
   }
 }
