@@ -148,7 +148,8 @@ final class SimCommand implements Callable<Integer> {
 
   @Option(
       names = "--mutants",
-      description = "Break the rules one by one: seeds must catch every mutant, or it is listed with the reason.")
+      description =
+          "Break the rules one by one: seeds must catch every mutant, or it is listed with the reason.")
   private boolean mutants;
 
   @Option(
@@ -390,7 +391,10 @@ final class SimCommand implements Callable<Integer> {
 
   private Map<String, Object> unreachable(Mutant mutant) {
     if (!json) {
-      spec.commandLine().getOut().printf("%-34s not reached by seeds: %s%n", mutant.name(), mutant.unreachable()).flush();
+      spec.commandLine()
+          .getOut()
+          .printf("%-34s not reached by seeds: %s%n", mutant.name(), mutant.unreachable())
+          .flush();
     }
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("name", mutant.name());
