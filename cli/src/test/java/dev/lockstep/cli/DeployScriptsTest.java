@@ -86,6 +86,17 @@ class DeployScriptsTest extends GroupTest {
   }
 
   @Test
+  void prepareReplicaKeepsAManagerKeyThatAnEarlierReleaseLeft() throws Exception {
+    group.ok("init @g --join " + keygen("volume/.new", 0));
+    Files.move(group.path("volume/.new/replica-0"), group.path("volume/replica-0"));
+
+    assertThat(prepare().waitFor()).as(output()).isZero();
+
+    assertThat(group.path("volume/.new/manager-0/key.pem")).exists();
+    assertThat(output()).contains(".new/manager-0");
+  }
+
+  @Test
   void theScriptsOfComposeFoundAGroupAndCheckItsHealth() throws Exception {
     JsonNode compose = YamlDocument.read(DEPLOY.resolve("container/compose.yaml"), 1);
     String init = compose.at("/services/init/entrypoint/2").asText();
