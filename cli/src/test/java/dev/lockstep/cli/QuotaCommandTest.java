@@ -112,7 +112,7 @@ class QuotaCommandTest {
     assertThat(metric("lockstep.lag.instances")).isZero();
 
     Files.move(cluster.path().resolve("manager"), folder.resolve("elsewhere"));
-    assertThat(kv("quota", "1GiB")).startsWith("1").contains("holds the keys of 0");
+    assertThat(kv("quota", "1GiB")).startsWith("2").contains("holds the keys of 0");
   }
 
   @Test

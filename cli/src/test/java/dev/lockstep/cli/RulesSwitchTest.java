@@ -3,6 +3,8 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ManagerApprovals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,15 @@ class RulesSwitchTest extends GroupTest {
     loseData(0);
     assertThat(restore("@b", "")).doesNotContain("revocations:");
     assertThat(rules()).isEqualTo(2);
+    // Programs written against earlier releases sign without a view.
+    ClusterDirectory restored = ClusterDirectory.open(group.path("g"));
+    byte[] statement = {1};
+    byte[] approval =
+        new ManagerApprovals(restored.cluster()).approve(statement, restored.managerKeys());
+    assertThat(
+            new ManagerApprovals(restored.cluster(), restored.view())
+                .isApproved(statement, approval))
+        .isTrue();
   }
 
   @Test

@@ -6,12 +6,14 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,9 +42,14 @@ public final class ManagerApprovals {
   private final View.Managers managers;
   private final Verifier verifier;
 
-  /** For a group that still has its founding managers; otherwise pass its current view. */
+  /** For a group whose managers are those in its configuration; otherwise pass its view. */
   public ManagerApprovals(ClusterConfig config) {
-    this(config, config.view());
+    this(
+        config,
+        config.restored().stream()
+            .map(Domains.Restored::view)
+            .filter(Objects::nonNull)
+            .reduce(config.view(), (earlier, later) -> later));
   }
 
   /** For the next command of a group that is in this view. */

@@ -45,7 +45,8 @@ public class ApprovalOptions {
     ManagerApprovals managers = new ManagerApprovals(cluster, proxy.view());
     int needed = managers.managers().needed();
     if (needed == 0) {
-      throw new IOException(
+      throw unapproved(
+          command,
           proxy.view().managers().needed() == 0
               ? GroupSession.NO_MANAGERS
               : "the group was founded without managers" + FOUNDERS_HINT);
@@ -73,7 +74,8 @@ public class ApprovalOptions {
       return false;
     } else if (managers.missing(approval) > 0) {
       boolean follows = managers.managers().equals(proxy.view().managers());
-      throw new CommandFailure(
+      throw unapproved(
+          command,
           "this needs %d of the %s managers, and %s holds the keys of %d%s"
               .formatted(
                   needed,
@@ -84,6 +86,15 @@ public class ApprovalOptions {
     }
     command.submit(proxy, approval);
     return true;
+  }
+
+  /** Scripts rely on exit code 2 of {@code kv} and {@code map}, and on 1 of all other commands. */
+  private static CommandFailure unapproved(ManagerCommand command, String sentence)
+      throws IOException {
+    if (command instanceof StateQuotaCommand) {
+      throw new IOException(sentence);
+    }
+    return new CommandFailure(sentence);
   }
 
   /** Adds signatures from elsewhere. Returns null if they were passed on to further managers. */
