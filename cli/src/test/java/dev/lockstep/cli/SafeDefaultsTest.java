@@ -2,13 +2,19 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Service;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.StateSize;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.kv.KeyValueService;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,17 +46,54 @@ class SafeDefaultsTest extends GroupTest {
     assertThat(started.out()).contains("-Xmx", "--heap");
   }
 
+  /** Has a quota of its own, which {@code init --heap} cannot lower. */
+  public static final class Boundless implements Service, StateSize {
+    @Override
+    public byte[] executeOrdered(byte[] command, MessageContext context) {
+      return command;
+    }
+
+    @Override
+    public byte[] executeUnordered(byte[] command, MessageContext context) {
+      return command;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream in) {}
+
+    @Override
+    public long stateBytes() {
+      return 0;
+    }
+
+    @Override
+    public OptionalLong quotaBytes() {
+      return OptionalLong.of(1L << 50);
+    }
+  }
+
+  @Test
+  void aUsersServiceStartsWhateverItsOwnQuotaIs() {
+    group.init("--replicas 1");
+    group.ok("up @g --service " + Boundless.class.getName());
+  }
+
   @Test
   void aSpreadsheetDoesNotEvaluateAnExport() throws IOException {
     startOne("");
     group.ok("kv @g put -- quoted 'x");
     group.ok("kv @g put -- number -1.5e3");
-    group.ok("kv @g export @plain.csv");
+    assertThat(group.run("kv @g export @plain.csv").err()).isEmpty();
     assertThat(Files.readAllLines(group.path("plain.csv")))
         .containsExactly("key,value", "number,-1.5e3", "quoted,'x");
 
     group.ok("kv @g put -- +key =1+1");
-    group.ok("kv @g export @safe.csv");
+    assertThat(group.run("kv @g export @safe.csv").err()).contains("apostrophe", "--raw");
     group.ok("kv @g export @raw.csv --raw");
     assertThat(Files.readAllLines(group.path("safe.csv")))
         .containsExactly("'key,value", "'+key,'=1+1", "number,-1.5e3", "quoted,''x");

@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -89,7 +88,9 @@ record ChosenService(ServiceRecord named, boolean isChange) {
    *     replica must not run it
    */
   ServiceReplica.Builder replica(ReplicaDirectory directory) throws IOException {
-    boolean isFounding = new LocalReplica(directory).isNew();
+    boolean isFounding =
+        directory.cluster().view().rulesVersion() > RulesVersion.FIRST
+            && new LocalReplica(directory).isNew();
     GroupExtension extension = Applications.extension(directory.cluster().parameters());
     extension.checkReplica(directory);
     return builder(
@@ -97,23 +98,30 @@ record ChosenService(ServiceRecord named, boolean isChange) {
         host -> {
           Executable service = create(host);
           if (isFounding) {
-            requireRoom(service, directory.cluster());
+            requireRoom(firstQuota(service, directory.cluster(), extension));
           }
           return (Executable & Recoverable) extension.wrap(host, service);
         });
   }
 
+  /** The quota that {@code init} chose, or 0. A user's service may have one that it did not. */
+  private static long firstQuota(
+      Executable service, ClusterConfig cluster, GroupExtension extension) {
+    if (service instanceof QuotaService) {
+      return ReservedParameters.quota(cluster.parameters()).orElse(0);
+    }
+    return extension.service().isPresent() && service instanceof StateSize sized
+        ? sized.quotaBytes().orElse(0)
+        : 0;
+  }
+
   /** Once the group has data, a replica only warns, because it may be needed to lower the quota. */
-  private static void requireRoom(Executable service, ClusterConfig cluster) {
-    OptionalLong quota =
-        service instanceof QuotaService
-            ? ReservedParameters.quota(cluster.parameters())
-            : service instanceof StateSize sized ? sized.quotaBytes() : OptionalLong.empty();
+  private static void requireRoom(long quota) {
     long heap = Runtime.getRuntime().maxMemory();
-    if (cluster.view().rulesVersion() > RulesVersion.FIRST && quota.orElse(0) > heap / 2) {
+    if (quota > heap / 2) {
       throw new IllegalArgumentException(
           "clients could fill this heap of %d MiB, because the new group's quota is %d MiB; raise -Xmx to four times that, or make the group again with 'init --heap'"
-              .formatted(heap >> 20, quota.orElse(0) >> 20));
+              .formatted(heap >> 20, quota >> 20));
     }
   }
 

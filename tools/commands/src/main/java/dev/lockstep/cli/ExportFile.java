@@ -117,6 +117,11 @@ final class ExportFile implements AutoCloseable {
             + "; export to a .jsonl file instead");
   }
 
+  /** Whether the file has escaped cells. */
+  boolean isEscaped() {
+    return hasFormula;
+  }
+
   /** Gives the file its name, and returns the number of records. */
   long commit() throws IOException {
     (escaped != null && hasFormula ? escaped : pending).commit();

@@ -119,7 +119,7 @@ public class InitCommand implements Callable<Integer> {
       names = "--heap",
       paramLabel = "SIZE",
       description =
-          "The heap of the smallest replica, like 4GiB. The first state quota is made to fit it (default: 16MiB for kv and map, which 'up' raises; for others, what fits this command's heap).")
+          "The heap of the smallest replica, like 4GiB, to which the first state quota is fitted. Without it, kv and map get a quota of 16MiB, which 'up' raises, and other services one that fits this command's heap.")
   private String heap;
 
   @Option(

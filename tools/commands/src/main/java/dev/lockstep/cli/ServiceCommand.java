@@ -223,6 +223,12 @@ abstract class ServiceCommand implements Callable<Integer> {
           try (ExportFile file = new ExportFile(options, type, progressOrNull())) {
             exporter.export(invoker, file);
             records = file.commit();
+            if (file.isEscaped()) {
+              err()
+                  .println(
+                      "Some cells look like formulas, so they and the header begin with an apostrophe. 'load' removes it, and --raw omits it.");
+              err().flush();
+            }
           }
           print(
               "Exported " + records + (records == 1 ? " entry" : " entries") + ".",
