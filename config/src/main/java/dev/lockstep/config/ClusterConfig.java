@@ -115,7 +115,6 @@ public record ClusterConfig(
     ClusterRules.check(mode, faults, members);
     restored = List.copyOf(restored);
     joined = joined.stream().sorted(Comparator.comparingInt(Member::id)).toList();
-
     ClusterRules.checkDistinct(Stream.concat(members.stream(), joined.stream()).toList());
     clientAuthorities = List.copyOf(clientAuthorities);
     ClusterRules.checkAuthorities(clientAuthorities);

@@ -83,14 +83,12 @@ public final class ClientListener implements AutoCloseable {
   private final Complaints complaints;
   private final Doorman doorman;
   private final CertificateWatch certificates;
-
   private final AtomicLong held = new AtomicLong();
 
   private final Seats seats;
 
   // Guarded by clients.
   private final Set<Client> clients = new HashSet<>();
-
   private boolean closed;
 
   private volatile Guests guestsOrNull;

@@ -97,7 +97,6 @@ final class GroupContacts {
 
   /** Connects to all whose ports are known by now, and ends other connections. */
   void connect() {
-
     links.setEndpoints(
         contacts
             .of(wanted)

@@ -56,7 +56,6 @@ record Backup(
 
   /** Reads and audits a backup; changes nothing. */
   static Backup open(Path path) throws IOException {
-
     if (!Files.isDirectory(path.resolve(STATE)) || !Files.exists(path.resolve("cluster.yaml"))) {
       throw new IOException(
           path + " is not a complete backup: it needs cluster.yaml and the folder " + STATE);

@@ -138,7 +138,6 @@ final class RestoredGroup {
       throws IOException {
     ClusterDirectory target = new ClusterDirectory(before.path(), cluster, before.views());
     for (Map.Entry<Integer, Owner> each : successors.entrySet()) {
-
       replace(each.getKey(), each.getValue().replica());
     }
     for (Map.Entry<Integer, String> each : hosts.entrySet()) {

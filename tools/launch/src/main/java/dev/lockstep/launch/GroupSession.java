@@ -70,7 +70,6 @@ public final class GroupSession implements AutoCloseable {
   private final int timeoutSeconds;
   private final ServiceProxy proxy;
   private final GroupManager manager;
-
   private final Map<Integer, Bytes> newcomers = new HashMap<>();
   private ClusterDirectory directory;
   private @Nullable Path proposalFile;

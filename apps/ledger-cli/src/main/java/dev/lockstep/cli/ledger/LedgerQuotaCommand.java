@@ -85,7 +85,6 @@ final class LedgerQuotaCommand implements Callable<Integer> {
 
   /** Returns false if more managers have to approve. */
   private boolean change(ServiceProxy proxy, long bytes) throws IOException {
-
     LedgerQuota current = LedgerQuota.read(proxy);
     if (bytes < current.usedBytes()) {
       throw new CommandFailure(

@@ -42,7 +42,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 @NullMarked
 final class NotaryResumeCommand implements Callable<Integer> {
-
   @Mixin private GroupArgument group;
 
   @Option(

@@ -57,7 +57,6 @@ final class TrustOptions {
       return newest;
     }
     Trust earlier = newest.atView(view);
-
     err.printf(
         "WARNING: view %d is over, and stolen keys of its members could forge this proof.%n", view);
     err.flush();
