@@ -29,6 +29,9 @@ class MatrixFileTest {
         "site,a,b,c,d/ a,0,25,90,145/ b,,0,70,125/ c,,,0,65/ d,,,,0",
         "site,a,b,c,d/ a,0,25,90,145/ b,0,0,70,125/ c,0,0,0,65/ d,0,0,0,0",
         ",a,b,c/ b,25/ c,90,70/ d,145,125,65",
+        ",b,c,d/ a,25,90,145/ b,,70,125/ c,,,65",
+        "Round trips,,/ ,,a,b,c,d/ ,a,0,25,90,145/ ,b,,0,70,125/ ,c,,,0,65/ ,d/ Source: our probes",
+        "| | a | b | c | d |/ |-|-|-|-|-|/ |a||25|90|145|/ |b|||70|125|/ |c||||65|/ |d|||||",
         "site,a,b,c,d/ a,0,25,90,0/ b,25,0,70,0/ c,90,70,0,0/ d,145,125,65,0",
         "site,a,b,c,d/ a,-,N/A,90,145/ b,25,-,70,NaN/ c,?,70,-,65/ d,145,125,,-",
         "SITE,A,B,C,D,Remarks/ a,0,25,90,145,new/ b,25,0,70,125/ c,90,70,0,65/ d,145,125,65,0",
@@ -61,6 +64,10 @@ class MatrixFileTest {
           a,b,c,site/ 0,25,90,a/ 25,0,70,b/ 90,70,0,c | names the sites
           0/ 25,0/ 90,70,0/ 145,125,65,0 | names the sites
           a,b,c,d/ 0,25,90,145/ 25,0,70,125/ 90,70,0,65/ 145,125,65,0 | names the sites
+          site a b c/ a 0 25 90/ b 25 0 70/ c 90 70 0 | commas, semicolons or tabs
+          "a" "b" "c"/ "a" 0 25 90/ "b" 25 0 70/ "c" 90 70 0 | commas, semicolons or tabs
+          site,"a"x,b/ a,0,25/ b,25,0 | not valid CSV: Invalid character
+          from,to,ms/ a,b,25/ a,c,90/ b,a,25/ b,c,70 | one row and one column for each site
           site,a,b,c,d/ a,0,25,90,0/ b,25,0,70,0/ c,90,70,0,0/ d,0,0,0,0 | round trips of d are 0
           site,a,b,c,d/ a,0,25,90/ b,25,0,70,125/ c,90,70,0,65/ d,,125,65,0 | between a and d
           site,a,b,c/ a,0,25,90/ b,25,0,70/ c,90,70,0/ Mean,57,47,80 | 'Mean' has no column
@@ -80,6 +87,8 @@ class MatrixFileTest {
           site,a,b,c,d/ a,0,0,90,145/ b,0,0,90,145/ c,90,90,0,65/ d,145,145,65,0 | between a and b is 0
           site,a,b,c,d/ a,0,25,90,145/ b,0,70,125,9/ c,0,65,3,9/ d,0 | from b to itself
           site,a,b,c,d/ a,0,90,145/ b,25,0,70,125/ c,90,70,0,65/ d,145,125,65,0 | a and b differ widely
+          site,a,b,c,d/ a,0,25,90,145/ b,25,0,125/ c,90,70,0,65/ d,145,125,65,0 | the row of b is short
+          site,a,b,c,d/ a,0,25,90,145/ b,25,0,70,125/ c,90,70,65/ d,145,125,65,0 | the row of c is short
           """)
   void aDoubtfulFigureGivesAWarning(String matrix, String warning) throws IOException {
     Commands.Output output = plan(matrix, "");

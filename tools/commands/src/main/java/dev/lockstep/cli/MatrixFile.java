@@ -181,12 +181,34 @@ final class MatrixFile {
     return nearest;
   }
 
+  /** A cell that is left out moves the rest of its row to the left. The site's column shows it. */
+  private boolean seemsShifted(int site) {
+    int last = sites.size() - 1;
+    if (last < 1 || cells[site][last] != MISSING) {
+      return false;
+    }
+    long figure = cells[site][last - 1];
+    long ofItsColumn = site == last - 1 ? 0 : cells[last - 1][site];
+    long ofNextColumn = site == last ? 0 : cells[last][site];
+    long error = Math.abs(figure - ofItsColumn);
+    return figure >= 0
+        && ofItsColumn >= 0
+        && ofNextColumn >= 0
+        && error > NOISE_MICROS
+        && error > 2 * Math.abs(figure - ofNextColumn);
+  }
+
   private Set<String> doubts(List<Integer> used, List<Integer> replicas) {
     Set<String> doubts = new LinkedHashSet<>();
     for (int site : used) {
       if (cells[site][site] > nearest(site)) {
         doubts.add(
             "the round trip from %s to itself is longer than to another site; are the figures in the right columns?"
+                .formatted(sites.get(site)));
+      }
+      if (seemsShifted(site)) {
+        doubts.add(
+            "the row of %s is short, and its last figure fits the next column better; is a cell missing?"
                 .formatted(sites.get(site)));
       }
       for (int replica : replicas) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -38,12 +39,16 @@ record MatrixTable(List<String> columns, Map<String, List<String>> rows) {
   private static final int MAX_SITES = 256;
   private static final int MAX_CHARS = 2 << 20;
   private static final int MAX_TITLE_LINES = 20;
+  private static final String DELIMITERS = "|\t;,";
   private static final String NO_NAMES =
       "it needs a first row that names the sites, like 'site,a,b', and rows that start with the same names";
 
   /** The names of the columns, and then those of the other rows. A column of remarks is none. */
   List<String> sites() {
-    return Stream.concat(columns.stream().filter(this::isSite), rows.keySet().stream())
+    // An upper triangle without its diagonal has no column for its first site.
+    Stream<String> first = rows.keySet().stream().limit(1).filter(row -> !columns.contains(row));
+    return Stream.of(first, columns.stream().filter(this::isSite), rows.keySet().stream())
+        .flatMap(names -> names)
         .distinct()
         .toList();
   }
@@ -63,14 +68,17 @@ record MatrixTable(List<String> columns, Map<String, List<String>> rows) {
   /** The header is the line, and the delimiter the one, with which most columns have a row. */
   static MatrixTable read(Path file) throws IOException {
     String text = text(file);
+    if (!text.isBlank() && text.chars().noneMatch(each -> DELIMITERS.indexOf(each) >= 0)) {
+      throw bad(file, "its columns must be separated by commas, semicolons or tabs");
+    }
     String problem = NO_NAMES;
     List<List<String>> best = List.of();
     long mostMatches = 0;
-    for (char delimiter : new char[] {'\t', ';', ','}) {
+    for (char delimiter : DELIMITERS.toCharArray()) {
       try {
         List<List<String>> lines = lines(text, delimiter);
         for (int titles = 0; titles < lines.size() && titles <= MAX_TITLE_LINES; titles++) {
-          List<List<String>> table = lines.subList(titles, lines.size());
+          List<List<String>> table = withoutMargin(lines.subList(titles, lines.size()));
           Set<String> names = rowNames(table);
           long matches = table.get(0).stream().skip(1).distinct().filter(names::contains).count();
           if (matches > mostMatches) {
@@ -80,13 +88,30 @@ record MatrixTable(List<String> columns, Map<String, List<String>> rows) {
         }
         problem = lines.stream().anyMatch(line -> line.size() > 1) ? NO_NAMES : problem;
       } catch (UncheckedIOException e) {
-        problem = "it is not valid CSV: " + e.getMessage();
+        problem =
+            "it is not valid CSV: " + Objects.requireNonNullElse(e.getCause(), e).getMessage();
       }
     }
     if (best.isEmpty()) {
       throw bad(file, problem);
     }
     return of(file, best);
+  }
+
+  /** Drops the empty columns to the left of a table, as in a spreadsheet or in Markdown. */
+  private static List<List<String>> withoutMargin(List<List<String>> table) {
+    int margin =
+        IntStream.range(0, table.size())
+            .filter(i -> i == 0 || table.get(i).size() > 1) // a lone cell below is a note
+            .map(i -> (int) table.get(i).stream().takeWhile(String::isEmpty).count())
+            .min()
+            .orElse(0);
+    return margin == 0
+        ? table
+        : table.stream()
+            .filter(line -> line.size() > margin)
+            .map(line -> line.subList(margin, line.size()))
+            .toList();
   }
 
   private static Set<String> rowNames(List<List<String>> table) {
@@ -117,7 +142,11 @@ record MatrixTable(List<String> columns, Map<String, List<String>> rows) {
       } else if (cells.size() > columns.size()) {
         throw bad(file, "the row '" + name + "' has more values than there are sites");
       } else if (rows.put(name, cells) != null) {
-        throw bad(file, "the row '" + name + "' is there twice");
+        throw bad(
+            file,
+            "the row '"
+                + name
+                + "' is there twice; a matrix has one row and one column for each site");
       }
     }
     MatrixTable result = new MatrixTable(columns, rows);
