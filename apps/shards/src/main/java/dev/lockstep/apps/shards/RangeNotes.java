@@ -26,6 +26,11 @@ final class RangeNotes {
     }
   }
 
+  /** The range in the first sentence, which must exist. */
+  KeyRange firstRange() {
+    return ranges.values().iterator().next().get(0);
+  }
+
   List<String> sentences() {
     List<String> sentences = new ArrayList<>();
     ranges.forEach(

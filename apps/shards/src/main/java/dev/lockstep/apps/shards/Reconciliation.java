@@ -205,6 +205,12 @@ final class Reconciliation {
     return new Setup.Outcome(changes, lost.sentences());
   }
 
+  /** The mark of a restored group may be out of date. */
+  private boolean isMarkedAsLost(Segment segment) {
+    return groups.values().stream()
+        .anyMatch(status -> !restored.contains(status.name()) && segment.claimAt(status).isLost());
+  }
+
   private List<String> describe(Verdict verdict) {
     List<String> sentences = new ArrayList<>();
     Copy survivor = verdict.survivor();
@@ -216,6 +222,10 @@ final class Reconciliation {
           "Group %s serves its copy of %s. Later writes are LOST.".formatted(owner, RANGE));
     } else if (survivor.slice() != null && needsNewEpoch(verdict)) {
       sentences.add("Group %s takes back %s from a slice in transit.".formatted(owner, RANGE));
+    } else if (restored.contains(owner) && isMarkedAsLost(verdict.segment())) {
+      sentences.add(
+          "Group %s serves the lost range %s again, without any writes after its backup."
+              .formatted(owner, RANGE));
     }
     for (Copy copy : verdict.segment().copies()) {
       if (survivor == null || copy.equals(survivor)) {

@@ -2,8 +2,10 @@ package dev.lockstep.apps.shards;
 
 import static dev.lockstep.apps.shards.RangeNotes.RANGE;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +31,12 @@ final class Succession {
   /** The decision for a segment, and the copy that survives. */
   record Verdict(Segment segment, Kind kind, @Nullable Copy survivor) {}
 
+  private static final int SHOWN = 3;
+
   private final List<GroupStatus> groups;
   private final Setup.Consent consent;
   private final RangeNotes obstacles = new RangeNotes();
+  private final Set<KeyRange> blocked = new HashSet<>();
 
   private Succession(List<GroupStatus> groups, Setup.Consent consent) {
     this.groups = groups;
@@ -45,9 +50,26 @@ final class Succession {
     List<Verdict> verdicts = segments.stream().map(succession::decide).toList();
     List<String> obstacles = succession.obstacles.sentences();
     if (!obstacles.isEmpty()) {
-      throw new ShardException(obstacles.get(0));
+      throw new ShardException(obstacles.get(0) + succession.otherRanges(verdicts));
     }
     return verdicts;
+  }
+
+  /** The option that a refusal offers for one range also decides about these. */
+  private String otherRanges(List<Verdict> verdicts) {
+    KeyRange named = obstacles.firstRange();
+    RangeNotes others = new RangeNotes();
+    verdicts.stream()
+        .filter(each -> each.kind() == Kind.LOST || blocked.contains(each.segment().range()))
+        .map(each -> each.segment().range())
+        .filter(range -> !named.contains(range))
+        .forEach(range -> others.add(range, RANGE));
+    List<String> all = others.sentences();
+    return all.isEmpty()
+        ? ""
+        : ". An option applies to all ranges, so try it without --apply first. These other ranges need a decision too: "
+            + all.stream().limit(SHOWN).collect(Collectors.joining(", "))
+            + (all.size() > SHOWN ? " and " + (all.size() - SHOWN) + " more" : "");
   }
 
   private Verdict decide(Segment segment) {
@@ -88,6 +110,7 @@ final class Succession {
   private void require(boolean isAllowed, Segment segment, String otherwise) {
     if (!isAllowed) {
       obstacles.add(segment.range(), otherwise);
+      blocked.add(segment.range());
     }
   }
 
@@ -144,6 +167,9 @@ final class Succession {
             .collect(Collectors.joining(" or "));
     return "a backup that holds the range"
         + (owner.isEmpty() ? "" : ": a later one of group " + owner)
-        + (former.isEmpty() ? "" : ", or an earlier one of group " + former);
+        + (former.isEmpty()
+            ? ""
+            : (owner.isEmpty() ? ":" : ", or") + " an earlier one of group " + former)
+        + " (back that group up first, because a restore discards its later writes to all its ranges)";
   }
 }

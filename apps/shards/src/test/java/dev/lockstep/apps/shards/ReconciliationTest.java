@@ -60,9 +60,51 @@ class ReconciliationTest {
   @Test
   void aLostRangeComesBackWithTheBackupOfItsFormerOwner() {
     a.restore(loseARange());
-    assertThat(store.reconcile()).containsExactly("Group a was restored, and serves again.");
+    assertThat(store.reconcile())
+        .containsExactly(
+            "Group a was restored, and serves again.",
+            "Group a serves the lost range [\"m\", end) again, without any writes after its backup.");
     assertThat(store.get("m")).isEqualTo("old");
     assertThat(b.status().map().claims()).noneMatch(Claim::isLost);
+  }
+
+  @Test
+  void theAdviceToRestoreAGroupSaysWhatThatCosts() {
+    loseARange();
+    assertThat(store.reconcile()).singleElement().asString().contains("back that group up first");
+  }
+
+  @Test
+  void aRefusalSaysThatItsOptionReachesOtherRanges() {
+    store.put("m", "old");
+    byte[] ofA = a.snapshot();
+    byte[] ofC = c.snapshot();
+    a.move(b, range("m", "n"));
+    b.move(a, range("m", "n"));
+    a.restore(ofA);
+    assertThatThrownBy(store::reconcile).hasMessageNotContaining("other ranges");
+    store.reconcile("--give-up");
+    ofA = a.snapshot();
+    a.move(b, range("m", "n"));
+    b.move(a, range("m", "n"));
+    a.move(c, range("x", null));
+    c.move(b, range("x", null));
+    b.move(c, range("x", null));
+    a.restore(ofA);
+    c.restore(ofC);
+    assertThatThrownBy(store::reconcile)
+        .hasMessageContainingAll("[\"m\", \"n\")", "other ranges", "[\"x\", end)");
+  }
+
+  @Test
+  void aRefusalNamesTheLostRangesThatItsOptionWouldServeEmpty() {
+    loseARange();
+    byte[] backup = a.snapshot();
+    a.move(c, range("d", "e"));
+    c.move(a, range("d", "e"));
+    a.restore(backup);
+    assertThatThrownBy(store::reconcile)
+        .hasMessageContainingAll("[\"d\", \"e\")", "other ranges", "[\"m\", end)");
   }
 
   @Test
