@@ -13,6 +13,7 @@ import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.RoutingClient;
 import dev.lockstep.cli.Text;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,10 @@ public final class ShardsApplication implements Application {
   @Override
   public Optional<RoutingClient> connect(Path folder, Duration timeout) throws IOException {
     if (!StoreFolder.exists(folder)) {
+      if (!Files.exists(folder.resolve("cluster.yaml"))
+          && !Files.exists(folder.resolve("client.yaml"))) {
+        StoreFolder.refuseMisnamedFile(folder);
+      }
       return Optional.empty();
     }
     Groups groups = StoreFolder.open(folder).connect(timeout);

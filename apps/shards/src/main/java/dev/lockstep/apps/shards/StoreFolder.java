@@ -9,6 +9,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.DurableFile;
 import dev.lockstep.config.Section;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -35,6 +37,8 @@ public record StoreFolder(Path path, Map<String, Path> groups) {
   /** The client that 'lockstep shards init' creates in each cluster folder, to move ranges. */
   public static final String MOVER = "shards";
 
+  private static final Pattern MISNAMED = Pattern.compile("(?i)shards\\.ya?ml(\\.txt)?");
+
   /** Copies the map, in its order. */
   public StoreFolder {
     groups = Collections.unmodifiableMap(new LinkedHashMap<>(groups));
@@ -45,6 +49,20 @@ public record StoreFolder(Path path, Map<String, Path> groups) {
     return Files.exists(folder.resolve(FILE));
   }
 
+  /** For a folder without the file: throws if it has one like {@code shards.yml} instead. */
+  public static void refuseMisnamedFile(Path folder) throws IOException {
+    if (!Files.isDirectory(folder) || !Files.isReadable(folder)) {
+      return;
+    }
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+      for (Path file : files) {
+        if (MISNAMED.matcher(String.valueOf(file.getFileName())).matches()) {
+          throw new IOException(file + " must be named " + FILE);
+        }
+      }
+    }
+  }
+
   /**
    * Reads the file.
    *
@@ -52,6 +70,7 @@ public record StoreFolder(Path path, Map<String, Path> groups) {
    */
   public static StoreFolder open(Path folder) throws IOException {
     if (!exists(folder)) {
+      refuseMisnamedFile(folder);
       throw new IOException(
           folder
               + " is not a store's folder: it has no "
