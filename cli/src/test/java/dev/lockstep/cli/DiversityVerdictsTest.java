@@ -100,7 +100,15 @@ class DiversityVerdictsTest {
   @CsvSource({
     "8.1.0, 8.1.0, , , open",
     "8.1.0, 8.1, , , open",
-    "8.1.0, 8.1.1, , , clear",
+    "8.1.0, 8.1.1, , , uncertain",
+    "17.0.5, 17.0.8, , , uncertain",
+    "17.0.9, 17.0.8, , , clear",
+    "17.0.9, 21.0.1, , , clear",
+    "8.1.0, 8.2.0, , , clear",
+    "1.0.2a, 1.0.2b, , , uncertain",
+    "1.0.1u, 1.0.2b, , , clear",
+    "13.2-p2, 13.2:p4, , , uncertain",
+    "13.1-p2, 13.2:p4, , , clear",
     "8.1.0, *, , , open",
     "1.1.1k, *, EndExcluding, 1.1.1l, open",
     "1.1.1l, *, EndExcluding, 1.1.1l, clear",
@@ -125,6 +133,21 @@ class DiversityVerdictsTest {
       throws IOException {
     install("{cpe: 'v:p', version: '" + installed + "'}");
     nvd(named, bound == null ? "" : ",'version" + bound + "':'" + value + "'");
+    assertThat(verdict()).isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "debian:debian_linux, 12.5, 12.0, uncertain",
+    "redhat:enterprise_linux, 9.4, 9.0, uncertain",
+    "debian:debian_linux, 12.5, 11.0, clear",
+    "freebsd:freebsd, 13.2, 13.0, clear"
+  })
+  void forSomeDistributionsNvdNamesAllPointReleasesByTheFirst(
+      String product, String installed, String named, String verdict) throws IOException {
+    install("{cpe: '%s', version: '%s'}".formatted(product, installed));
+    nvd(named, "");
+    feed("nvd", Files.readString(folder.resolve("feeds/nvd.json")).replace("v:p", product));
     assertThat(verdict()).isEqualTo(verdict);
   }
 

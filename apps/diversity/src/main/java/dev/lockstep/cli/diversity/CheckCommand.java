@@ -34,7 +34,7 @@ final class CheckCommand implements Callable<Integer> {
           Report.Status.OLDER_BUILD,
           "the stated version is that of a later build; replace the replica",
           Report.Status.UNDECIDED,
-          "the stated version cannot be compared with the record");
+          "the record does not show whether the stated version is affected");
 
   @Mixin private Inputs inputs;
   @Mixin private ReportOptions options;

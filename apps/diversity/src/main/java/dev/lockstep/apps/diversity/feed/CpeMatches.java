@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /** Compares a version in the pool with the versions of NVD's CPE matches. */
@@ -15,12 +16,18 @@ final class CpeMatches {
   private static final String ANY = "*";
   private static final String NOT_APPLICABLE = "-";
 
+  /** For these products NVD writes 12.0 for release 12 with all its point releases. */
+  private static final Pattern NAMED_BY_FIRST_RELEASE =
+      Pattern.compile("debian:debian_linux|redhat:enterprise_linux.*");
+
   private final ProductVersion own;
+  private final boolean isNamedByFirstRelease;
 
   /** Whether the version names a series, like 14 or 16.04.*, and not the installed code. */
   private final boolean isSeries;
 
-  CpeMatches(String stated) {
+  CpeMatches(String product, String stated) {
+    isNamedByFirstRelease = NAMED_BY_FIRST_RELEASE.matcher(product).matches();
     own = ProductVersion.parse(stated.replace(".*", ""));
     isSeries = stated.endsWith(".*") || (own.numbers().size() == 1 && own.suffix().isEmpty());
   }
@@ -36,7 +43,7 @@ final class CpeMatches {
         match
             .get("version" + side + kind)
             .optional(Value::text)
-            .map(ProductVersion::parse)
+            .map(this::listed)
             .map(
                 bound ->
                     side.equals("Start")
@@ -53,9 +60,14 @@ final class CpeMatches {
         .orElse(version.equals(ANY) ? same() : overlap());
   }
 
+  private ProductVersion listed(String version) {
+    return ProductVersion.parse(
+        isNamedByFirstRelease ? version.replaceFirst("^(\\d+)\\.0$", "$1") : version);
+  }
+
   private Match named(String version, String update) {
     boolean hasUpdate = !update.equals(ANY) && !update.equals(NOT_APPLICABLE);
-    ProductVersion named = ProductVersion.parse(hasUpdate ? version + "-" + update : version);
+    ProductVersion named = listed(hasUpdate ? version + "-" + update : version);
     OptionalInt order = own.compare(named);
     if (order.equals(OptionalInt.of(0))) {
       return same();
@@ -66,7 +78,11 @@ final class CpeMatches {
     } else if (order.isEmpty()) {
       return Match.UNDECIDED;
     }
-    return order.getAsInt() > 0 ? later() : Match.UNRELATED;
+    if (order.getAsInt() > 0) {
+      return later();
+    }
+    // Vendors often name only the latest patch release, which says nothing about earlier ones.
+    return !isSeries && own.isOnBranchOf(named) ? Match.UNDECIDED : Match.UNRELATED;
   }
 
   private Match start(ProductVersion bound, boolean isIncluded) {

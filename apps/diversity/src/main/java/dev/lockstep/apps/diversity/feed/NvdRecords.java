@@ -80,7 +80,7 @@ final class NvdRecords {
           version == null
               ? Report.Match.VAGUE
               : odd.orElse(
-                  () -> new CpeMatches(version).match(name.get(5), name.get(6), cpeMatch),
+                  () -> new CpeMatches(product, version).match(name.get(5), name.get(6), cpeMatch),
                   Report.Match.UNDECIDED);
       if (match != Report.Match.UNRELATED) {
         catalog.noteMatch(use.part());

@@ -54,6 +54,11 @@ public record ProductVersion(List<BigInteger> numbers, String suffix) {
         && compareNumbers(other, numbers.size()) == 0;
   }
 
+  /** Whether both are patch releases of one version, as 17.0.5 and 17.0.8, or 1.1.1a and 1.1.1k. */
+  public boolean isOnBranchOf(ProductVersion other) {
+    return compareNumbers(other, hasLetter() || other.hasLetter() ? 3 : 2) == 0;
+  }
+
   /** Whether this is a release of its own with a letter, like OpenSSL 1.1.1k. */
   public boolean hasLetter() {
     return LETTERS.matcher(suffix).matches();
