@@ -50,6 +50,7 @@ class PoolTest {
           {ecosystem: E} | {ecosystem: E, packages: {a: "1"}} | order of versions in e is unknown
           {ecosystem: E} | {ecosystem: Debian, packages: {a: 1.10}} | put it in quotes
           {ecosystem: E} | {ecosystem: Alpine, packages: {a: 1.2-3}} | as apk writes it
+          {ecosystem: E} | {ecosystem: Debian, packages: {linux-signed-amd64: 6.1.1+1}} | also names linux
           threshold: 8 | accept: [{id: X, until: 2025-01-01}] | accept[0].reason is missing
           threshold: 8 | accept: [{id: X, reason: y}] | accept[0].until is missing
           threshold: 8 | min-score: 70 | from 0 to 10

@@ -74,7 +74,16 @@ final class OsvRanges {
       }
       match = Match.FIXED;
     }
-    return match;
+    // Not every feed writes rpm's epoch, without which any fix would look older than the package.
+    boolean mayOmitEpoch =
+        order == VersionOrder.RPM
+            && version.contains(":")
+            && Stream.concat(fixed.stream(), last.stream()).noneMatch(end -> end.contains(":"));
+    return mayOmitEpoch
+            && matchRange(range, version.substring(version.indexOf(':') + 1), order)
+                == Match.AFFECTED
+        ? Match.UNDECIDED
+        : match;
   }
 
   private static List<String> events(Value range, String kind) {

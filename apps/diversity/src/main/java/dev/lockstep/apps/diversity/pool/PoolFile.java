@@ -163,6 +163,13 @@ public final class PoolFile {
                         "a list of names, because the order of versions in "
                             + ecosystem
                             + " is unknown"));
+    // dpkg names the source of Debian's kernel linux-signed-ARCH, which no record does.
+    if (ecosystem.startsWith("debian")
+        && packages.keys().stream().anyMatch(name -> name.startsWith("linux-signed-"))
+        && !packages.keys().contains("linux")) {
+      throw packages.mustBe(
+          "a set that also names linux, with the version of the linux-image package, because the feed has no linux-signed");
+    }
     List<Part> parts = new ArrayList<>();
     for (String name : packages.keys()) {
       if (!NAME.matcher(name).matches()) {
