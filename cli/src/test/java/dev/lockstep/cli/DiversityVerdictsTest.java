@@ -321,6 +321,16 @@ class DiversityVerdictsTest {
   }
 
   @Test
+  void aSetForANewGroupSaysWhetherCheckWouldFail() throws IOException {
+    files.publish("CVE-2099-0001", "A", "B");
+    assertThat(files.run(0, "plan --replicas 5").lines().filter(line -> line.contains("; check")))
+        .hasSize(4)
+        .allMatch(line -> line.contains("A (2), B (2)") && line.endsWith("check would list 1"));
+    assertThat(files.json("plan --replicas 5").findValuesAsText("open"))
+        .containsExactly("0", "0", "1", "1", "1", "1");
+  }
+
+  @Test
   void planEndsTheWorstSharedFlawFirstAndOpensNoOther() throws IOException {
     flaw(
         CRITICAL,

@@ -114,7 +114,11 @@ final class PlanCommand implements Callable<Integer> {
       result.put("sets", ranking.sets()).put("below_threshold", ranking.below());
       ArrayNode best = result.putArray("best");
       for (ImageSets.Rated set : ranking.best()) {
-        ArrayNode ids = best.addObject().put("risk", Inputs.rounded(set.risk())).putArray("images");
+        ArrayNode ids =
+            best.addObject()
+                .put("risk", Inputs.rounded(set.risk()))
+                .put("open", risks.open().sharedBy(set.images()))
+                .putArray("images");
         set.images().forEach(image -> ids.add(image.id()));
       }
       inputs.print(result);
@@ -123,12 +127,14 @@ final class PlanCommand implements Callable<Integer> {
           "%d of %d sets of %d images are below the threshold %.2f.%n%10s  images (reported flaws)",
           ranking.below(), ranking.sets(), size, risks.pool().threshold(), "risk");
       for (ImageSets.Rated set : ranking.best()) {
+        long open = risks.open().sharedBy(set.images());
         inputs.say(
-            "%10.2f  %s",
+            "%10.2f  %s%s",
             set.risk(),
             set.images().stream()
                 .map(image -> image.id() + " (" + risks.flaws(image) + ")")
-                .collect(Collectors.joining(", ")));
+                .collect(Collectors.joining(", ")),
+            open == 0 ? "" : "; check would list " + open);
       }
     }
     return ranking.below() > 0 ? 0 : 1;

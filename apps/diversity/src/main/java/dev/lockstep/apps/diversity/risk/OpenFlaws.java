@@ -2,6 +2,7 @@ package dev.lockstep.apps.diversity.risk;
 
 import dev.lockstep.apps.diversity.feed.Report.Status;
 import dev.lockstep.apps.diversity.pool.Acceptance;
+import dev.lockstep.apps.diversity.pool.Image;
 import dev.lockstep.apps.diversity.pool.InvalidValue;
 import dev.lockstep.apps.diversity.pool.Member;
 import dev.lockstep.apps.diversity.pool.Pool;
@@ -52,6 +53,18 @@ public final class OpenFlaws {
             .thenComparing(Exposure::isUncertain)
             .thenComparingDouble(each -> -each.score()));
     return found;
+  }
+
+  /** The number of flaws for which {@code check} would fail on new replicas of these images. */
+  public long sharedBy(List<Image> images) {
+    return unsortedExposures(images.stream().map(this::fresh).toList()).stream()
+        .filter(Exposure::needsAction)
+        .count();
+  }
+
+  /** A new replica with the image's current build. */
+  Member fresh(Image image) {
+    return new Member(-1, image, image.built(), day);
   }
 
   List<Exposure> unsortedExposures(List<Member> members) {

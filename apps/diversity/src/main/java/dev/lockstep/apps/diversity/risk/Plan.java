@@ -75,14 +75,10 @@ public record Plan(
       risk = risks.risk(running);
       List<Image> available = risks.supported().stream().filter(quarantined.negate()).toList();
       available.stream()
-          .filter(image -> risks.open().meanScore(fresh(image)) >= SEVERE)
+          .filter(image -> risks.open().meanScore(risks.open().fresh(image)) >= SEVERE)
           .forEach(severe::add);
       candidates =
           Swap.all(risks, running, available).stream().filter(this::changesTheBuild).toList();
-    }
-
-    private Member fresh(Image image) {
-      return new Member(-1, image, image.built(), risks.day());
     }
 
     /**
@@ -108,7 +104,7 @@ public record Plan(
       Set<Swap> best = new HashSet<>();
       for (Swap swap : candidates) {
         List<Member> group = new ArrayList<>(members);
-        group.set(swap.position(), fresh(swap.image()));
+        group.set(swap.position(), risks.open().fresh(swap.image()));
         Double[] after = burden(group);
         if (Arrays.compare(after, now) <= 0) {
           swaps.add(swap);
