@@ -3,12 +3,14 @@ package dev.lockstep.apps.diversity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.apps.diversity.feed.Feeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +144,14 @@ class FeedsTest {
       throws IOException {
     samples.feed("x.jsonl", OTHER + OTHER + SHARED.replace(from, to));
     assertThat(samples.read().warnings().get(0)).contains("x.jsonl, line 3, column ", message);
+  }
+
+  @Test
+  void progressIsReportedWithinAFile() throws IOException {
+    samples.feed("x.jsonl", OTHER.repeat(3));
+    List<Path> told = new ArrayList<>();
+    Feeds.read(samples.feeds, samples.pool, Samples.TODAY, Samples.TODAY, 7, told::add);
+    assertThat(told).filteredOn(file -> file.endsWith("x.jsonl")).hasSizeGreaterThan(2);
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +37,18 @@ final class FeedFile implements JsonRecords.Handler {
   private final NvdRecords nvd;
   private final OddRecords odd;
   private final LocalDate today;
+  private final Consumer<Path> progress;
   private boolean hasRecords;
   private LocalDate newestCve = LocalDate.MIN;
 
-  FeedFile(Path path, Catalog catalog, OsvRecords osv, OddRecords odd, LocalDate today) {
+  FeedFile(
+      Path path,
+      Catalog catalog,
+      OsvRecords osv,
+      OddRecords odd,
+      LocalDate today,
+      Consumer<Path> progress) {
+    this.progress = progress;
     this.path = path;
     this.catalog = catalog;
     this.osv = osv;
@@ -60,6 +69,7 @@ final class FeedFile implements JsonRecords.Handler {
 
   @Override
   public void entry(Value entry) {
+    progress.accept(path);
     odd.orSkip(() -> readEntry(entry));
   }
 
@@ -106,6 +116,7 @@ final class FeedFile implements JsonRecords.Handler {
 
   @Override
   public void single(Value object) {
+    progress.accept(path);
     hasRecords |= object.get("id").isPresent();
     odd.orSkip(() -> readOsv(object));
   }

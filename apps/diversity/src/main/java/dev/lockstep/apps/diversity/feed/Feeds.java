@@ -30,7 +30,7 @@ public record Feeds(List<Flaw> flaws, List<String> warnings, int skipped) {
    *
    * @param day the feeds must be current on this day
    * @param today dates after this one are wrong
-   * @param progress is told each file before it is read
+   * @param progress is told the file of each record
    * @throws IOException if a feed is broken, stale or missing, or an image matches no record
    */
   public static Feeds read(
@@ -47,8 +47,7 @@ public record Feeds(List<Flaw> flaws, List<String> warnings, int skipped) {
     Coverage coverage = new Coverage(day, maxAgeDays);
     List<String> ignored = new ArrayList<>();
     for (Path path : FeedFiles.find(folder, ignored::add)) {
-      progress.accept(path);
-      FeedFile file = new FeedFile(path, catalog, osv, odd, today);
+      FeedFile file = new FeedFile(path, catalog, osv, odd, today, progress);
       FeedFiles.read(path, file, ignored::add);
       file.requireRecords();
       coverage.add(file);

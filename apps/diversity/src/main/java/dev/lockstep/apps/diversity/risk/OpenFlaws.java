@@ -29,6 +29,9 @@ public final class OpenFlaws {
   /** In the order of the flaws. A plan asks about each build many times. */
   private final Map<Build, List<Status>> statuses = new HashMap<>();
 
+  /** The positions of the flaws that are open in each build, or may be. */
+  private final Map<Build, int[]> exposedFlaws = new HashMap<>();
+
   OpenFlaws(Pool pool, LocalDate day, List<Finding> flaws) {
     this.pool = pool;
     this.day = day;
@@ -70,7 +73,7 @@ public final class OpenFlaws {
   List<Exposure> unsortedExposures(List<Member> members) {
     List<List<Status>> all = members.stream().map(this::statuses).toList();
     List<Exposure> found = new ArrayList<>();
-    for (int i = 0; i < flaws.size(); i++) {
+    for (int i : shared(members)) {
       List<Member> exposed = new ArrayList<>();
       List<Status> worst = new ArrayList<>();
       for (int member = 0; member < members.size(); member++) {
@@ -79,13 +82,29 @@ public final class OpenFlaws {
           worst.add(all.get(member).get(i));
         }
       }
-      if (exposed.size() > pool.faults()) {
-        worst.sort(Comparator.reverseOrder());
-        Finding flaw = flaws.get(i);
-        found.add(new Exposure(flaw, exposed, worst.get(pool.faults()), whyIgnored(flaw, exposed)));
-      }
+      worst.sort(Comparator.reverseOrder());
+      Finding flaw = flaws.get(i);
+      found.add(new Exposure(flaw, exposed, worst.get(pool.faults()), whyIgnored(flaw, exposed)));
     }
     return found;
+  }
+
+  /** The positions of the flaws that more than f of the members may have. */
+  private int[] shared(List<Member> members) {
+    int[] counts = new int[flaws.size()];
+    for (Member member : members) {
+      for (int flaw : exposedIn(member)) {
+        counts[flaw]++;
+      }
+    }
+    return IntStream.range(0, counts.length).filter(i -> counts[i] > pool.faults()).toArray();
+  }
+
+  private int[] exposedIn(Member member) {
+    List<Status> own = statuses(member);
+    return exposedFlaws.computeIfAbsent(
+        new Build(member.image().index(), member.built()),
+        build -> IntStream.range(0, own.size()).filter(i -> own.get(i).isExposed()).toArray());
   }
 
   /** Only the operator can excuse an exploited flaw. An unknown score is not a low one. */
