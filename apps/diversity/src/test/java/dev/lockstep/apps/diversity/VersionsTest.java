@@ -77,6 +77,7 @@ class VersionsTest {
   @CsvSource({
     "0.9.8 0.9.8y 0.9.8za 0.9.8zh 1.0.2-beta3 1.0.2 1.0.2p 1.0.2u 1.0.2z 1.0.2za 1.1.0-pre1 1.1.0",
     "1.1.1k 1.1.1l 3.0.0-dev 3.0.0-alpha2 3.0.0-alpha17 3.0.0-beta1 3.0=3.0.0 3.0.9 3.0.10",
+    "0.9.3-dev 0.9.3-beta1 0.9.3-beta2 0.9.3 0.9.3a 0.9.4 1.0.2y 1.0.2za 1.2.3z",
     "9.3-rc1 9.3=V9.3 9.3p1=9.3-p1 9.3p10 9.4"
   })
   void productsFollowOpenSslAndCommonSuffixes(String versions) {
