@@ -471,6 +471,9 @@ final class ServiceExecutor {
             delivery.leader(),
             delivery.timestampMicros(),
             delivery.nonceSeed().a());
+    if (service instanceof ViewFollower follower) {
+      follower.enter(delivery.view());
+    }
     return new BatchExecution(
         delivery.commands(), last, service, replier, resultBytes, failures::onException, thrown);
   }

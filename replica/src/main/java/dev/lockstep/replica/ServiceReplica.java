@@ -352,6 +352,11 @@ public final class ServiceReplica implements AutoCloseable {
     return id;
   }
 
+  /** The view in force, as far as this replica has come. */
+  public View view() {
+    return parts.status().view();
+  }
+
   /** Where it listens to other replicas. */
   public InetSocketAddress peerAddress() {
     return parts.peerAddress();
