@@ -2,10 +2,8 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.LimitsBuilder;
-import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Units;
 import dev.lockstep.protocol.view.Limits;
@@ -79,21 +77,6 @@ public class InitCommand implements Callable<Integer> {
   private List<Integer> heavy = new ArrayList<>();
 
   @Mixin private InitOptions options;
-
-  /** Who may change the group. */
-  private enum Managers {
-    SINGLE,
-    MEMBERS
-  }
-
-  @Option(
-      names = "--managers",
-      paramLabel = "single|members",
-      defaultValue = "single",
-      description =
-          "Who may change the group. single: one new key; members: all but F of the owners of the"
-              + " replicas in --join (default: ${DEFAULT-VALUE}).")
-  private Managers managers;
 
   @Option(
       names = "--window",
@@ -180,19 +163,12 @@ public class InitCommand implements Callable<Integer> {
 
   private ClusterDirectory create() throws IOException {
     options.refuseWithJoin("--replicas");
-    List<Owner> owners = options.owners();
-    if (managers == Managers.MEMBERS && owners.size() < 2) {
-      throw bad("--managers members needs --join with the files of at least 2 replicas");
-    }
     int rules = options.rulesVersion();
     return options.create(
         name,
         options.joins() ? 0 : count(mode()),
         (builder, keys) -> {
-          configure(builder, keys, rules);
-          if (managers == Managers.MEMBERS) {
-            builder.managers(Owner.asManagers(owners, builder.build().faults()));
-          }
+          configure(builder, rules);
           check(builder.build(), options.durability());
         });
   }
@@ -258,13 +234,8 @@ public class InitCommand implements Callable<Integer> {
     return count;
   }
 
-  private void configure(ClusterConfig.Builder builder, ClusterKeys keys, int rules) {
-    builder
-        .mode(mode())
-        .window(window)
-        .limits(limits())
-        .managers(List.of(keys.manager()), 1)
-        .tls(!noTls);
+  private void configure(ClusterConfig.Builder builder, int rules) {
+    builder.mode(mode()).window(window).limits(limits()).tls(!noTls);
     if (faults != null) {
       builder.faults(faults);
     }
@@ -374,13 +345,13 @@ public class InitCommand implements Callable<Integer> {
     if (!cluster.isOpen()) {
       rows.put(made.path().resolve("authority") + "/", "certifies clients; keep it safe");
     }
-    if (managers == Managers.SINGLE) {
+    if (!options.ownersManage()) {
       rows.put(made.path().resolve("manager") + "/", "changes the group; keep it safe");
     }
     int width = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
     rows.forEach(
         (path, what) -> out.println("  " + path + " ".repeat(width - path.length() + 2) + what));
-    if (managers == Managers.MEMBERS) {
+    if (options.ownersManage()) {
       out.printf("A change needs the approval of %d owners.%n", cluster.managers().needed());
     }
     if (cluster.view().rulesVersion() == RulesVersion.FIRST) {

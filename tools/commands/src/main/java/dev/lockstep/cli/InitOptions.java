@@ -36,6 +36,21 @@ public final class InitOptions extends PlacementOptions {
 
   @Mixin private RulesOption rules;
 
+  /** Who may change the group. */
+  private enum Managers {
+    SINGLE,
+    MEMBERS
+  }
+
+  @Option(
+      names = "--managers",
+      paramLabel = "single|members",
+      defaultValue = "single",
+      description =
+          "Who may change the group. single: one new key; members: all but F of the owners of the"
+              + " replicas in --join (default: ${DEFAULT-VALUE}).")
+  private Managers managers = Managers.SINGLE;
+
   /** Called by picocli. */
   public InitOptions() {
     super(DEFAULT_BASE_PORT);
@@ -49,6 +64,11 @@ public final class InitOptions extends PlacementOptions {
   /** The version of the rules under which the group starts. */
   int rulesVersion() throws IOException {
     return rules.version(join == null ? List.of() : join);
+  }
+
+  /** Whether the owners of the replicas are the managers, and not one new key. */
+  public boolean ownersManage() {
+    return managers == Managers.MEMBERS;
   }
 
   /** The owners of the replicas in {@code --join}; empty without that option. */
@@ -73,10 +93,30 @@ public final class InitOptions extends PlacementOptions {
    * Writes the cluster's folder.
    *
    * @param replicas how many to make; ignored with {@code --join}
-   * @param settings sets everything but the members; an {@link IllegalArgumentException} is
-   *     reported as bad input
+   * @param settings sets everything but the members and the managers; an {@link
+   *     IllegalArgumentException} is reported as bad input
    */
   public ClusterDirectory create(
+      String name, int replicas, BiConsumer<ClusterConfig.Builder, ClusterKeys> settings)
+      throws IOException {
+    List<Owner> owners = owners();
+    if (ownersManage() && owners.size() < 2) {
+      throw bad("--managers members needs --join with the files of at least 2 replicas");
+    }
+    return write(
+        name,
+        replicas,
+        settings.andThen(
+            (builder, keys) -> {
+              if (ownersManage()) {
+                builder.managers(Owner.asManagers(owners, builder.build().faults()));
+              } else {
+                builder.managers(List.of(keys.manager()), 1);
+              }
+            }));
+  }
+
+  private ClusterDirectory write(
       String name, int replicas, BiConsumer<ClusterConfig.Builder, ClusterKeys> settings)
       throws IOException {
     if (join == null) {
