@@ -1,12 +1,15 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -43,6 +46,14 @@ public interface Application {
    */
   default List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     return List.of();
+  }
+
+  /**
+   * The command that runs a replica in a folder that this application {@link #owns}, if {@code view
+   * add} and {@code view replace} are to start it with that instead of {@code lockstep replica}.
+   */
+  default Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand() {
+    return Optional.empty();
   }
 
   /**

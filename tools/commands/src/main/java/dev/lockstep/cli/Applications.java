@@ -2,12 +2,16 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@link Application}s on the class path. */
@@ -33,6 +37,17 @@ public final class Applications {
         application.checkUse(command, folder);
       }
     }
+  }
+
+  /** See {@link Application#replicaCommand}; empty if no application owns the folder. */
+  static Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand(Path folder)
+      throws IOException {
+    for (Application application : ALL) {
+      if (application.owns(folder)) {
+        return application.replicaCommand();
+      }
+    }
+    return Optional.empty();
   }
 
   /** What applications add to the core commands for this group. */

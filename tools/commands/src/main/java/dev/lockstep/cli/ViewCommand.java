@@ -2,9 +2,11 @@ package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.Units;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.Joiner;
+import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -217,12 +220,17 @@ final class ViewCommand implements Runnable {
       GroupSession group, String command, int basePort, Optional<ChosenService> chosen)
       throws IOException, InterruptedException {
     Joiner.refuseProposal(group);
-    ChosenService service =
-        chosen.orElseThrow(
-            () -> new IOException("no replica here knows the group's service; give --service"));
-    service.requireLoadable();
+    Function<ReplicaDirectory, ReplicaProcesses.Command> run =
+        Applications.replicaCommand(group.directory().path()).orElse(null);
+    if (run == null) {
+      ChosenService service =
+          chosen.orElseThrow(
+              () -> new IOException("no replica here knows the group's service; give --service"));
+      service.requireLoadable();
+      run = service::command;
+    }
     Joiner joiner = Joiner.prepare(group, command, null, basePort);
-    joiner.catchUp(BackgroundProcesses.printingTo(out()), service::command);
+    joiner.catchUp(BackgroundProcesses.printingTo(out()), run);
     return joiner;
   }
 
