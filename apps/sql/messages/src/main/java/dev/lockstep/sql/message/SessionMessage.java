@@ -13,6 +13,11 @@ public sealed interface SessionMessage {
   int FORMAT = 0x52;
 
   /**
+   * How far a replica's session port is above its port for peers, unless sql.yaml says otherwise.
+   */
+  int PORT_OFFSET = 3;
+
+  /**
    * A step of a transaction, to a replica.
    *
    * @param attempt grows with each time that the client sends the transaction's steps again from

@@ -125,6 +125,32 @@ public sealed interface SqlCommand {
     }
   }
 
+  /**
+   * Switches the group from version 2 to version 3 of the SQL rules. Without signatures it asks
+   * whether that has happened, and is answered like {@link Rules}.
+   *
+   * @param signatures by replica, over {@link SqlVoucher#upgradeTo3}
+   */
+  record UpgradeTo3(Map<Integer, byte[]> signatures) implements SqlCommand {
+    public UpgradeTo3 {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /**
+   * Asks whether a snapshot shows all that the earlier holders of an advisory lock have committed.
+   * The answer is {@link SqlReply.Done}, or {@link SqlFailure#conflict}.
+   *
+   * @param transaction whose snapshot is meant, if it is open in the order
+   * @param version else the {@link SqlReply.ReadBegun#version} of a read-only transaction, or -1
+   */
+  record CheckLock(long key, long transaction, long version) implements SqlCommand {}
+
+  /** Whether a replica that knows only versions 1 and 2 of the SQL rules cannot decode it. */
+  default boolean needsVersion3() {
+    return this instanceof UpgradeTo3 || this instanceof CheckLock;
+  }
+
   /** Whether a replica that knows only version 1 of the SQL rules cannot decode it. */
   default boolean needsVersion2() {
     if (this instanceof Commit commit) {
@@ -152,6 +178,10 @@ public sealed interface SqlCommand {
       out.u8(33);
     } else if (this instanceof Upgrade upgrade) {
       writeSignatures(out.u8(34), upgrade.signatures);
+    } else if (this instanceof UpgradeTo3 upgrade) {
+      writeSignatures(out.u8(35), upgrade.signatures);
+    } else if (this instanceof CheckLock check) {
+      out.u8(36).i64(check.key).i64(check.transaction).i64(check.version);
     } else if (this instanceof Rollback rollback) {
       out.u8(2).i64(rollback.transaction);
     } else if (this instanceof ExecuteNow execute) {
@@ -210,6 +240,8 @@ public sealed interface SqlCommand {
               new Commit(in.i64(), Claims.read(in), signatures(in), CheckedCodec.readWritten(in));
           case 33 -> new Rules();
           case 34 -> new Upgrade(signatures(in));
+          case 35 -> new UpgradeTo3(signatures(in));
+          case 36 -> new CheckLock(in.i64(), in.i64(), in.i64());
           default -> throw ValueCodec.malformed("There is no command " + kind);
         };
     in.end();

@@ -17,11 +17,23 @@ public final class SqlVoucher {
    */
   public static final int UPGRADE_ATTEMPT = Integer.MAX_VALUE;
 
+  /** The same for {@link #upgradeTo3}. */
+  public static final int UPGRADE_TO_3_ATTEMPT = Integer.MAX_VALUE - 1;
+
   private SqlVoucher() {}
 
   /** What a replica signs to say that it can follow version 2 of the SQL rules. */
   public static byte[] upgrade(byte[] cluster) {
-    return new ByteWriter().text("LOCKSTEP-SQL-RULES").bytes(cluster).i32(2).toByteArray();
+    return rules(cluster, 2);
+  }
+
+  /** The same for version 3. */
+  public static byte[] upgradeTo3(byte[] cluster) {
+    return rules(cluster, 3);
+  }
+
+  private static byte[] rules(byte[] cluster, int version) {
+    return new ByteWriter().text("LOCKSTEP-SQL-RULES").bytes(cluster).i32(version).toByteArray();
   }
 
   /** The digest of a voucher whose replica met a lock or a conflict, and so has no opinion. */

@@ -5,9 +5,11 @@ import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 
 /**
  * Advisory locks. The group has them and not the engines, where each replica would give them in
@@ -29,8 +31,12 @@ final class AdvisoryLeases {
 
   private final Map<Long, Lease> byKey = new TreeMap<>();
 
-  /** Done, or a failure with {@link SqlCommand.Lock#NOT_HELD} or for want of room. */
-  SqlReply execute(UUID client, SqlCommand.Lock lock, long nowMicros) {
+  /**
+   * Done, or a failure with {@link SqlCommand.Lock#NOT_HELD} or for want of room.
+   *
+   * @param released is told the key of each lease that ends
+   */
+  SqlReply execute(UUID client, SqlCommand.Lock lock, long nowMicros, LongConsumer released) {
     Lease lease = byKey.get(lock.key());
     boolean isOwn = lease != null && lease.client.equals(client) && lease.holder == lock.holder();
     if (!isOwn) {
@@ -39,7 +45,13 @@ final class AdvisoryLeases {
         return SqlReply.Failed.of(SqlCommand.Lock.NOT_HELD, "the lock is not this session's");
       }
       if (!hasRoom(client)) {
-        byKey.values().removeIf(each -> each.untilMicros < nowMicros);
+        List<Long> expired =
+            byKey.entrySet().stream()
+                .filter(each -> each.getValue().untilMicros < nowMicros)
+                .map(Map.Entry::getKey)
+                .toList();
+        expired.forEach(byKey::remove);
+        expired.forEach(released::accept);
       }
       if (!hasRoom(client)) {
         return SqlReply.Failed.of(
@@ -50,6 +62,9 @@ final class AdvisoryLeases {
                 + LOCKS_PER_CLIENT_MAX
                 + " of one client");
       }
+    }
+    if (lease != null && (!isOwn || lock.action() == SqlCommand.Lock.Action.GIVE_UP)) {
+      released.accept(lock.key());
     }
     if (lock.action() == SqlCommand.Lock.Action.GIVE_UP) {
       byKey.remove(lock.key());

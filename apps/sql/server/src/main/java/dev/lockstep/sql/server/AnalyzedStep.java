@@ -11,16 +11,29 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** The statements of one step with their analyses, under version 2 of the SQL rules. */
+/** The statements of one step with their analyses, under versions 2 and 3 of the SQL rules. */
 @NullMarked
 record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, boolean batch) {
   /** Values that a step may get as parameters; clients reserve no more. */
   private static final int IDS_MAX = 10_000;
 
+  private interface Analyze {
+    Analysis of(String schema, SqlStatement statement) throws RefusedSql;
+  }
+
   static AnalyzedStep of(Database database, String schema, SqlStep step) throws RefusedSql {
+    return of(database.analyzer()::analyze, schema, step);
+  }
+
+  /** See {@link Analyzer#byText}. */
+  static AnalyzedStep byText(Database database, String schema, SqlStep step) throws RefusedSql {
+    return of(database.analyzer()::byText, schema, step);
+  }
+
+  private static AnalyzedStep of(Analyze analyze, String schema, SqlStep step) throws RefusedSql {
     List<Analysis> analyses = new ArrayList<>();
     for (SqlStatement statement : step.statements()) {
-      analyses.add(database.analyzer().analyze(schema, statement));
+      analyses.add(analyze.of(schema, statement));
     }
     SqlStep inner = step instanceof SqlStep.Checked checked ? checked.step() : step;
     return new AnalyzedStep(step.statements(), analyses, inner instanceof SqlStep.Batch);
@@ -57,6 +70,11 @@ record AnalyzedStep(List<SqlStatement> statements, List<Analysis> analyses, bool
 
   boolean writes() {
     return analyses.stream().anyMatch(Analysis::writes);
+  }
+
+  /** Whether it locks rows with {@code FOR UPDATE} or the like; false under version 2. */
+  boolean locks() {
+    return analyses.stream().anyMatch(Analysis::locks);
   }
 
   /** Whether it neither writes nor locks. */

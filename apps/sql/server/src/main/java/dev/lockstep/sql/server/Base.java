@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class Base {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
 
+  /** Under version 3 of the SQL rules: a still longer state. */
+  private static final int FORMAT_OF_VERSION_3 = 4;
+
   /** Under version 2 of the SQL rules: a longer state, and an outcome behind each command. */
   private static final int FORMAT_OF_VERSION_2 = 3;
 
@@ -57,14 +60,17 @@ final class Base {
   record Executed(Entry entry, long outcome, int skipped) {}
 
   /** The start of a checkpoint. */
-  record Head(byte[] state, boolean version2) {}
+  record Head(byte[] state, boolean version2, boolean version3) {}
 
   private final byte[] state;
   private final EngineTransaction transaction;
   private final List<TableInfo> tables;
   private final boolean version2;
+  private final boolean version3;
   private final List<Executed> log = new ArrayList<>();
   private long logBytes;
+  private long rows;
+  private long outcomes;
 
   // Guarded by this.
   private int readers;
@@ -79,17 +85,35 @@ final class Base {
   Base(Head head, EngineTransaction transaction, List<TableInfo> tables) {
     state = head.state;
     version2 = head.version2;
+    version3 = head.version3;
     this.transaction = transaction;
     this.tables = tables;
   }
 
-  void add(Executed executed) {
+  void add(Executed executed, long rowsWritten) {
+    rows += rowsWritten;
+    outcomes = 31 * outcomes + executed.outcome;
     log.add(executed);
     logBytes += executed.entry.command.length + 64L;
   }
 
   long logBytes() {
     return logBytes;
+  }
+
+  /** About how many rows its commands have written or locked. */
+  long rows() {
+    return rows;
+  }
+
+  /** A checksum of what its commands have committed. */
+  long outcomes() {
+    return outcomes;
+  }
+
+  /** The time since its first command. */
+  long ageMicros(long nowMicros) {
+    return log.isEmpty() ? 0 : nowMicros - log.get(0).entry.context.timestampMicros();
   }
 
   /** The state as of the last command. On the service's thread. */
@@ -104,7 +128,7 @@ final class Base {
       @Override
       public void writeTo(OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
-        out.writeInt(version2 ? FORMAT_OF_VERSION_2 : FORMAT);
+        out.writeInt(version3 ? FORMAT_OF_VERSION_3 : version2 ? FORMAT_OF_VERSION_2 : FORMAT);
         out.writeInt(state.length);
         out.write(state);
         try {
@@ -203,12 +227,12 @@ final class Base {
   /** Where a state begins: the encoded common state, then the rows. */
   static Head readHead(DataInputStream in) throws IOException {
     int format = in.readInt();
-    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_OF_VERSION_2) {
+    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_OF_VERSION_3) {
       throw new IOException(
           "the state has the format "
               + format
               + ", but this release reads formats 1 to "
-              + FORMAT_OF_VERSION_2);
+              + FORMAT_OF_VERSION_3);
     }
     int length = in.readInt();
     if (length < 0 || length > 1 << 30) {
@@ -217,7 +241,8 @@ final class Base {
     byte[] state = in.readNBytes(length);
     return new Head(
         format == FORMAT_WITHOUT_LOCKS ? Arrays.copyOf(state, state.length + Integer.BYTES) : state,
-        format == FORMAT_OF_VERSION_2);
+        format >= FORMAT_OF_VERSION_2,
+        format == FORMAT_OF_VERSION_3);
   }
 
   static List<Executed> readLog(DataInputStream in, boolean version2) throws IOException {

@@ -8,6 +8,18 @@ import org.jspecify.annotations.NullMarked;
 /** Holds the current {@link Base}, and decides when to begin the next. Service thread only. */
 @NullMarked
 final class Bases {
+  /**
+   * Under version 3 of the SQL rules, the rows after which a base ends. Until then the engine keeps
+   * their old versions, and every start writes them again.
+   */
+  static final long ROWS_MAX = 100_000;
+
+  /** The same for its age, if any row was written. No transaction is rolled back for this. */
+  static final long AGE_MICROS_MAX = 30_000_000;
+
+  /** How often new transactions are held back for an old base, if some are always open. */
+  static final long PAUSE_PERIOD_MICROS = 300_000_000;
+
   private final Database database;
   private final OpenTransactions open;
   private final SqlSettings settings;
@@ -17,6 +29,7 @@ final class Bases {
 
   private Base current;
   private boolean draining;
+  private boolean pausing;
   private long drainUntilMicros;
 
   Bases(Database database, OpenTransactions open, SqlSettings settings, ReplicatedState state) {
@@ -28,7 +41,7 @@ final class Bases {
 
   private static Base of(Database database, ReplicatedState state) {
     return new Base(
-        new Base.Head(state.encode(), database.isVersion2()),
+        new Base.Head(state.encode(), database.isVersion2(), database.isVersion3()),
         database.begin("", Engine.Patience.SHORT),
         database.tables());
   }
@@ -39,7 +52,7 @@ final class Bases {
 
   /** Whether no transaction may begin until the next base has. */
   boolean isDraining() {
-    return draining;
+    return draining || pausing;
   }
 
   /** Ends all bases, and waits until no checkpoint reads their tables any more. */
@@ -53,20 +66,31 @@ final class Bases {
   void begin(ReplicatedState state) {
     current = of(database, state);
     draining = false;
+    pausing = false;
+    database.locks().begin(state.version);
   }
 
   /** Begins the next one when much has happened, at a moment without open transactions. */
   void renewIfDue(ReplicatedState state, long nowMicros) {
-    if (!draining && current.logBytes() > settings.baseBytesMax()) {
+    long rows = database.isVersion3() ? current.rows() : 0;
+    if (!draining && (current.logBytes() > settings.baseBytesMax() || rows > ROWS_MAX)) {
       draining = true;
       drainUntilMicros = nowMicros + settings.drainMicros();
     }
-    if (draining && (open.isEmpty() || nowMicros >= drainUntilMicros)) {
-      open.abandonAll();
-      current.retire();
-      earlier.add(current);
-      earlier.removeIf(Base::isClosed);
-      begin(state);
+    long age = rows > 0 ? current.ageMicros(nowMicros) : 0;
+    boolean old = age > AGE_MICROS_MAX;
+    pausing = age >= PAUSE_PERIOD_MICROS && age % PAUSE_PERIOD_MICROS < settings.drainMicros();
+    if (((draining || old) && open.isEmpty()) || (draining && nowMicros >= drainUntilMicros)) {
+      renew(state);
     }
+  }
+
+  /** Rolls back the open transactions, and begins the next one. */
+  void renew(ReplicatedState state) {
+    open.abandonAll();
+    current.retire();
+    earlier.add(current);
+    earlier.removeIf(Base::isClosed);
+    begin(state);
   }
 }

@@ -12,21 +12,23 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class CommandDecoder {
   private final Verification verification;
-  private final int replicas;
 
-  CommandDecoder(Verification verification, int replicas) {
+  CommandDecoder(Verification verification) {
     this.verification = verification;
-    this.replicas = replicas;
   }
 
-  /** Reads the command of an instance; an upgrade counts only with enough signatures. */
-  SqlCommand decode(byte[] bytes, long instance, ReplicatedState state) throws RefusedException {
+  /**
+   * Reads the command of an instance; an upgrade counts only with the signatures of its members.
+   */
+  SqlCommand decode(byte[] bytes, long instance, ReplicatedState state, Members members)
+      throws RefusedException {
     SqlCommand command = SqlCommand.decode(bytes);
-    if (state.version2OrNull == null
-        && command.needsVersion2()
-        && !(command instanceof SqlCommand.Upgrade upgrade
+    int version = state.version3OrNull != null ? 3 : state.version2OrNull != null ? 2 : 1;
+    int needed = command.needsVersion3() ? 3 : command.needsVersion2() ? 2 : 1;
+    if (needed > version
+        && !(needed == version + 1
             && verification.allowsUpgrade(
-                upgrade, replicas, state.definitions().isEmpty(), instance))) {
+                command, members, state.definitions().isEmpty(), instance))) {
       // In the words of older releases, because replies are compared.
       throw new RefusedException(Status.MALFORMED, "There is no command " + bytes[1] + ".");
     }

@@ -61,7 +61,7 @@ final class Commit {
   private final AgreedRows agreed;
   private final boolean vouched;
   private final boolean overtaken;
-  private long checksum;
+  private Effect effect = Effect.NONE;
 
   /**
    * @param vouched whether f+1 replicas have signed that the steps come to what is claimed
@@ -83,9 +83,9 @@ final class Commit {
     agreed = new AgreedRows(database, command);
   }
 
-  /** Of the rows that it has committed. */
-  long checksum() {
-    return checksum;
+  /** What it has committed. */
+  Effect effect() {
+    return effect;
   }
 
   Verdict carryOut() {
@@ -125,9 +125,13 @@ final class Commit {
   }
 
   private Verdict committed(TransactionRun run) {
+    if (database.locks().conflicts(run.runner().locks(), transaction.beginning().version())) {
+      run.transaction().rollback();
+      return Verdict.CONFLICT;
+    }
     try {
       run.transaction().commit();
-      checksum = run.runner().checksum();
+      effect = Effect.of(run.runner());
       if (database.isVersion2()) {
         database.sequences().set(run.runner().ownSequences());
       }

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.SqlColumn;
+import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.determinism.Analyzer;
 import dev.lockstep.sql.server.determinism.Definitions;
@@ -12,6 +13,7 @@ import dev.lockstep.sql.server.determinism.StatementPolicy;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.Resolution;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
 import java.util.List;
@@ -29,6 +31,9 @@ final class Database implements Analyzer.Source {
   private volatile Sequences sequences;
   private volatile Analyzer analyzer;
   private volatile ReplicatedState state;
+
+  private volatile boolean version3;
+  private final LockHistory locks = new LockHistory();
 
   /** Held while a statement uses the engine's sequences. */
   private final ReentrantLock sequenceLock = new ReentrantLock(true);
@@ -55,7 +60,7 @@ final class Database implements Analyzer.Source {
       analyzer =
           sequences == null
               ? null
-              : new Analyzer(engine.dialect(), engine.controlOrNull(), tables, this);
+              : new Analyzer(engine.dialect(), engine.controlOrNull(), tables, this, version3);
     } catch (SQLException e) {
       throw new DatabaseBroken("the tables cannot be listed", e);
     }
@@ -74,6 +79,23 @@ final class Database implements Analyzer.Source {
 
   boolean isVersion2() {
     return sequences != null;
+  }
+
+  /** Follows version 3 from now on, after version 2. No transaction is open. */
+  void followVersion3() throws SQLException {
+    engine.controlOrNull().installVersion3();
+    version3 = true;
+    refresh();
+  }
+
+  /** Version 3 includes version 2, so {@link #isVersion2} is true as well. */
+  boolean isVersion3() {
+    return version3;
+  }
+
+  /** Empty before version 3. */
+  LockHistory locks() {
+    return locks;
   }
 
   /** Only under version 2, as are the next two. */
@@ -111,6 +133,7 @@ final class Database implements Analyzer.Source {
    * @throws RefusedSql for what no client could have defined
    */
   void defineAnew(List<ReplicatedState.Definition> definitions) throws SQLException, RefusedSql {
+    version3 = false;
     sequences = null;
     engine.clear();
     for (ReplicatedState.Definition each : definitions) {
@@ -171,6 +194,23 @@ final class Database implements Analyzer.Source {
       return columns(schema, sql);
     } catch (RefusedSql e) {
       return null;
+    }
+  }
+
+  @Override
+  public Resolution resolve(String schema, String sql, List<SqlParameter> parameters)
+      throws RefusedSql {
+    EngineTransaction transaction = begin(schema, Engine.Patience.LONG); // VACUUM may hold a table
+    try {
+      return transaction.control().resolve(sql, parameters);
+    } catch (SQLException e) {
+      // The answer decides how a logged command is executed, so it must not depend on luck.
+      if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
+        throw new DatabaseBroken("a statement cannot be resolved", e);
+      }
+      throw Refusals.byEngine(e);
+    } finally {
+      transaction.rollback();
     }
   }
 

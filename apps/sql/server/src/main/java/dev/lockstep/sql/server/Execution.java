@@ -7,16 +7,21 @@ import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Analysis;
+import dev.lockstep.sql.server.determinism.Checksums;
+import dev.lockstep.sql.server.determinism.Locking;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.RowLock;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +36,7 @@ final class Execution {
   private final Database database;
   private final EngineTransaction transaction;
   private final AnalyzedStep step;
+  private final Set<RowLock> locks = new HashSet<>();
   private long checksum;
 
   Execution(Database database, EngineTransaction transaction, AnalyzedStep step) {
@@ -42,6 +48,11 @@ final class Execution {
   /** Of the rows that {@link #numbered} wrote, where the statements return it. */
   long checksum() {
     return checksum;
+  }
+
+  /** The locks that {@link Locking} has found; without those of rows that were recorded. */
+  Set<RowLock> locks() {
+    return locks;
   }
 
   /** Executes the statements as they are; they draw from the engine's sequences. */
@@ -78,6 +89,7 @@ final class Execution {
           throw Refusals.of("54000", "a batch returns no rows, and not so many generated keys");
         }
         results.add(done);
+        locks.addAll(step.analyses().get(i).locking().tables());
       } catch (RefusedSql e) {
         results.add(new StepResult.Failed(e.failure()));
         break;
@@ -109,10 +121,14 @@ final class Execution {
       }
       values.add(plan.bind(each.parameters(), ids.get(i), UNUSED, 0));
     }
-    long[] counts = transaction.sumTogetherOrNull(first.checksumSql(), values);
+    List<Object[]> returned = new ArrayList<>();
+    long[] counts = transaction.sumTogetherOrNull(first.checksumSql(), values, returned::add);
     if (counts == null) {
       return null;
     }
+    locks.addAll(first.locking().tables());
+    locks.addAll(first.locking().unkeyed());
+    returned.forEach(row -> addKeys(first.locking(), row, 0));
     checksum += counts[values.size()];
     return new StepResult.Batch(
         Arrays.stream(counts, 0, values.size()).<StepResult>mapToObj(Execution::counted).toList());
@@ -126,8 +142,13 @@ final class Execution {
     Analysis analysis = step.analyses().get(index);
     SqlStatement statement = step.statements().get(index);
     Plan plan = Objects.requireNonNull(analysis.numbered());
+    Locking locking = analysis.locking();
+    locks.addAll(locking.unkeyed());
     if (analysis.checksumSql() == null || statement.keys().wanted()) {
-      return execute(index, plan, ids);
+      Checksums checksums = analysis.checksums();
+      return checksums == null
+          ? execute(index, plan, ids)
+          : returning(index, plan, checksums.behind(statement.keys()), ids);
     }
     SqlResult result =
         transaction.execute(
@@ -140,24 +161,89 @@ final class Execution {
     }
     List<Object[]> rows = result.rowsOrNull().rows();
     rows.forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
-    return counted(analysis.listed() ? rows.size() : ((Number) rows.get(0)[0]).longValue());
+    long count = analysis.listed() ? rows.size() : ((Number) rows.get(0)[0]).longValue();
+    addKeys(locking, rows, analysis.listed() ? 0 : 1, count);
+    return counted(count);
+  }
+
+  /** A change whose result or generated keys end with the keys of its locks and a hash. */
+  private StepResult.Done returning(int index, Plan plan, String sql, List<Long> ids)
+      throws SQLException, RefusedSql {
+    SqlStatement statement = step.statements().get(index);
+    Locking locking = step.analyses().get(index).locking();
+    SqlResult result =
+        transaction.execute(
+            sql, plan.bind(statement.parameters(), ids, UNUSED, 0), 0, statement.keys());
+    SqlRows rows = result.isQuery() ? result.rowsOrNull() : result.keysOrNull();
+    rows.rows().forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
+    SqlRows own = withoutHidden(rows, locking, 1);
+    return result.isQuery()
+        ? shown(index, plan, own)
+        : new StepResult.Done(new SqlResult(null, result.updateCount(), own), Ordering.NONE);
+  }
+
+  /** Takes the keys of locks from the rows, and removes them and so many columns behind them. */
+  private SqlRows withoutHidden(SqlRows rows, Locking locking, int more) throws RefusedSql {
+    int own = rows.columns().size() - locking.keyed().size() - more;
+    if (own == 0) {
+      throw Refusals.of("0A000", "the result has no columns; select at least one value");
+    }
+    addKeys(locking, rows.rows(), own, rows.rows().size());
+    return new SqlRows(
+        rows.columns().subList(0, own),
+        rows.rows().stream().map(row -> Arrays.copyOf(row, own)).toList());
+  }
+
+  private void addKeys(Locking locking, List<Object[]> rows, int firstColumn, long count) {
+    if (count > RowLock.ROWS_MAX) {
+      locks.addAll(locking.keyed());
+    } else {
+      rows.forEach(row -> addKeys(locking, row, firstColumn));
+    }
+  }
+
+  private void addKeys(Locking locking, Object[] row, int firstColumn) {
+    for (int i = 0; i < locking.keyed().size(); i++) {
+      addKey(locking.keyed().get(i), row[firstColumn + i]);
+    }
+  }
+
+  /**
+   * H2 returns the key itself, PostgreSQL its text or an array of texts. Null stands for no row.
+   */
+  private void addKey(RowLock lock, @Nullable Object value) {
+    if (value instanceof Long key) {
+      locks.add(lock.on(key));
+    } else if (value instanceof String text) {
+      locks.add(lock.on(RowLock.keyOf(text)));
+    } else if (value instanceof Object[] texts) {
+      Arrays.stream(texts).forEach(text -> addKey(lock, text));
+    }
   }
 
   private StepResult.Done execute(int index, Plan plan, List<Long> ids)
       throws SQLException, RefusedSql {
     SqlStatement statement = step.statements().get(index);
+    Locking locking = step.analyses().get(index).locking();
+    String query = locking.query();
     SqlResult result =
         transaction.execute(
-            plan.sql(),
+            query == null ? plan.sql() : query,
             plan.bind(statement.parameters(), ids, UNUSED, 0),
-            statement.maxRows(),
+            query == null ? statement.maxRows() : 0,
             statement.keys());
     if (!result.isQuery()) {
       return new StepResult.Done(result, Ordering.NONE);
     }
+    return shown(
+        index,
+        plan,
+        query == null ? result.rowsOrNull() : withoutHidden(result.rowsOrNull(), locking, 0));
+  }
+
+  private StepResult.Done shown(int index, Plan plan, SqlRows found) {
     SqlRows rows =
-        OriginalNames.restore(
-            result.rowsOrNull(), step.analyses().get(index), database.engine().controlOrNull());
+        OriginalNames.restore(found, step.analyses().get(index), database.engine().controlOrNull());
     return new StepResult.Done(SqlResult.ofRows(rows), plan.ordering(rows.columns()));
   }
 }

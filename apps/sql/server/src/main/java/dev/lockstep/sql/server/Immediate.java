@@ -27,7 +27,7 @@ final class Immediate {
   private final String schema;
   private final Plan.Circumstances circumstances;
   private boolean changed;
-  private long checksum;
+  private Effect effect = Effect.NONE;
 
   Immediate(
       Database database,
@@ -47,9 +47,9 @@ final class Immediate {
     return changed;
   }
 
-  /** Of the rows that it has committed. */
-  long checksum() {
-    return checksum;
+  /** What it has committed. */
+  Effect effect() {
+    return effect;
   }
 
   /** What the step came to; if it failed, nothing was done. */
@@ -94,7 +94,7 @@ final class Immediate {
       committed = true;
       transaction.commit();
       changed = run.hasChanged();
-      checksum = run.runner().checksum();
+      effect = Effect.of(run.runner());
       return result;
     } catch (SQLException e) {
       if (database.engine().kindOf(e) != Engine.FailureKind.STATEMENT) {

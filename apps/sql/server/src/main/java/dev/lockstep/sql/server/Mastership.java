@@ -25,7 +25,21 @@ final class Mastership {
   }
 
   int master() {
-    return (int) Math.floorMod(state.epoch, (long) replicas);
+    Members members = state.membersOrNull();
+    return members == null
+        ? (int) Math.floorMod(state.epoch, (long) replicas)
+        : members.master(state.epoch);
+  }
+
+  /**
+   * The members change. A master that stays a member stays the master, which older drivers know.
+   */
+  void follow(Members members) {
+    int master = master();
+    state.version3OrNull.members = members;
+    while (members.keys().containsKey(master) && master() != master) {
+      state.epoch++;
+    }
   }
 
   /** A client wants another master. Clients can lie, so each is believed rarely. */

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 /** The transactions that have begun in the order and not ended there. Service thread only. */
 @NullMarked
 final class OpenTransactions {
-  /**
-   * One of them.
-   *
-   * @param version how many transactions had changed the database when it began
-   */
-  record Open(SpeculativeTransaction transaction, long begunMicros, long version) {}
+  /** One of them. */
+  record Open(SpeculativeTransaction transaction, long begunMicros) {
+    /** How many transactions had changed the database when it began. */
+    long version() {
+      return transaction.beginning().version();
+    }
+  }
 
   private final Speculation speculation;
   private final SqlSettings settings;

@@ -57,6 +57,11 @@ final class Outcomes implements AutoCloseable {
     this.skipped = Set.copyOf(skipped);
   }
 
+  /** One that skips the same commands and remembers nothing. Any thread. */
+  Outcomes withoutFile() {
+    return new Outcomes(null, skipped);
+  }
+
   /** The outcome of a command that has committed rows with a checksum. It is odd. */
   static long committed(long checksum) {
     return checksum << 1 | 1;

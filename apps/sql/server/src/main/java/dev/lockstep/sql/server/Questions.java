@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
@@ -30,12 +31,21 @@ final class Questions {
     return command instanceof SqlCommand.BeginRead
         || command instanceof SqlCommand.Properties
         || command instanceof SqlCommand.Rules
-        || (command instanceof SqlCommand.Upgrade && database.isVersion2());
+        || (command instanceof SqlCommand.Upgrade && database.isVersion2())
+        || (command instanceof SqlCommand.UpgradeTo3 && database.isVersion3())
+        || command instanceof SqlCommand.CheckLock;
   }
 
   SqlReply answer(SqlCommand command, UUID client, ReplicatedState state) {
     if (command instanceof SqlCommand.BeginRead begin) {
       return beginRead(new TransactionKey(client, begin.transaction()), begin.schema(), state);
+    } else if (command instanceof SqlCommand.CheckLock check) {
+      OpenTransactions.Open writing = open.get(new TransactionKey(client, check.transaction()));
+      boolean stale =
+          database
+              .locks()
+              .wasReleasedSince(check.key(), writing == null ? check.version() : writing.version());
+      return stale ? new SqlReply.Failed(SqlFailure.conflict()) : new SqlReply.Done();
     } else if (command instanceof SqlCommand.Properties) {
       try {
         return new SqlReply.PropertiesAre(database.engine().properties());

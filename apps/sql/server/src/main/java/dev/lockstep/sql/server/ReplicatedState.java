@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +38,9 @@ final class ReplicatedState {
 
   /** Null until the group follows version 2 of the SQL rules. */
   Version2State version2OrNull;
+
+  /** The same for version 3. */
+  Version3State version3OrNull;
 
   /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
@@ -75,15 +79,14 @@ final class ReplicatedState {
     if (version2OrNull != null) {
       version2OrNull.write(out);
     }
+    if (version3OrNull != null) {
+      version3OrNull.write(out);
+    }
     return out.toByteArray();
   }
 
-  /**
-   * @param version2OrNull empty, to be filled if the bytes are those of version 2 of the rules
-   */
-  static ReplicatedState decode(byte[] bytes, Version2State version2OrNull)
-      throws RefusedException {
-    ByteReader in = new ByteReader(bytes);
+  static ReplicatedState decode(Base.Head head, Dialect dialect) throws RefusedException {
+    ByteReader in = new ByteReader(head.state());
     ReplicatedState state = new ReplicatedState();
     state.version = in.i64();
     state.commands = in.i64();
@@ -98,12 +101,20 @@ final class ReplicatedState {
       state.define(in.string(TEXT_MAX), in.string(TEXT_MAX));
     }
     state.locks.read(in);
-    if (version2OrNull != null) {
-      version2OrNull.read(in);
-      state.version2OrNull = version2OrNull;
+    if (head.version2()) {
+      state.version2OrNull = new Version2State(dialect);
+      state.version2OrNull.read(in);
+    }
+    if (head.version3()) {
+      state.version3OrNull = Version3State.read(in);
     }
     in.end();
     return state;
+  }
+
+  /** Null before version 3 of the SQL rules, which know only the founders. */
+  Members membersOrNull() {
+    return version3OrNull == null ? null : version3OrNull.members;
   }
 
   List<Definition> definitions() {

@@ -16,12 +16,13 @@ import dev.lockstep.sql.server.engine.SequenceState;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the schema, switches to version 2 of the SQL rules, and makes the schema of a checkpoint
- * again. Service thread only; where the engine is changed, no transaction is open.
+ * Changes the schema, switches to later versions of the SQL rules, and makes the schema of a
+ * checkpoint again. Service thread only; where the engine is changed, no transaction is open.
  */
 @NullMarked
 final class SchemaChanges {
@@ -101,16 +102,19 @@ final class SchemaChanges {
     String stored = Definitions.withoutRows(definition.sql());
     database.analyzer().definitions().checkStored(stored);
     boolean positioned = database.analyzer().definitions().mayDependOnPositions(text);
-    control()
-        .define(
+    Function<@Nullable String, EngineControl.Change> change =
+        probe ->
             new EngineControl.Change(
                 schema,
                 definition.sql(),
-                definition.probe(),
+                probe,
                 before,
                 circumstances.timestampMicros(),
-                circumstances.seed()),
-            stored);
+                circumstances.seed());
+    for (String probe : definition.probes()) {
+      control().probe(change.apply(probe));
+    }
+    control().define(change.apply(null), stored);
     try {
       database.sequences().adopt(control().sequences(), state.commands);
     } catch (SQLException e) {
@@ -123,6 +127,9 @@ final class SchemaChanges {
     state.define(schema, original);
     state.version2OrNull.definitions.add(
         new Version2State.EngineDefinition(stored.equals(original) ? "" : stored, before));
+    if (database.isVersion3()) {
+      state.version3OrNull.definitions.add(circumstances);
+    }
   }
 
   /** After {@link Prepared#make}, whether it has failed or not. */
@@ -147,6 +154,16 @@ final class SchemaChanges {
     }
     state.counters.clear();
     state.version2OrNull = version2;
+  }
+
+  /** Switches the group from version 2 to version 3. */
+  void upgradeTo3(Members members) {
+    try {
+      database.followVersion3();
+    } catch (SQLException e) {
+      throw new DatabaseBroken("the database cannot follow version 3 of the SQL rules", e);
+    }
+    state.version3OrNull = new Version3State(members);
   }
 
   private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
@@ -188,7 +205,10 @@ final class SchemaChanges {
     List<ReplicatedState.Definition> all = state.definitions();
     Version2State version2 = state.version2OrNull;
     int older = all.size() - (version2 == null ? 0 : version2.definitions.size());
-    if (older < 0 || (version2 != null && control() == null)) {
+    List<Plan.Circumstances> timed =
+        state.version3OrNull == null ? List.of() : state.version3OrNull.definitions;
+    int untimed = all.size() - timed.size();
+    if (older < 0 || untimed < older || (version2 != null && control() == null)) {
       throw Refusals.of("0A000", "its definitions do not fit this database");
     }
     database.defineAnew(all.subList(0, older));
@@ -198,17 +218,49 @@ final class SchemaChanges {
         Version2State.EngineDefinition each = version2.definitions.get(i - older);
         String sql = each.sql().isEmpty() ? all.get(i).sql() : each.sql();
         database.analyzer().definitions().checkStored(sql);
-        control()
-            .redefine(
-                new EngineControl.Change(
-                    all.get(i).schema(),
-                    Definitions.withoutRows(sql),
-                    null,
-                    each.positions(),
-                    0,
-                    0));
+        String schema = all.get(i).schema();
+        Redefinition again =
+            with ->
+                control()
+                    .redefine(
+                        new EngineControl.Change(
+                            schema,
+                            Definitions.withoutRows(sql),
+                            null,
+                            each.positions(),
+                            with.timestampMicros(),
+                            with.seed()));
+        if (i >= untimed) {
+          again.make(timed.get(i - untimed));
+        } else {
+          makeWithoutTime(again, version2.changedMicros);
+        }
       }
-      database.refresh();
+      if (state.version3OrNull == null) {
+        database.refresh();
+      } else {
+        database.followVersion3();
+      }
+    }
+  }
+
+  private interface Redefinition {
+    void make(Plan.Circumstances circumstances) throws SQLException, RefusedSql;
+  }
+
+  /**
+   * Version 2 did not keep the time of a definition. It matters only because PostgreSQL evaluates
+   * the default of a new column even for no rows, so any time will do at which that succeeds.
+   */
+  private void makeWithoutTime(Redefinition definition, long lastChangeMicros)
+      throws SQLException, RefusedSql {
+    try {
+      definition.make(new Plan.Circumstances(0, 0));
+    } catch (SQLException e) {
+      if (database.engine().kindOf(e) != Engine.FailureKind.STATEMENT) {
+        throw e;
+      }
+      definition.make(new Plan.Circumstances(lastChangeMicros, 0));
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.RowLock;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class SpeculativeTransaction {
   /**
    * What a transaction begins with.
    *
-   * @param version how many were committed before, for one that only reads; else 0
+   * @param version how many were committed before
    * @param position in the order, as the number of commands before it; 0 for one that only reads
    */
   record Beginning(
@@ -344,7 +345,14 @@ final class SpeculativeTransaction {
           run.transaction().rewind();
           run = newRun();
         }
-        return answer(run.next(operation.step(), TransactionRun::givenIds));
+        StepResult result = run.next(operation.step(), TransactionRun::givenIds);
+        if (database.locks().willConflict(run.runner().newLocks(), beginning.version)) {
+          // Found now, the driver can begin again before the application has read anything under
+          // the lock.
+          run.abort();
+          return gaveWay();
+        }
+        return answer(result);
       } catch (TransactionRun.Disturbed e) {
         if (e.kind() == FailureKind.LOCKED) {
           return failed("40001", "another transaction holds a lock for too long; run it again");
@@ -376,7 +384,12 @@ final class SpeculativeTransaction {
     }
 
     private Answer answer(StepResult result) {
-      return new Answer(key.number(), attempt, operation.index(), beginning.version, result);
+      return new Answer(
+          key.number(),
+          attempt,
+          operation.index(),
+          beginning.readOnly ? beginning.version : 0,
+          result);
     }
   }
 
@@ -412,6 +425,11 @@ final class SpeculativeTransaction {
 
   private static boolean isSame(SqlStep one, SqlStep other) {
     return one == other || Arrays.equals(StepBytes.of(one), StepBytes.of(other));
+  }
+
+  /** The locks that its steps have taken here. */
+  Set<RowLock> locks() {
+    return run.runner().locks();
   }
 
   Beginning beginning() {

@@ -79,7 +79,8 @@ final class SqlEndpoint implements ClientListener.Handler {
     } else if (decoded instanceof SessionMessage.Confirm confirm) {
       speculation.confirm(client, confirm);
     } else if (decoded instanceof SessionMessage.Vouch vouch
-        && vouch.attempt() == SqlVoucher.UPGRADE_ATTEMPT) {
+        && (vouch.attempt() == SqlVoucher.UPGRADE_ATTEMPT
+            || vouch.attempt() == SqlVoucher.UPGRADE_TO_3_ATTEMPT)) {
       if (speculation.database().engine().controlOrNull() != null) {
         send(
             connection,
@@ -87,7 +88,9 @@ final class SqlEndpoint implements ClientListener.Handler {
                 vouch.transaction(),
                 vouch.attempt(),
                 SqlVoucher.abstention(),
-                verification.signUpgrade()));
+                vouch.attempt() == SqlVoucher.UPGRADE_ATTEMPT
+                    ? verification.signUpgrade()
+                    : verification.signUpgradeTo3()));
       }
     } else if (decoded instanceof SessionMessage.Vouch vouch) {
       SpeculativeTransaction.Trial trial = speculation.trialOrNull(client, vouch);

@@ -1,35 +1,27 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.api.ServiceHost;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
-import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.crypto.ClusterVerifier;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.ReplicaSigner;
-import dev.lockstep.network.ClientListener;
-import dev.lockstep.network.NetworkCounters;
-import dev.lockstep.network.NetworkLimits;
-import dev.lockstep.network.TlsIdentity;
-import dev.lockstep.network.Transports;
-import dev.lockstep.network.Trust;
-import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.port.Actions;
+import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.server.engine.Engine;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.X509Certificate;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -42,7 +34,15 @@ import org.slf4j.LoggerFactory;
  * use to it. Safe for any number of threads.
  */
 public final class SqlReplica implements AutoCloseable {
+  /** The warning in the status of a replica whose database is not that of its peers. */
+  public static final String DIFFERS =
+      "its database DIFFERS from those of other replicas; 'lockstep sql verify DIR' names the tables";
+
   private static final Logger LOG = LoggerFactory.getLogger(SqlReplica.class);
+  private static final long FOLLOW_MILLIS = 500;
+
+  /** How long a removed replica tells clients where the group is now. */
+  private static final int GRACE_SECONDS = 10;
 
   /**
    * Why a replica ended.
@@ -67,10 +67,8 @@ public final class SqlReplica implements AutoCloseable {
   private final SqlService service;
   private final ServiceReplica replica;
   private final SqlEndpoint endpoint;
-  private final EventLoopGroup loops;
-  private final EventLoopGroup strangers;
-  private final ClientListener listener;
-  private final InetSocketAddress sessionAddress;
+  private final SessionPort port;
+  private final CompletableFuture<ServiceReplica> started = new CompletableFuture<>();
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
   private boolean released;
 
@@ -86,9 +84,18 @@ public final class SqlReplica implements AutoCloseable {
             cluster.view().faults(),
             instance -> cluster.domains().at(instance).toString().getBytes(StandardCharsets.UTF_8),
             statement -> signer.sign(statement).array(),
-            (replica, statement, signature) ->
-                cluster.view().contains(replica)
-                    && verifier.replica(replica, statement, new Bytes(signature)));
+            new Verification.Checker() {
+              @Override
+              public boolean isValid(int replica, byte[] statement, byte[] signature) {
+                return cluster.view().contains(replica)
+                    && verifier.replica(replica, statement, new Bytes(signature));
+              }
+
+              @Override
+              public boolean isValid(Bytes key, byte[] statement, byte[] signature) {
+                return verifier.key(key, statement, new Bytes(signature));
+              }
+            });
     service =
         new SqlService(
             id,
@@ -115,66 +122,64 @@ public final class SqlReplica implements AutoCloseable {
             new Outcomes(builder.settings.data().orElse(null), builder.skipped));
     endpoint = new SqlEndpoint(service.speculation(), verification, builder.answersPass);
     verification.sendTo(endpoint::send);
-    loops = Transports.loops(1, "lockstep-" + id + "-sessions");
-    strangers = Transports.loops(1, "lockstep-" + id + "-session-strangers");
-    listener = newListener(builder, cluster, id);
-    ServiceReplica started = null;
+    port =
+        new SessionPort(
+            cluster, builder.settings, builder.credentials, endpoint, builder.sessionPort);
+    ReplicaDirectory folder = builder.folderOrNull;
+    List<CertifiedView> views = folder == null ? List.of() : folder.views().chain();
     try {
-      sessionAddress = listener.start().join();
+      port.follow(views.isEmpty() ? cluster.view() : views.get(views.size() - 1).view());
       ServiceReplica.Builder inner =
-          ServiceReplica.builder(cluster, builder.settings, builder.credentials, service)
-              .interceptor(builder.interceptor);
-      started = builder.first ? inner.firstStart().start() : inner.start();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+          folder == null
+              ? ServiceReplica.hosting(cluster, builder.settings, builder.credentials, this::hosted)
+              : ServiceReplica.hosting(folder, this::hosted);
+      inner.another(null).interceptor(builder.interceptor); // there is only one database
+      replica = builder.first ? inner.firstStart().start() : inner.start();
+      started.complete(replica);
     } finally {
-      if (started == null) {
-        endNetwork();
+      if (!started.isDone()) {
+        port.close();
         service.close();
       }
     }
-    replica = started;
     replica
         .whenStopped()
         .thenAccept(reason -> ending.complete(new Ending(Ending.Kind.STOPPED, reason)));
+    replica
+        .whenRetired()
+        .thenRunAsync(
+            () -> ending.complete(new Ending(Ending.Kind.STOPPED, "it has left the group")),
+            CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS));
   }
 
-  private ClientListener newListener(Builder builder, ClusterConfig cluster, int id) {
-    ReplicaCredentials credentials = builder.credentials;
-    ClusterTrust clusterTrust = cluster.trust();
-    Trust trust =
-        new Trust() {
-          @Override
-          public int replicaOf(byte[] subjectPublicKeyInfo) {
-            return clusterTrust.replicaOf(subjectPublicKeyInfo);
-          }
+  private SqlService hosted(ServiceHost host) {
+    service.hostOn(host);
+    host.runInBackground(this::followViews);
+    return service;
+  }
 
-          @Override
-          public boolean isClient(X509Certificate[] chain) {
-            return clusterTrust.isClient(chain);
-          }
+  private void followViews() {
+    try {
+      for (ServiceReplica running = started.get(); ; Thread.sleep(FOLLOW_MILLIS)) {
+        port.follow(running.view());
+      }
+    } catch (IOException | ExecutionException e) {
+      ending.complete(
+          new Ending(Ending.Kind.STOPPED, "it cannot listen to sessions: " + e.getMessage()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
 
-          @Override
-          public boolean isRevoked(ClientId client) {
-            return builder.settings.revoked().contains(client);
-          }
-        };
-    return new ClientListener(
-        loops,
-        strangers,
-        new ClientListener.Config(
-            id,
-            new GroupId(cluster.clusterDigest(), cluster.configurationDigest()),
-            () -> cluster.view().id(),
-            builder.settings.bind(),
-            builder.sessionPort,
-            cluster.tls()
-                ? new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
-                : null,
-            trust,
-            NetworkLimits.forClients(cluster.view().limits())),
-        endpoint,
-        new NetworkCounters());
+  /**
+   * Begins the replica of a folder. It follows the views there, and retires the folder when it is
+   * removed.
+   */
+  public static Builder builder(ReplicaDirectory folder, Engine engine) {
+    Builder builder =
+        new Builder(folder.cluster(), folder.settings(), folder.credentials(), engine);
+    builder.folderOrNull = folder;
+    return builder;
   }
 
   /** Begins a replica. */
@@ -194,6 +199,7 @@ public final class SqlReplica implements AutoCloseable {
     private final Engine engine;
     private SqlSettings sql = SqlSettings.defaults();
     private int sessionPort;
+    private ReplicaDirectory folderOrNull;
     private Set<String> skipped = Set.of();
     private boolean first;
     private UnaryOperator<SessionMessage.Answer> answersPass = UnaryOperator.identity();
@@ -286,18 +292,12 @@ public final class SqlReplica implements AutoCloseable {
 
   /** Where sessions connect. */
   public InetSocketAddress sessionAddress() {
-    return sessionAddress;
+    return port.address();
   }
 
   /** Completes when the replica cannot go on, or was closed. Close it then. */
   public CompletableFuture<Ending> whenDone() {
     return ending.copy();
-  }
-
-  private void endNetwork() {
-    listener.close();
-    strangers.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
-    loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   @Override
@@ -309,7 +309,7 @@ public final class SqlReplica implements AutoCloseable {
       }
       released = true;
       replica.close();
-      endNetwork();
+      port.close();
       service.close();
       engine.close();
       LOG.info("replica {}: its database is closed", replica.id());

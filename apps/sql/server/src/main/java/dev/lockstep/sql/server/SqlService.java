@@ -1,24 +1,29 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
+import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.ViewFollower;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
-import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
-import dev.lockstep.sql.message.StepResult;
-import dev.lockstep.sql.server.SpeculativeTransaction.Beginning;
 import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -36,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * writes nobody else has written since, or the engine would have refused it. Steps whose results no
  * lock guards are done again by all.
  */
-public final class SqlService implements Service, AutoCloseable {
+public final class SqlService
+    implements Service, DirectQueries, ServiceWarnings, ViewFollower, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
 
   /** What happens to a replica's database that the replica cannot mend by itself. */
@@ -64,11 +70,15 @@ public final class SqlService implements Service, AutoCloseable {
   private final Questions questions;
   private final Bases bases;
   private final Outcomes outcomes;
+  private final SqlSettings settings;
+  private final TrialLoads trials;
   private ReplicatedState state = new ReplicatedState();
   private boolean replaying;
 
-  /** Of the command that is being executed; see {@link Outcomes}. */
-  private long outcome;
+  /** The view that has ordered the present batch, and its members. */
+  private View viewOrNull;
+
+  private volatile Members members;
 
   private boolean diverged;
   private volatile boolean broken;
@@ -102,6 +112,8 @@ public final class SqlService implements Service, AutoCloseable {
       Outcomes outcomes)
       throws SQLException {
     this.outcomes = outcomes;
+    this.settings = settings;
+    trials = new TrialLoads(self, engine.dialect(), this::load);
     this.self = self;
     this.replicas = replicas;
     this.verification = verification;
@@ -112,7 +124,8 @@ public final class SqlService implements Service, AutoCloseable {
     engine.clear();
     database.refresh();
     open = new OpenTransactions(speculation, settings);
-    decoder = new CommandDecoder(verification, replicas);
+    decoder = new CommandDecoder(verification);
+    members = Members.numbered(replicas, verification.faults());
     questions = new Questions(database, speculation, open);
     bases = new Bases(database, open, settings, state);
   }
@@ -137,6 +150,14 @@ public final class SqlService implements Service, AutoCloseable {
   // ---- commands -----------------------------------------------------------------------------
 
   @Override
+  public void enter(View view) {
+    if (view != viewOrNull) {
+      viewOrNull = view;
+      members = Members.of(view);
+    }
+  }
+
+  @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     Base.Entry entry = new Base.Entry(command, context, context.random().nextLong());
     try {
@@ -159,9 +180,14 @@ public final class SqlService implements Service, AutoCloseable {
     Base.Entry entry = earlier.entry();
     Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
     try {
-      SqlCommand command = decoder.decode(entry.command(), entry.context().instance(), state);
+      SqlCommand command =
+          decoder.decode(entry.command(), entry.context().instance(), state, members);
       if (questions.isQuestion(command)) {
         return questions.answer(command, entry.context().client(), state);
+      }
+      if (database.isVersion3() && !replaying && !members.equals(state.membersOrNull())) {
+        mastership().follow(members);
+        bases.renew(state);
       }
       Base before = bases.current();
       state.commands++;
@@ -170,15 +196,19 @@ public final class SqlService implements Service, AutoCloseable {
           command instanceof SqlCommand.Commit || command instanceof SqlCommand.ExecuteNow;
       boolean remembered = changes && !replaying && speculation.isVerified();
       Long expected = remembered ? outcomes.begin(name) : null;
-      outcome = Outcomes.NOTHING;
+      Transactions transactions = transactions();
       open.expire(now);
       SqlReply reply =
-          outcomes.isSkipped(name) ? skip(command, entry) : execute(command, entry, now);
-      before.add(outcomes.compare(name, earlier, expected, outcome));
+          outcomes.isSkipped(name) ? skip(command, entry) : execute(transactions, command, entry);
+      long outcome = transactions.outcome();
+      before.add(outcomes.compare(name, earlier, expected, outcome), transactions.rows());
       if (remembered && expected == null) {
         outcomes.remember(name, outcome);
       }
       bases.renewIfDue(state, now);
+      verification
+          .fingerprints()
+          .onExecuted(state.commands, before.outcomes(), before != bases.current());
       commandsDone = state.commands;
       return reply;
     } catch (RefusedException e) {
@@ -196,18 +226,6 @@ public final class SqlService implements Service, AutoCloseable {
     return failed("57000", "an operator has told the replicas to skip this command");
   }
 
-  private void changed(long checksum, long now) {
-    state.version++;
-    outcome = Outcomes.committed(checksum);
-    if (database.isVersion2()) {
-      state.version2OrNull.changedMicros = now;
-    }
-  }
-
-  private Numbers numbers() {
-    return database.isVersion2() ? database.sequences() : new Counters(database, state.counters);
-  }
-
   /** Says something that no replica says whose database works. */
   private SqlReply broken() {
     return new SqlReply.Broken(self);
@@ -217,31 +235,45 @@ public final class SqlService implements Service, AutoCloseable {
     return SqlReply.Failed.of(sqlState, message);
   }
 
-  private static SqlReply noSchema(String name) {
-    return new SqlReply.Failed(Refusals.noSchema(name).failure());
+  private Mastership mastership() {
+    return new Mastership(state, self, replicas);
   }
 
-  private SqlReply execute(SqlCommand command, Base.Entry entry, long now) {
+  private Transactions transactions() {
+    return new Transactions(speculation, verification, open, bases, state, mastership());
+  }
+
+  private SqlReply execute(Transactions transactions, SqlCommand command, Base.Entry entry) {
+    long now = entry.context().timestampMicros();
     UUID client = entry.context().client();
     if (command instanceof SqlCommand.Begin begin) {
-      return begin(new TransactionKey(client, begin.transaction()), begin.schema(), entry, now);
+      return transactions.begin(
+          new TransactionKey(client, begin.transaction()), begin.schema(), entry, now);
     } else if (command instanceof SqlCommand.Commit commit) {
-      return commit(new TransactionKey(client, commit.transaction()), commit, entry.context());
+      return transactions.commit(
+          new TransactionKey(client, commit.transaction()), commit, entry.context());
     } else if (command instanceof SqlCommand.Rollback rollback) {
       open.abandon(new TransactionKey(client, rollback.transaction()));
       return new SqlReply.Done();
     } else if (command instanceof SqlCommand.ExecuteNow execute) {
-      return executeNow(execute, new Plan.Circumstances(now, entry.seed()));
+      return transactions.executeNow(execute, new Plan.Circumstances(now, entry.seed()));
     } else if (command instanceof SqlCommand.Reserve reserve) {
-      return numbers().reserve(reserve);
+      return transactions.numbers().reserve(reserve);
     } else if (command instanceof SqlCommand.Upgrade) {
-      endAllTransactions();
+      transactions.endAll();
       new SchemaChanges(database, state).upgrade(now);
       bases.begin(state);
       LOG.info("replica {}: the group follows version 2 of the SQL rules from now on", self);
       return new SqlReply.Done();
+    } else if (command instanceof SqlCommand.UpgradeTo3) {
+      transactions.endAll();
+      new SchemaChanges(database, state).upgradeTo3(members);
+      bases.begin(state);
+      LOG.info("replica {}: the group follows version 3 of the SQL rules from now on", self);
+      return new SqlReply.Done();
     } else if (command instanceof SqlCommand.Lock lock) {
-      return state.locks.execute(client, lock, now);
+      return state.locks.execute(
+          client, lock, now, key -> database.locks().release(key, state.version));
     } else if (command instanceof SqlCommand.Suspect suspect) {
       if (suspect.epoch() == state.epoch) {
         mastership().suspect(client, now);
@@ -267,7 +299,7 @@ public final class SqlService implements Service, AutoCloseable {
     }
     try {
       return questions
-          .answer(decoder.decode(query, Long.MAX_VALUE, state), context.client(), state)
+          .answer(decoder.decode(query, Long.MAX_VALUE, state, members), context.client(), state)
           .encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
@@ -277,146 +309,10 @@ public final class SqlService implements Service, AutoCloseable {
     }
   }
 
-  // ---- transactions -------------------------------------------------------------------------
-
-  private Mastership mastership() {
-    return new Mastership(state, self, replicas);
-  }
-
-  private SqlReply begin(TransactionKey key, String schema, Base.Entry entry, long now) {
-    if (bases.isDraining()) {
-      return new SqlReply.Deferred();
-    }
-    if (open.get(key) != null) {
-      return failed("25001", "the transaction has begun already");
-    }
-    if (!database.hasSchema(schema)) {
-      return noSchema(schema);
-    }
-    SqlReply refusal = open.refusal(key.client());
-    if (refusal != null) {
-      return refusal;
-    }
-    speculation.endRead(key); // nobody could end one whose name is taken
-    Plan.Circumstances circumstances = new Plan.Circumstances(now, entry.seed());
-    EngineTransaction transaction = database.begin(schema, Engine.Patience.LONG);
-    Beginning beginning =
-        new Beginning(key, transaction, schema, circumstances, false, 0, state.commands);
-    open.add(key, new OpenTransactions.Open(speculation.begin(beginning), now, state.version));
-    return new SqlReply.Begun(now, mastership().master(), state.epoch);
-  }
-
-  private SqlReply commit(TransactionKey key, SqlCommand.Commit command, MessageContext context) {
-    long now = context.timestampMicros();
-    OpenTransactions.Open ending = open.get(key);
-    if (ending == null) {
-      return new SqlReply.Failed(SpeculativeTransaction.ENDED.failure());
-    }
-    Beginning beginning = ending.transaction().beginning();
-    boolean vouched =
-        !command.written().isEmpty()
-            || !Weights.areLimited(database, beginning.schema(), command.claims());
-    if (vouched
-        && !verification.isVouchedFor(
-            key.client(), beginning.position(), command, context.instance())) {
-      return new SqlReply.Failed(SqlFailure.untried());
-    }
-    open.seize(ending);
-    Commit commit =
-        new Commit(
-            database,
-            speculation,
-            ending.transaction(),
-            command,
-            vouched,
-            ending.version() != state.version);
-    Commit.Verdict verdict = commit.carryOut();
-    if (verdict == Commit.Verdict.FALSE) {
-      // Somebody lies: the master, or this client. It is believed as often as others are.
-      mastership().suspect(key.client(), now);
-    }
-    if (verdict == Commit.Verdict.CHANGED) {
-      changed(commit.checksum(), now);
-    }
-    return verdict.failureOrNull() == null
-        ? new SqlReply.Committed(state.version)
-        : new SqlReply.Failed(verdict.failureOrNull());
-  }
-
-  private SqlReply executeNow(SqlCommand.ExecuteNow execute, Plan.Circumstances circumstances) {
-    if (!database.hasSchema(execute.schema())) {
-      return noSchema(execute.schema());
-    }
-    SqlStep step =
-        execute.step() instanceof SqlStep.Checked checked ? checked.step() : execute.step();
-    if (step instanceof SqlStep.Execute only) {
-      try {
-        SchemaChanges changes = new SchemaChanges(database, state);
-        SchemaChanges.Prepared definition =
-            changes.prepare(execute.schema(), only.statement().sql(), circumstances);
-        if (definition != null) {
-          return define(changes, definition, circumstances.timestampMicros());
-        }
-      } catch (RefusedSql e) {
-        return new SqlReply.Failed(e.failure());
-      } catch (DatabaseBroken e) {
-        throw e;
-      } catch (RuntimeException | StackOverflowError e) {
-        return new SqlReply.Failed(TransactionRun.stumbled(e));
-      }
-    }
-    if (!Weights.isLimited(database, execute.schema(), execute.step())) {
-      return new SqlReply.Failed(SqlFailure.untried());
-    }
-    Immediate immediate =
-        new Immediate(database, speculation, numbers(), execute.schema(), circumstances);
-    StepResult result = immediate.carryOut(execute.step());
-    if (immediate.hasChanged()) {
-      changed(immediate.checksum(), circumstances.timestampMicros());
-    }
-    // An error may name the first bad row, and replies must be equal. The master's alone will do.
-    return result.failureOrNull() == null || Weights.failsAlike(database, execute.schema(), step)
-        ? new SqlReply.Result(result)
-        : new SqlReply.Failed(SqlFailure.untried());
-  }
-
-  /**
-   * Tables change while nobody uses them: all open transactions are rolled back, on all replicas.
-   */
-  private SqlReply define(SchemaChanges changes, SchemaChanges.Prepared definition, long now) {
-    endAllTransactions();
-    SqlReply reply = new SqlReply.Result(Immediate.NOTHING_DONE);
-    try {
-      definition.make();
-      changed(0, now);
-    } catch (RefusedSql e) {
-      reply = new SqlReply.Failed(e.failure());
-    } catch (DatabaseBroken e) {
-      throw e;
-    } catch (SQLException e) {
-      if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
-        throw new DatabaseBroken("a definition failed", e);
-      }
-      reply = failed(e.getSQLState() == null ? "42000" : e.getSQLState(), database.messageOf(e));
-    } catch (RuntimeException | StackOverflowError e) {
-      reply = new SqlReply.Failed(TransactionRun.stumbled(e));
-    }
-    changes.settle();
-    bases.begin(state);
-    return reply;
-  }
-
-  private void endAllTransactions() {
-    open.abandonAll();
-    speculation.abandonAll();
-    bases.retireAndAwait();
-    verification.awaitReaders();
-  }
-
   // ---- verification -------------------------------------------------------------------------
 
   private SqlReply repair(SqlCommand.Repair repair) {
-    Verification.Judgement judgement = verification.judge(repair);
+    Verification.Judgement judgement = verification.judge(repair, state.membersOrNull());
     if (judgement.diverged() && !diverged) {
       diverged = true;
       LOG.error("replica {}: {}", self, judgement.message());
@@ -425,6 +321,68 @@ public final class SqlService implements Service, AutoCloseable {
     return judgement.proved()
         ? new SqlReply.Done()
         : failed("22023", "too few replicas have signed this digest");
+  }
+
+  @Override
+  public byte[] answer(byte[] query, MessageContext context) {
+    if (broken) {
+      return null;
+    }
+    if (DirectQueries.isFromPeer(context)) {
+      return verification.fingerprints().encode();
+    }
+    return query.length == Long.BYTES
+        ? trials.ask(ByteBuffer.wrap(query).getLong(), this::snapshot).encode()
+        : null;
+  }
+
+  @Override
+  public List<String> warnings() {
+    return verification.fingerprints().differ() ? List.of(SqlReplica.DIFFERS) : List.of();
+  }
+
+  /** Lets it compare fingerprints with its peers and make trial loads. Call it before the start. */
+  void hostOn(ServiceHost host) {
+    host.runInBackground(
+        () -> {
+          trials.open(host.directory().resolve("trial"));
+          // Only version 3 proves that all peers know the question.
+          verification
+              .fingerprints()
+              .watch(host, () -> database.isVersion3() && speculation.isVerified(), () -> members);
+        });
+  }
+
+  /** Loads a checkpoint into a service of its own on another engine. Any thread. */
+  private void load(Engine engine, Path checkpoint) throws IOException, SQLException {
+    Observer silent =
+        new Observer() {
+          @Override
+          public void onBroken(String reason) {
+            // The restore fails.
+          }
+
+          @Override
+          public void onDiverged(String reason) {
+            // It makes no digests, so it finds no difference.
+          }
+        };
+    try (SqlService trial =
+            new SqlService(
+                self,
+                replicas,
+                engine,
+                settings,
+                verification.another(),
+                silent,
+                outcomes.withoutFile());
+        InputStream in = new BufferedInputStream(Files.newInputStream(checkpoint))) {
+      trial.restore(in);
+      // Before version 3, the partition of a row may depend on the database.
+      if (trial.database.isVersion3()) {
+        TrialLoads.requireSame(trial.snapshot(), checkpoint);
+      }
+    }
   }
 
   // ---- state --------------------------------------------------------------------------------
@@ -440,13 +398,11 @@ public final class SqlService implements Service, AutoCloseable {
   @Override
   public void restore(InputStream content) throws IOException {
     DataInputStream in = new DataInputStream(content);
-    endAllTransactions();
+    transactions().endAll();
+    verification.fingerprints().forget();
     try {
       Base.Head head = Base.readHead(in);
-      state =
-          ReplicatedState.decode(
-              head.state(),
-              head.version2() ? new Version2State(database.engine().dialect()) : null);
+      state = ReplicatedState.decode(head, database.engine().dialect());
       new SchemaChanges(database, state).makeAgain();
       Dump.load(database.engine(), database.tables(), in);
     } catch (RefusedException | RefusedSql | SQLException e) {
@@ -486,6 +442,7 @@ public final class SqlService implements Service, AutoCloseable {
   /** Ends all transactions. The engine stays open. */
   @Override
   public void close() {
+    trials.close();
     speculation.close();
     verification.close();
     outcomes.close();

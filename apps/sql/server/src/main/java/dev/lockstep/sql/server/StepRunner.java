@@ -16,24 +16,28 @@ import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.RowChanges;
+import dev.lockstep.sql.server.engine.RowLock;
 import dev.lockstep.sql.server.engine.SequenceState;
 import dev.lockstep.sql.server.engine.TransactionControl;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the statements of one transaction under version 2 of the SQL rules. A direct statement
- * is simply executed. Any other change is executed with its rows recorded, and the commit applies
- * those rows in its place. One thread at a time.
+ * Executes the statements of one transaction under versions 2 and 3 of the SQL rules. A direct
+ * statement is simply executed. Any other change is executed with its rows recorded, and the commit
+ * applies those rows in its place. One thread at a time.
  */
 @NullMarked
 final class StepRunner {
@@ -54,6 +58,9 @@ final class StepRunner {
   /** Sequences that it has set. It draws from them without reserving; the commit publishes them. */
   private final Map<String, SequenceState> ownSequences = new TreeMap<>();
 
+  private final Set<RowLock> locks = new HashSet<>();
+  private final Set<RowLock> unchecked = new HashSet<>();
+  private long rows;
   private long checksum;
   private boolean changed;
   private boolean unguarded;
@@ -79,6 +86,46 @@ final class StepRunner {
     return checksum;
   }
 
+  /** About how many rows it has written; the same on all replicas. */
+  long rows() {
+    return rows;
+  }
+
+  /** All that it has taken, also before a rollback to a savepoint. None under version 2. */
+  Set<RowLock> locks() {
+    return locks;
+  }
+
+  /** Those that it has taken since the last call. */
+  Set<RowLock> newLocks() {
+    Set<RowLock> taken = Set.copyOf(unchecked);
+    unchecked.clear();
+    return taken;
+  }
+
+  private void took(Collection<RowLock> taken) {
+    locks.addAll(taken);
+    unchecked.addAll(taken);
+  }
+
+  /** Notes the locks that go with the rows which were just recorded or applied. */
+  private void wrote(@Nullable RowChanges changes) throws SQLException {
+    if (database.isVersion3()) {
+      took(transaction.control().locks(changes));
+    }
+  }
+
+  private static long count(StepResult result) {
+    if (result instanceof StepResult.Done done) {
+      return done.result().isQuery()
+          ? done.result().rowsOrNull().rows().size()
+          : done.result().updateCount();
+    }
+    return result instanceof StepResult.Batch batch
+        ? batch.results().stream().mapToLong(StepRunner::count).sum()
+        : 0;
+  }
+
   boolean hasChanged() {
     return changed;
   }
@@ -98,7 +145,7 @@ final class StepRunner {
     AnalyzedStep step = AnalyzedStep.of(database, schema, given);
     check(step, checked != null);
     boolean recorded =
-        step.writes()
+        (step.writes() || step.locks())
             && (step.mode() != Analysis.Mode.DIRECT
                 || (!ownSequences.isEmpty() && step.has(Trait.DRAWS)));
     if (recorded && checked == null) {
@@ -169,7 +216,7 @@ final class StepRunner {
       boolean chance = analysis.traits().contains(Trait.CHANCE) && !analysis.listed();
       if (analysis.numbered() == null
           || chance
-          || step.has(Trait.CODE, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE)) {
+          || step.has(Trait.CODE, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.UNPROVED)) {
         database.columns(schema, analysis.plain().sql());
         throw Refusals.of(
             "0A000",
@@ -213,15 +260,21 @@ final class StepRunner {
     }
     Execution execution = new Execution(database, transaction, step);
     StepResult result = execution.numbered(values);
-    if (result.failureOrNull() != null || !step.has(Trait.WRITES)) {
+    if (result.failureOrNull() != null) {
       return result;
     }
-    byte[] digest =
-        noted(
-            bytesOf(
-                records
-                    ? transaction.control().stopRecording(0).checksum()
-                    : execution.checksum()));
+    // Without an agreement, other replicas may have locked other rows.
+    took(execution.locks().stream().map(lock -> watched ? lock.on(RowLock.WHOLE) : lock).toList());
+    if (!step.has(Trait.WRITES)) {
+      return result;
+    }
+    rows += count(result);
+    TransactionControl.Recording recording =
+        records ? transaction.control().stopRecording(0) : null;
+    if (recording != null) {
+      wrote(recording.changes());
+    }
+    byte[] digest = noted(bytesOf(recording == null ? execution.checksum() : recording.checksum()));
     return checked
         ? new StepResult.Wrote(result, digest, StepResult.Wrote.Carry.NEVER, NO_ROWS)
         : result;
@@ -239,7 +292,8 @@ final class StepRunner {
   private StepResult recorded(AnalyzedStep step, SqlStep.Checked checked)
       throws SQLException, RefusedSql, TransactionRun.Disturbed {
     boolean sequences = step.has(Trait.DRAWS, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE);
-    boolean repeatable = step.mode() == Analysis.Mode.REPEATABLE && ownSequences.isEmpty();
+    boolean repeatable =
+        step.mode() == Analysis.Mode.REPEATABLE && !step.locks() && ownSequences.isEmpty();
     if (role == TransactionRun.Role.ORDERED && !repeatable) {
       throw Refusals.of("08P01", "the commit lacks the rows that a step wrote");
     }
@@ -293,15 +347,32 @@ final class StepRunner {
       throws SQLException {
     TransactionControl control = transaction.control();
     transaction.savepoint(SAVEPOINT);
-    control.startRecording();
-    StepResult result = new Execution(database, transaction, step).plain();
+    if (step.writes()) {
+      control.startRecording();
+    }
+    Execution execution = new Execution(database, transaction, step);
+    StepResult result = execution.plain();
     if (result.failureOrNull() != null && result.failureOrNull().isConflict()) {
       return result;
     }
     int bytesMax = Math.max(0, Math.min(ROW_BYTES_MAX, checked.rowBytesMax()));
     TransactionControl.Recording recording =
-        result.failureOrNull() == null ? control.stopRecording(bytesMax) : null;
+        result.failureOrNull() != null
+            ? null
+            : step.writes()
+                ? control.stopRecording(bytesMax)
+                : new TransactionControl.Recording(0, new RowChanges());
     RowChanges changes = recording == null ? null : recording.changes();
+    if (recording != null && (changes != null || repeatable)) {
+      took(execution.locks());
+      if (step.writes()) {
+        wrote(changes);
+        rows += count(result);
+      }
+      if (changes != null) {
+        changes.locks().addAll(execution.locks());
+      }
+    }
     if (recording != null && changes == null && repeatable) {
       transaction.release(SAVEPOINT);
       return new StepResult.Wrote(
@@ -324,13 +395,13 @@ final class StepRunner {
       return request;
     }
     ownSequences.putAll(changes.sequences());
-    byte[] rows = changes.encode();
+    byte[] encoded = changes.encode();
     boolean optional = repeatable && result.failureOrNull() == null;
     return new StepResult.Wrote(
         result,
-        noted(ResultHash.digest(rows)),
+        noted(ResultHash.digest(encoded)),
         optional ? StepResult.Wrote.Carry.IF_ROOM : StepResult.Wrote.Carry.ALWAYS,
-        rows);
+        encoded);
   }
 
   private static StepResult tooLarge(int bytesMax) {
@@ -379,6 +450,9 @@ final class StepRunner {
   void apply(RowChanges changes, byte[] encoded) throws SQLException {
     changed = true;
     transaction.control().apply(changes);
+    wrote(changes);
+    took(changes.locks());
+    rows += changes.size();
     ownSequences.putAll(changes.sequences());
     noted(ResultHash.digest(encoded));
   }

@@ -104,14 +104,14 @@ public final class Supervisor implements AutoCloseable {
       return null;
     }
     if (forget) {
-      empty(data);
+      empty(data); // a replica that finds nothing there knows that it has lost its votes
     }
     running = maker.make().start();
     return running;
   }
 
-  /** A replica that finds nothing here knows that it has lost its votes. */
-  private static void empty(Path folder) throws IOException {
+  /** Removes all that is in a folder. */
+  static void empty(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       List<Path> all = files.sorted(Comparator.reverseOrder()).toList();
       for (Path file : all) {

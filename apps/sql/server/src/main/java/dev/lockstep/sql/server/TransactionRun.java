@@ -137,6 +137,14 @@ final class TransactionRun {
     steps++;
   }
 
+  /** Fails it for good, and frees its locks. */
+  void abort() throws SQLException {
+    failed = true;
+    everFailed = true;
+    savepoints.clear();
+    transaction.rewind();
+  }
+
   /** Steps done. */
   int steps() {
     return steps;

@@ -1,11 +1,13 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlDigest;
 import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -39,7 +41,13 @@ public final class Verification implements AutoCloseable {
 
   /** Checks the signatures of others. */
   public interface Checker {
+    /** For a founder of the group. */
     boolean isValid(int replica, byte[] statement, byte[] signature);
+
+    /** For a replica that has joined with this key. */
+    default boolean isValid(Bytes key, byte[] statement, byte[] signature) {
+      return false;
+    }
   }
 
   /**
@@ -62,6 +70,8 @@ public final class Verification implements AutoCloseable {
   private volatile BiConsumer<UUID, SessionMessage.Digest> send = (client, digest) -> {};
   private final Map<UUID, Integer> reading = new HashMap<>();
   private byte[] upgradeSignature;
+  private byte[] upgradeTo3Signature;
+  private final Fingerprints fingerprints = new Fingerprints();
 
   /**
    * @param self number of this replica
@@ -95,6 +105,19 @@ public final class Verification implements AutoCloseable {
               made.setDaemon(true);
               return made;
             });
+  }
+
+  /** Another one that checks signatures like this one, for a service of its own. */
+  Verification another() {
+    return new Verification(self, faults, clusterAt, signer, checker);
+  }
+
+  int faults() {
+    return faults;
+  }
+
+  Fingerprints fingerprints() {
+    return fingerprints;
   }
 
   /** Where digests go, to the client that asked for them. */
@@ -143,6 +166,7 @@ public final class Verification implements AutoCloseable {
         reports.remove(reports.keySet().iterator().next());
       }
     }
+    fingerprints.onVerified(position, ByteBuffer.wrap(digestOf(report)).getLong());
     byte[] signature = signer.sign(SqlDigest.statement(cluster, position, digestOf(report)));
     send.accept(client, new SessionMessage.Digest(position, report, signature));
   }
@@ -157,10 +181,10 @@ public final class Verification implements AutoCloseable {
   }
 
   /** What follows from a proof. Whether it is one is the same on all replicas. */
-  Judgement judge(SqlCommand.Repair repair) {
+  Judgement judge(SqlCommand.Repair repair, Members membersOrNull) {
     byte[] statement = SqlDigest.statement(cluster, repair.position(), digestOf(repair.report()));
-    long valid = valid(statement, repair.signatures());
-    if (valid <= faults) {
+    long valid = valid(statement, repair.signatures(), membersOrNull);
+    if (valid <= faults(membersOrNull)) {
       return new Judgement(false, false, "");
     }
     // The digest of this position may still be under way here.
@@ -185,10 +209,23 @@ public final class Verification implements AutoCloseable {
             + " replaced by a copy of theirs; look for who has access to it");
   }
 
-  private long valid(byte[] statement, Map<Integer, byte[]> signatures) {
+  private int faults(Members membersOrNull) {
+    return membersOrNull == null ? faults : membersOrNull.faults();
+  }
+
+  /** Counts the signatures of members; null stands for the founders. */
+  private long valid(byte[] statement, Map<Integer, byte[]> signatures, Members membersOrNull) {
     return signatures.entrySet().stream()
         .limit(64)
-        .filter(each -> checker.isValid(each.getKey(), statement, each.getValue()))
+        .filter(
+            each -> {
+              Bytes key =
+                  membersOrNull == null ? Bytes.EMPTY : membersOrNull.keys().get(each.getKey());
+              return key != null
+                  && (key.length() == 0
+                      ? checker.isValid(each.getKey(), statement, each.getValue())
+                      : checker.isValid(key, statement, each.getValue()));
+            })
         .count();
   }
 
@@ -198,10 +235,11 @@ public final class Verification implements AutoCloseable {
   }
 
   /** Whether a correct replica vouches for the steps of a transaction that began there. */
-  boolean isVouchedFor(UUID client, long position, SqlCommand.Commit commit, long instance) {
+  boolean isVouchedFor(
+      UUID client, long position, SqlCommand.Commit commit, long instance, Members membersOrNull) {
     byte[] digest = SqlVoucher.digest(commit.transaction(), commit.claims());
     byte[] statement = SqlVoucher.statement(clusterAt.apply(instance), client, position, digest);
-    return valid(statement, commit.vouchers()) > faults;
+    return valid(statement, commit.vouchers(), membersOrNull) > faults(membersOrNull);
   }
 
   /** Says that this replica can follow version 2 of the SQL rules. Any thread. */
@@ -212,13 +250,27 @@ public final class Verification implements AutoCloseable {
     return upgradeSignature;
   }
 
+  /** Says that this replica can follow version 3. Any thread. */
+  synchronized byte[] signUpgradeTo3() {
+    if (upgradeTo3Signature == null) {
+      upgradeTo3Signature = signer.sign(SqlVoucher.upgradeTo3(cluster));
+    }
+    return upgradeTo3Signature;
+  }
+
   /**
-   * Whether all replicas can follow version 2 of the SQL rules. A new database does not wait for
-   * replicas that are down.
+   * Whether a command is an upgrade that all members can follow. A new database does not wait for
+   * those that are down.
    */
-  boolean allowsUpgrade(SqlCommand.Upgrade upgrade, int replicas, boolean isNew, long instance) {
-    return valid(SqlVoucher.upgrade(clusterAt.apply(instance)), upgrade.signatures())
-        >= replicas - (isNew ? faults : 0);
+  boolean allowsUpgrade(SqlCommand command, Members members, boolean isNew, long instance) {
+    byte[] name = clusterAt.apply(instance);
+    long valid =
+        command instanceof SqlCommand.Upgrade upgrade
+            ? valid(SqlVoucher.upgrade(name), upgrade.signatures(), members)
+            : command instanceof SqlCommand.UpgradeTo3 upgrade
+                ? valid(SqlVoucher.upgradeTo3(name), upgrade.signatures(), members)
+                : 0;
+    return valid >= members.size() - (isNew ? members.faults() : 0);
   }
 
   private static String difference(String own, String others) {

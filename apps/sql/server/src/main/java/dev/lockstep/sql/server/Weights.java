@@ -56,7 +56,10 @@ final class Weights {
   private static boolean holds(
       Database database, String schema, SqlStep step, Predicate<AnalyzedStep> test) {
     try {
-      return test.test(AnalyzedStep.of(database, schema, step));
+      // Resolving a statement that is not limited could take as long as executing it.
+      AnalyzedStep byText = AnalyzedStep.byText(database, schema, step);
+      return test.test(byText)
+          && (byText.needsVouchers() || test.test(AnalyzedStep.of(database, schema, step)));
     } catch (DatabaseBroken e) {
       throw e;
     } catch (RefusedSql | RuntimeException | StackOverflowError e) {

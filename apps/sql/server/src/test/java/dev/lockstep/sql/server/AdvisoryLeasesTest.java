@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlCommand.Lock.Action;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.engine.Dialect;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.nio.ByteBuffer;
@@ -22,7 +23,8 @@ class AdvisoryLeasesTest {
   private ReplicatedState state = new ReplicatedState();
 
   private String ask(UUID client, Action action, long key, long now) {
-    SqlReply reply = state.locks.execute(client, new SqlCommand.Lock(action, key, 5), now);
+    SqlReply reply =
+        state.locks.execute(client, new SqlCommand.Lock(action, key, 5), now, released -> {});
     return reply instanceof SqlReply.Failed failed ? failed.failure().sqlState() : DONE;
   }
 
@@ -31,7 +33,7 @@ class AdvisoryLeasesTest {
     assertThat(ask(ALICE, Action.TAKE, 1, 0)).isEqualTo(DONE);
     assertThat(ask(BOB, Action.GIVE_UP, 1, 0)).isEqualTo(NOT_HELD);
     assertThat(ask(ALICE, Action.KEEP, 1, 10)).isEqualTo(DONE);
-    state = ReplicatedState.decode(state.encode(), null);
+    state = ReplicatedState.decode(new Base.Head(state.encode(), false, false), Dialect.H2);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 10)).isEqualTo(NOT_HELD);
     assertThat(ask(BOB, Action.TAKE, 1, LEASE_MICROS + 11)).isEqualTo(DONE);
   }
@@ -69,6 +71,7 @@ class AdvisoryLeasesTest {
     byte[] file =
         ByteBuffer.allocate(8 + then.length).putInt(1).putInt(then.length).put(then).array();
     byte[] read = Base.readHead(new DataInputStream(new ByteArrayInputStream(file))).state();
-    assertThat(ReplicatedState.decode(read, null).version).isEqualTo(9);
+    assertThat(ReplicatedState.decode(new Base.Head(read, false, false), Dialect.H2).version)
+        .isEqualTo(9);
   }
 }

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.message.WrittenRows;
+import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.H2Engine;
@@ -20,7 +23,9 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -35,6 +40,8 @@ final class LoneReplica implements AutoCloseable {
 
   /** Why it has stopped, if it has. */
   final List<String> stops = new ArrayList<>();
+
+  long clockMicros = 1_700_000_000_000_000L;
 
   LoneReplica(Engine engine, Path data, Set<String> skipped) throws SQLException {
     this.engine = engine;
@@ -70,8 +77,7 @@ final class LoneReplica implements AutoCloseable {
   SqlReply order(SqlCommand command) throws RefusedException {
     long position = service.commandsDone() + 1;
     MessageContext.BatchContext batch =
-        new MessageContext.BatchContext(
-            position, 0, 0, 1_700_000_000_000_000L + position, position);
+        new MessageContext.BatchContext(position, 0, 0, clockMicros + position, position);
     return SqlReply.decode(
         service.executeOrdered(
             command.encode(), new MessageContext(batch, CLIENT, 1, position, 0)));
@@ -100,6 +106,50 @@ final class LoneReplica implements AutoCloseable {
             IntStream.range(0, signatures)
                 .boxed()
                 .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
+  }
+
+  SqlReply upgradeTo3(int signatures) throws RefusedException {
+    return order(
+        new SqlCommand.UpgradeTo3(
+            IntStream.range(0, signatures)
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
+  }
+
+  /** Switches a new database to the current rules. */
+  LoneReplica upgraded() throws RefusedException {
+    upgrade(4);
+    assertThat(upgradeTo3(4)).isEqualTo(new SqlReply.Done());
+    return this;
+  }
+
+  /** Begins a transaction, and returns the commit for these statements on the present rows. */
+  SqlCommand.Commit prepare(long transaction, String... statements) throws Exception {
+    assertThat(order(new SqlCommand.Begin(transaction, ""))).isInstanceOf(SqlReply.Begun.class);
+    EngineTransaction trial = engine.begin("", Engine.Patience.SHORT);
+    TransactionRun run =
+        new TransactionRun(
+            service.speculation().database(),
+            trial,
+            "",
+            new Plan.Circumstances(0, 0),
+            TransactionRun.Role.SPECULATIVE);
+    List<SqlCommand.Claim> claims = new ArrayList<>();
+    Map<Integer, WrittenRows> written = new HashMap<>();
+    for (String sql : statements) {
+      SqlStep step =
+          new SqlStep.Checked(
+              new SqlStep.Execute(SqlStatement.of(sql), List.of()), 0, 1 << 20, List.of());
+      StepResult result = run.next(step, TransactionRun::givenIds);
+      assertThat(result.failureOrNull()).isNull();
+      if (result instanceof StepResult.Wrote wrote && wrote.rows().length > 0) {
+        written.put(claims.size(), new WrittenRows(ResultHash.withoutRows(wrote), wrote.rows()));
+      }
+      claims.add(new SqlCommand.Claim(step, ResultHash.of(result)));
+    }
+    trial.rollback();
+    return new SqlCommand.Commit(
+        transaction, claims, Map.of(0, new byte[1], 1, new byte[1]), written);
   }
 
   /** Changes the database without the order. */

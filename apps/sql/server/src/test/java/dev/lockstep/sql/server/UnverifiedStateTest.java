@@ -150,7 +150,7 @@ class UnverifiedStateTest {
     SqlCommand.Repair repair =
         new SqlCommand.Repair(
             service.commandsDone(), "PUBLIC.T\tdigest", Map.of(1, new byte[1], 2, new byte[1]));
-    Verification.Judgement judgement = verification.judge(repair);
+    Verification.Judgement judgement = verification.judge(repair, null);
     assertThat(judgement.proved()).isTrue();
     assertThat(judgement.diverged()).isFalse();
   }

@@ -1,13 +1,14 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.message.SqlStatement;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a statement is executed under version 2 of the SQL rules. The same on all replicas.
+ * How a statement is executed under versions 2 and 3 of the SQL rules. The same on all replicas.
  *
  * @param plain the statement that draws from the engine's sequences
  * @param numbered the same with parameters for what it draws; null if that is not possible
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param checksumSql {@code numbered} changed to return a hash of each written row if it is {@code
  *     listed}, else their count and the sum of the hashes; null if the engine needs or allows none
  * @param labels of the result, where a rewrite has changed them
+ * @param locking empty under version 2
+ * @param checksums for a change that returns rows or keys; null unless it is {@code listed}, on
+ *     PostgreSQL and under version 3
+ * @param shape null unless the engine must prove it deterministic
  */
 @NullMarked
 public record Analysis(
@@ -26,7 +31,10 @@ public record Analysis(
     boolean listed,
     boolean hasTimes,
     @Nullable String checksumSql,
-    @Nullable List<String> labels) {
+    @Nullable List<String> labels,
+    Locking locking,
+    @Nullable Checksums checksums,
+    @Nullable Shape shape) {
 
   /** How far replicas can rely on getting the same result, from the most to the least. */
   public enum Mode {
@@ -51,5 +59,28 @@ public record Analysis(
     return keysInAnyOrder || (hasTimes && TimeTexts.among(statement.parameters()))
         ? Mode.RECORDED
         : mode;
+  }
+
+  /** The same for an execution that is not proved deterministic. */
+  Analysis unproved() {
+    Set<Trait> more = EnumSet.of(Trait.UNPROVED);
+    more.addAll(traits);
+    return new Analysis(
+        plain,
+        numbered,
+        Mode.RECORDED,
+        more,
+        listed,
+        hasTimes,
+        checksumSql,
+        labels,
+        locking,
+        checksums,
+        shape);
+  }
+
+  /** Whether it locks rows with {@code FOR UPDATE} or the like. */
+  public boolean locks() {
+    return locking.query() != null || locking.recorded();
   }
 }

@@ -1,10 +1,12 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.message.SqlColumn;
+import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
+import dev.lockstep.sql.server.engine.Resolution;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -14,13 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how statements are executed under version 2 of the SQL rules, for one state of the
+ * Decides how statements are executed under versions 2 and 3 of the SQL rules, for one state of the
  * schema. {@link Planner} holds version 1, by which older logs are replayed. Safe for any number of
  * threads.
  */
@@ -53,6 +54,13 @@ public final class Analyzer {
   public interface Source extends Planner.Tables {
     /** The columns of a statement's result, none for a change; null if the engine rejects it. */
     @Nullable List<SqlColumn> columnsOrNull(String schema, String sql);
+
+    /**
+     * What PostgreSQL makes of a statement with parameters of these types.
+     *
+     * @throws RefusedSql if it rejects the statement
+     */
+    Resolution resolve(String schema, String sql, List<SqlParameter> parameters) throws RefusedSql;
   }
 
   private record Key(String schema, String sql) {}
@@ -64,20 +72,32 @@ public final class Analyzer {
   private final StoredCode code;
   private final Numbering numbering;
   private final DefinitionRules definitions;
+  private final boolean version3;
+  private final LockFinder locks;
+  private final Proofs proofs;
   private final Map<Key, Analysis> cache = new ConcurrentHashMap<>();
   private final AtomicLong cachedCharacters = new AtomicLong();
 
   /** Reads the schema of a database in which no transaction is open. */
-  public Analyzer(Dialect dialect, EngineControl control, List<TableInfo> tables, Source source)
+  public Analyzer(
+      Dialect dialect,
+      EngineControl control,
+      List<TableInfo> tables,
+      Source source,
+      boolean version3)
       throws SQLException {
+    this.version3 = version3;
+    proofs = new Proofs(source);
     this.dialect = dialect;
     this.source = source;
     schema = control.refresh(tables);
     names = new Names(dialect, control, schema, tables, true);
     Names inDefinitions = new Names(dialect, control, schema, tables, false);
-    code = new StoredCode(inDefinitions, schema);
+    locks = new LockFinder(dialect, schema, tables, source);
+    code = new StoredCode(inDefinitions, schema, locks);
     numbering = new Numbering(source, names, schema, code, control.sequences().keySet());
-    definitions = new DefinitionRules(inDefinitions, schema, code, source);
+    definitions =
+        new DefinitionRules(inDefinitions, schema, code, source, version3, control.placedByOid());
   }
 
   /** The rules for statements whose kind is DEFINE. */
@@ -91,11 +111,25 @@ public final class Analyzer {
   }
 
   /**
-   * Analyzes a statement. Without values, PostgreSQL's question marks are operators.
+   * Analyzes a statement with its values.
    *
    * @throws RefusedSql if it cannot be replicated
    */
   public Analysis analyze(String inSchema, SqlStatement statement) throws RefusedSql {
+    Analysis analysis = byText(inSchema, statement);
+    Shape shape = analysis.shape();
+    // With another number of values it fails before it reaches the engine.
+    boolean runs = statement.parameters().size() == analysis.plain().given();
+    return shape == null || !runs || proofs.isProved(inSchema, shape, statement.parameters())
+        ? analysis
+        : analysis.unproved();
+  }
+
+  /**
+   * The same before the engine has resolved its types, which can only make its mode worse. Without
+   * values, PostgreSQL's question marks are operators.
+   */
+  public Analysis byText(String inSchema, SqlStatement statement) throws RefusedSql {
     Analysis analysis = analyze(inSchema, statement.sql());
     if (dialect == Dialect.H2
         || analysis.plain().given() == 0
@@ -177,11 +211,23 @@ public final class Analyzer {
     StatementPolicy.Kind kind = Planner.kind(given.list());
     if (kind == StatementPolicy.Kind.DEFINE) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
-      return new Analysis(plan, plan, Analysis.Mode.DIRECT, Set.of(), false, false, null, null);
+      return new Analysis(
+          plan,
+          plan,
+          Analysis.Mode.DIRECT,
+          Set.of(),
+          false,
+          false,
+          null,
+          null,
+          Locking.NONE,
+          null,
+          null);
     }
     Scan scan = new Scan(given, names, inSchema);
     SingleWrite write = SingleWrite.of(given, inSchema, dialect, schema, source);
-    Set<Trait> traits = traits(given, scan, write, inSchema);
+    StoredCode.Effects effects = effects(given, scan, write, inSchema);
+    Set<Trait> traits = effects.traits;
     Tokens tokens = Tokens.of(scan.rewritten());
     write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
     if (write != null && (traits.contains(Trait.DRAWS) || traits.contains(Trait.CHANCE))) {
@@ -198,11 +244,11 @@ public final class Analyzer {
     boolean query = tokens.is(0, "SELECT", "WITH") && !traits.contains(Trait.WRITES);
     Plan.Order order =
         query ? new Plan.Order(limits.total(), Orders.keys(tokens.list())) : Plan.Order.NONE;
-    return decide(inSchema, Tokens.of(limits.sql()), kind, order, traits, tokens.sql());
+    return decide(inSchema, Tokens.of(limits.sql()), kind, order, effects, tokens.sql());
   }
 
-  private Set<Trait> traits(Tokens tokens, Scan scan, @Nullable SingleWrite write, String inSchema)
-      throws RefusedSql {
+  private StoredCode.Effects effects(
+      Tokens tokens, Scan scan, @Nullable SingleWrite write, String inSchema) throws RefusedSql {
     StoredCode.Effects effects = code.of(scan);
     if (!names.hasTimes(tokens)) {
       effects.traits.remove(Trait.TIME_TEXT);
@@ -230,7 +276,10 @@ public final class Analyzer {
           "0A000",
           "a query would give its random values to other rows on each replica; draw them in the application, or in a SELECT without FROM");
     }
-    return effects.traits;
+    if (version3) {
+      effects.traits.remove(Trait.TIME_TEXT); // the resolved types decide
+    }
+    return effects;
   }
 
   /** A MERGE, changes within a query, or a change through a view. */
@@ -261,11 +310,15 @@ public final class Analyzer {
       Tokens tokens,
       StatementPolicy.Kind given,
       Plan.Order order,
-      Set<Trait> traits,
+      StoredCode.Effects effects,
       String beforeOrdering)
       throws RefusedSql {
+    Set<Trait> traits = effects.traits;
+    SingleWrite write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
+    Locking locking = version3 ? locks.of(tokens, inSchema, write, effects.locks) : Locking.NONE;
     boolean moves =
-        traits.contains(Trait.WRITES)
+        locking.recorded()
+            || traits.contains(Trait.WRITES)
             || traits.contains(Trait.DRAWS)
             || traits.contains(Trait.SETS_SEQUENCE);
     Plan plain =
@@ -275,7 +328,6 @@ public final class Analyzer {
             order,
             Extent.isLimited(tokens.sql(), tokens.list(), dialect, inSchema, source));
     Scan scan = new Scan(tokens, names, inSchema);
-    SingleWrite write = SingleWrite.of(tokens, inSchema, dialect, schema, source);
     Plan numbered =
         traits.contains(Trait.DRAWS) ? numbered(tokens, scan, write, inSchema, plain) : plain;
     boolean listed = write != null && write.writesListedRows() && !traits.contains(Trait.ROWS);
@@ -290,25 +342,28 @@ public final class Analyzer {
     }
     boolean involved =
         mayFailByPlan(tokens, scan)
-            || scan.castsTextToTime
+            || (scan.castsTextToTime && !version3)
             || (write != null
                 && (write.hasQuery()
                     || write.cascadesFromManyRows()
                     || (write.returnsRows() && !listed)));
     Analysis.Mode mode = Analysis.Mode.DIRECT;
-    if (!trouble.isEmpty() || (write != null && write.dependsOnOrder()) || (involved && draws)) {
+    if (!trouble.isEmpty()
+        || locking.recorded()
+        || (write != null && write.dependsOnOrder())
+        || (involved && draws)) {
       mode = Analysis.Mode.RECORDED;
     } else if (involved) {
       mode = Analysis.Mode.REPEATABLE;
     }
-    String checksum =
-        dialect == Dialect.POSTGRESQL
-                && numbered != null
-                && write != null
-                && !write.returnsRows()
-                && !write.hasQuery()
-            ? withChecksum(numbered.sql(), write.table, listed)
+    Checksums checksums =
+        dialect == Dialect.POSTGRESQL && numbered != null && write != null && !write.hasQuery()
+            ? new Checksums(numbered.sql(), write, locking)
             : null;
+    String checksum =
+        checksums == null || write == null || write.returnsRows()
+            ? null
+            : listed ? checksums.ofEachRow() : checksums.ofAllRows();
     // H2 labels a subquery with its text.
     boolean relabelled =
         dialect == Dialect.H2
@@ -318,15 +373,22 @@ public final class Analyzer {
         write == null && (relabelled || (draws && numbered != null))
             ? source.columnsOrNull(inSchema, beforeOrdering)
             : null;
+    // Replicas vouch for such a read in any case, and do not execute it again.
+    boolean compared =
+        plain.kind() == StatementPolicy.Kind.READ
+            && (mode != Analysis.Mode.DIRECT || !plain.limited());
     return new Analysis(
         plain,
         numbered,
         mode,
         Collections.unmodifiableSet(traits),
         listed,
-        names.hasTimes(tokens),
+        !version3 && names.hasTimes(tokens),
         checksum,
-        columns == null ? null : columns.stream().map(SqlColumn::label).toList());
+        columns == null ? null : columns.stream().map(SqlColumn::label).toList(),
+        locking,
+        version3 && listed ? checksums : null,
+        version3 && dialect == Dialect.POSTGRESQL && !compared ? Shape.of(tokens) : null);
   }
 
   private @Nullable Plan numbered(
@@ -365,21 +427,5 @@ public final class Analyzer {
     }
     return scan.builtIns.stream()
         .anyMatch(at -> at > where && !TOTAL.contains(tokens.get(at).upper()));
-  }
-
-  private static String withChecksum(String sql, TableInfo table, boolean listed) {
-    String returning =
-        table.stored().stream()
-            .map(column -> Dialect.quoted(column.name()))
-            .collect(
-                Collectors.joining(
-                    ", ",
-                    sql + " RETURNING pg_catalog.hashtextextended(ROW(",
-                    ")::text, 0) AS hash"));
-    return listed
-        ? returning
-        : "WITH lockstep_written AS ("
-            + returning
-            + ") SELECT count(*), coalesce(sum(hash), 0) FROM lockstep_written";
   }
 }

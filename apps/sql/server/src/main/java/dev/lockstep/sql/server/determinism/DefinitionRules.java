@@ -5,16 +5,20 @@ import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which schema changes version 2 of the SQL rules accepts, as far as their text tells. The engine
- * checks the resulting schema; see {@link dev.lockstep.sql.server.engine.EngineControl#define}.
+ * Which schema changes versions 2 and 3 of the SQL rules accept, as far as their text tells. The
+ * engine checks the resulting schema; see {@link
+ * dev.lockstep.sql.server.engine.EngineControl#define}.
  */
 @NullMarked
 public final class DefinitionRules {
@@ -45,9 +49,9 @@ public final class DefinitionRules {
   /**
    * A schema change for the engine.
    *
-   * @param probe see {@link dev.lockstep.sql.server.engine.EngineControl.Change}
+   * @param probes see {@link EngineControl#probe}
    */
-  public record Definition(String sql, @Nullable String probe, List<Obstacle> obstacles) {}
+  public record Definition(String sql, List<String> probes, List<Obstacle> obstacles) {}
 
   /** A query that must find no row, and the refusal if it does. */
   public record Obstacle(String query, String message) {}
@@ -57,8 +61,23 @@ public final class DefinitionRules {
   private final StoredCode code;
   private final Analyzer.Source source;
   private final boolean postgres;
+  private final boolean version3;
+  private final Map<String, String> placedByOid;
 
-  DefinitionRules(Names names, DatabaseSchema schema, StoredCode code, Analyzer.Source source) {
+  /**
+   * Rules for one state of the schema.
+   *
+   * @param placedByOid see {@link EngineControl#placedByOid}
+   */
+  DefinitionRules(
+      Names names,
+      DatabaseSchema schema,
+      StoredCode code,
+      Analyzer.Source source,
+      boolean version3,
+      Map<String, String> placedByOid) {
+    this.version3 = version3;
+    this.placedByOid = placedByOid;
     this.names = names;
     this.schema = schema;
     this.code = code;
@@ -74,8 +93,11 @@ public final class DefinitionRules {
   public Definition plan(String inSchema, String sql) throws RefusedSql {
     Tokens tokens = Tokens.of(sql);
     int object = objectAt(tokens);
+    if (version3) {
+      checkPlacedByOid(tokens);
+    }
     if (!tokens.is(0, "CREATE", "ALTER")) {
-      return new Definition(sql, null, List.of());
+      return new Definition(sql, List.of(), List.of());
     }
     Scan scan = new Scan(tokens, names, inSchema);
     if (tokens.is(object, CODE)) {
@@ -99,10 +121,44 @@ public final class DefinitionRules {
       rewritten = Tokens.of(withCheckedQuery(rewritten, inSchema));
     }
     TableInfo altered = tokens.is(0, "ALTER") ? alteredTable(tokens, inSchema) : null;
+    List<Obstacle> obstacles =
+        altered == null ? new ArrayList<>() : obstacles(tokens, scan, altered);
+    if (!postgres || !version3) {
+      return new Definition(
+          rewritten.sql(),
+          Stream.ofNullable(postgres ? TimeTexts.probe(rewritten) : null).toList(),
+          obstacles);
+    }
+    DefinitionValues values = new DefinitionValues(source, inSchema, rewritten);
+    values.check();
+    if (altered != null) {
+      obstacles.addAll(values.conversions(altered));
+    }
     return new Definition(
         rewritten.sql(),
-        postgres ? TimeTexts.probe(rewritten) : null,
-        altered == null ? List.of() : obstacles(tokens, scan, altered));
+        tokens.is(object, "TYPE") ? List.of() : TimeWords.probes(rewritten),
+        obstacles);
+  }
+
+  /** Each replica has other rows in such a partition, so nothing may be done to it alone. */
+  private void checkPlacedByOid(Tokens tokens) throws RefusedSql {
+    Set<String> tables = new HashSet<>(placedByOid.keySet());
+    if (tokens.has("PARTITION")) {
+      tables.addAll(placedByOid.values());
+    }
+    for (Token token : tokens.list()) {
+      if (token.isName()
+          && tables.stream()
+              .anyMatch(
+                  each ->
+                      each.endsWith(
+                          "." + Dialect.quoted(Rewriter.stored(token, names.dialect()))))) {
+        throw refused(
+            "the rows of "
+                + token.text()
+                + " are placed by the hash of an enum, which depends on an OID; copy the whole table into one with other partitions, and drop it");
+      }
+    }
   }
 
   /** Checks the text for the engine that a checkpoint holds, which may be forged. */
@@ -206,7 +262,7 @@ public final class DefinitionRules {
         bodies.add(rewritten.replace(i, i, rewrittenBody(rewritten.get(i).text())));
       }
     }
-    return new Definition(rewritten.with(bodies), null, List.of());
+    return new Definition(rewritten.with(bodies), List.of(), List.of());
   }
 
   /** A function that cannot be replicated can be defined, so that dumps load, but not called. */
@@ -223,7 +279,7 @@ public final class DefinitionRules {
   }
 
   /** Rows must satisfy a condition or a generated column again when a checkpoint is loaded. */
-  private static void checkChangingValues(Tokens tokens, int object, int query, Scan scan)
+  private void checkChangingValues(Tokens tokens, int object, int query, Scan scan)
       throws RefusedSql {
     for (int at : scan.changingValues) {
       if (at < query && !tokens.is(clauseOf(tokens, at), "DEFAULT", "UPDATE", "USING")) {
@@ -232,7 +288,11 @@ public final class DefinitionRules {
                 + " changes its value, so stored rows might not load from a checkpoint later; in a table it is possible only as a default. Check the value in the application");
       }
     }
-    for (int at : scan.unstable) {
+    List<Integer> unstable = new ArrayList<>(scan.unstable);
+    if (version3) {
+      unstable.addAll(scan.localOnH2);
+    }
+    for (int at : unstable) {
       boolean later =
           tokens.is(clauseOf(tokens, at), "DEFAULT")
               && !tokens.is(object, "DOMAIN")
@@ -349,8 +409,11 @@ public final class DefinitionRules {
 
   private @Nullable TableInfo alteredTable(Tokens tokens, String inSchema) {
     int at = tokens.is(2, "IF") ? 4 : 2;
-    return Inserts.target(
-            tokens.list(), tokens.is(at, "ONLY") ? at + 1 : at, names.dialect(), inSchema, source)
-        .tableOrNull();
+    at += tokens.is(at, "ONLY") ? 1 : 0;
+    if (version3) {
+      at += tokens.is(at, "(") ? 1 : 0;
+      at += tokens.is(at + 1, ".") && tokens.is(at + 3, ".") ? 2 : 0; // the database's name
+    }
+    return Inserts.target(tokens.list(), at, names.dialect(), inSchema, source).tableOrNull();
   }
 }

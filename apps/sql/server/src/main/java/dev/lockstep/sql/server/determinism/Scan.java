@@ -67,6 +67,9 @@ final class Scan {
   /** Where it calls a function of the application, or takes a value of one replica. */
   final List<Integer> unstable = new ArrayList<>();
 
+  /** Where it calls a function of H2 that follows the locale or the version. */
+  final List<Integer> localOnH2 = new ArrayList<>();
+
   /** Whether it casts stored texts to times; some texts are read from the clock. */
   boolean castsTextToTime;
 
@@ -322,9 +325,7 @@ final class Scan {
     if (!tokens.is(at, "AGE")
         || tokens.find(at + 2, close, tokens.get(at).depth() + 1, ",") == close) {
       traits.add(Trait.LOCAL);
-      if (postgres) {
-        unstable.add(at);
-      }
+      (postgres ? unstable : localOnH2).add(at);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.TableInfo;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,6 +64,19 @@ final class SingleWrite {
 
   boolean isInsert() {
     return tokens.is(0, "INSERT");
+  }
+
+  boolean isDelete() {
+    return tokens.is(0, "DELETE");
+  }
+
+  boolean changesExistingRows() {
+    return !isInsert() || has("UPDATE");
+  }
+
+  /** Whether it is an {@code ON CONFLICT DO UPDATE} with a condition. */
+  boolean mayLockWithoutWriting() {
+    return isInsert() && tokens.find(find("UPDATE"), tokens.size(), 0, "WHERE") < tokens.size();
   }
 
   private int find(String... words) {
@@ -127,7 +141,7 @@ final class SingleWrite {
             each -> each.child().equals(table.qualified()) && each.child().equals(each.parent()));
   }
 
-  private boolean assignsUniqueColumn() {
+  boolean assignsUniqueColumn() {
     Set<String> unique = new HashSet<>();
     schema
         .uniqueColumns()
@@ -137,10 +151,15 @@ final class SingleWrite {
                 unique.addAll(columns);
               }
             });
-    int end = find("WHERE", "RETURNING");
+    return assigns(unique);
+  }
+
+  /** Whether its SET clause names one of the columns. */
+  boolean assigns(Collection<String> columns) {
+    int end = tokens.find(find("SET"), tokens.size(), 0, "WHERE", "RETURNING");
     for (int item = find("SET") + 1; item < end; item = tokens.find(item, end, 0, ",") + 1) {
       for (int i = item; i < tokens.find(item, end, 0, "="); i++) {
-        if (tokens.isName(i) && unique.contains(Rewriter.stored(tokens.get(i), dialect))) {
+        if (tokens.isName(i) && columns.contains(Rewriter.stored(tokens.get(i), dialect))) {
           return true;
         }
       }

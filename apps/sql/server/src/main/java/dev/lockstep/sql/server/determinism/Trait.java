@@ -28,5 +28,7 @@ public enum Trait {
   /** It calls a function that returns rows. */
   ROWS,
   /** It has a text such as 'today', which PostgreSQL may read as a time of its own clock. */
-  TIME_TEXT
+  TIME_TEXT,
+  /** The types and functions that the engine resolves do not prove it deterministic. */
+  UNPROVED
 }

@@ -2,6 +2,7 @@ package dev.lockstep.sql.server.engine;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,6 +48,8 @@ public record DatabaseSchema(
    * A foreign key, or a deferrable unique constraint if there is no parent.
    *
    * @param cascades whether a change of the parent changes the child
+   * @param conversions for each column, what follows a value so that it is compared with the type
+   *     and the collation of the parent's column; mostly empty
    */
   public record Reference(
       String child,
@@ -54,7 +57,26 @@ public record DatabaseSchema(
       @Nullable String parent,
       List<String> parentColumns,
       boolean cascades,
-      boolean deferrable) {}
+      boolean deferrable,
+      List<String> conversions) {
+    /** One whose values need no conversion. */
+    public Reference(
+        String child,
+        List<String> columns,
+        @Nullable String parent,
+        List<String> parentColumns,
+        boolean cascades,
+        boolean deferrable) {
+      this(
+          child,
+          columns,
+          parent,
+          parentColumns,
+          cascades,
+          deferrable,
+          Collections.nCopies(columns.size(), ""));
+    }
+  }
 
   /** An empty one whose collections can be filled. */
   static DatabaseSchema empty() {

@@ -22,6 +22,9 @@ public interface EngineControl {
   /** On H2, the function that seeds the following random values from its arguments. */
   String H2_SEED_ROW = "PUBLIC.LOCKSTEP_SEED_ROW";
 
+  /** On H2 under version 3 of the SQL rules, the function that gives a {@link RowLock#key}. */
+  String H2_ROW_KEY = "PUBLIC.LOCKSTEP_ROW_KEY";
+
   /** What a built-in function is, from the least to the most troublesome. */
   enum FunctionKind {
     /** The engine has none of this name. */
@@ -60,6 +63,22 @@ public interface EngineControl {
    * @param earlier what was defined under version 1 of the rules, as a checkpoint repeats it
    */
   void install(List<Change> earlier) throws SQLException;
+
+  /** Adds what version 3 of the rules needs. Once after {@link #install}; a refresh follows. */
+  default void installVersion3() throws SQLException {
+    throw new SQLException("the engine does not support version 3 of the SQL rules", "0A000");
+  }
+
+  /** Refuses a change if its {@link Change#probe} fails as an invalid time. Changes nothing. */
+  default void probe(Change change) throws SQLException {}
+
+  /**
+   * By partition, the table above it that hashes an enum. Version 2 of the rules accepted such a
+   * table, although the partition of a row depends on an OID and so differs between databases.
+   */
+  default Map<String, String> placedByOid() {
+    return Map.of();
+  }
 
   /**
    * Makes a schema change if the database can be checkpointed afterwards; else changes nothing.

@@ -49,9 +49,21 @@ public interface EngineTransaction {
    * Like {@link #executeTogetherOrNull} for a change that returns one BIGINT for each row.
    *
    * @return the counts, followed by the sum of those values
+   * @deprecated replicas call {@link #sumTogetherOrNull(String, List, RowConsumer)}
    */
+  @Deprecated
   default long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values)
       throws SQLException {
+    return null;
+  }
+
+  /**
+   * The same for a change that returns texts before that BIGINT.
+   *
+   * @param returned gets each row, with all its values as texts; perhaps more than once
+   */
+  default long[] sumTogetherOrNull(
+      String sql, List<List<SqlParameter>> values, RowConsumer returned) throws SQLException {
     return null;
   }
 

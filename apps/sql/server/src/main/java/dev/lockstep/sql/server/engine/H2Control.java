@@ -80,6 +80,15 @@ final class H2Control implements EngineControl {
     install(engine);
   }
 
+  @Override
+  public void installVersion3() throws SQLException {
+    try (Connection connection = engine.administrate();
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          "CREATE ALIAS " + H2_ROW_KEY + " FOR '" + H2Functions.class.getName() + ".rowKey'");
+    }
+  }
+
   private static void install(H2Engine into) throws SQLException {
     try (Connection connection = into.administrate();
         Statement statement = connection.createStatement()) {

@@ -3,12 +3,14 @@ package dev.lockstep.sql.server.engine;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.UUID;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
 import org.h2.util.HasSQL;
 import org.h2.util.JSR310Utils;
 import org.h2.value.Value;
+import org.h2.value.ValueNull;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -52,5 +54,10 @@ public final class H2Functions {
     return new UUID(
         (high & ~0xF000L) | (long) version << 12,
         (random.getLong() & 0x3FFFFFFFFFFFFFFFL) | Long.MIN_VALUE);
+  }
+
+  /** The key by which a {@link RowLock} names the row with this primary key; null for no row. */
+  public static @Nullable Long rowKey(Value... values) {
+    return Arrays.asList(values).contains(ValueNull.INSTANCE) ? null : H2Locks.keyOf(values);
   }
 }

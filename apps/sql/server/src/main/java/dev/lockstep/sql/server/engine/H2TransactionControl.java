@@ -11,7 +11,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.h2.engine.SessionLocal;
 import org.h2.mvstore.tx.Transaction;
 import org.h2.mvstore.tx.TransactionStore;
@@ -29,7 +31,7 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
   private long recordingFrom;
 
   H2TransactionControl(JdbcConnection connection, H2Control control) {
-    super(connection, Dialect.H2);
+    super(connection);
     this.control = control;
     session = H2Control.sessionOf(connection.jdbc());
     values = new H2Values(connection.jdbc());
@@ -63,17 +65,7 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
   public Recording stopRecording(int bytesMax) {
     Transaction transaction = session.getTransaction();
     Map<String, TableInfo> tables = control.layout().byMap();
-    // The log is read backwards, so the last entry for a row holds what it was at the start.
-    Map<String, Map<Object, Object>> before = new HashMap<>();
-    for (Iterator<TransactionStore.Change> log = transaction.getChanges(recordingFrom);
-        log.hasNext(); ) {
-      TransactionStore.Change change = log.next();
-      if (tables.containsKey(change.mapName)) {
-        before
-            .computeIfAbsent(change.mapName, name -> new HashMap<>())
-            .put(change.key, change.value);
-      }
-    }
+    Map<String, Map<Object, Object>> before = rowsAtStart();
     Collector collector = new Collector(bytesMax);
     before.forEach(
         (map, rows) -> {
@@ -86,6 +78,40 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
               });
         });
     return new Recording(collector.checksum, collector.bytesLeft < 0 ? null : collector.changes);
+  }
+
+  /** By map and key, what the rows that were written or locked were when the recording began. */
+  private Map<String, Map<Object, Object>> rowsAtStart() {
+    Map<String, TableInfo> tables = control.layout().byMap();
+    // The log is read backwards, so the last entry for a row holds what it was at the start.
+    Map<String, Map<Object, Object>> before = new HashMap<>();
+    for (Iterator<TransactionStore.Change> log = session.getTransaction().getChanges(recordingFrom);
+        log.hasNext(); ) {
+      TransactionStore.Change change = log.next();
+      if (tables.containsKey(change.mapName)) {
+        before
+            .computeIfAbsent(change.mapName, name -> new HashMap<>())
+            .put(change.key, change.value);
+      }
+    }
+    return before;
+  }
+
+  @Override
+  public Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
+    H2Locks locks = new H2Locks(session);
+    for (Map.Entry<String, Map<Object, Object>> map : rowsAtStart().entrySet()) {
+      var current = session.getTransaction().openMap(map.getKey());
+      locks.add(
+          Objects.requireNonNull(control.layout().byMap().get(map.getKey())),
+          rows(map.getValue().values().stream()),
+          rows(map.getValue().keySet().stream().map(current::getImmediate)));
+    }
+    return locks.found();
+  }
+
+  private static List<Row> rows(Stream<?> versions) {
+    return versions.filter(Row.class::isInstance).map(Row.class::cast).toList();
   }
 
   private static final class Collector {
@@ -123,7 +149,7 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
     return changes.tables().stream().anyMatch(control.layout().related()::contains);
   }
 
-  /** H2 checks foreign keys against the snapshot, which the statement has done already. */
+  /** The statement has checked foreign keys against the snapshot; {@link #locks} does the rest. */
   @Override
   public boolean conflicts(RowChanges changes, TransactionControl latest) {
     return false;
@@ -131,6 +157,7 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
 
   @Override
   public void apply(RowChanges changes) throws SQLException {
+    startRecording();
     if (!needsExclusiveAccess(changes)) {
       write(changes, control.layout().tables());
       return;
@@ -160,7 +187,7 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
   }
 
   @Override
-  String rowId() {
+  String rowId(TableInfo table) {
     return "_ROWID_";
   }
 

@@ -50,6 +50,10 @@ final class JdbcConnection {
     return jdbc;
   }
 
+  JdbcEngine engine() {
+    return engine;
+  }
+
   /** Names without a schema are sought there from now on. Within a transaction or before one. */
   void useSchema(String wanted) throws SQLException {
     String effective = wanted.isEmpty() ? engine.dialect().defaultSchema() : wanted;
@@ -154,13 +158,20 @@ final class JdbcConnection {
     }
   }
 
-  /** The same for a change that returns a BIGINT for each row; their sum follows the counts. */
-  long[] executeBatchAndSum(String sql, List<List<SqlParameter>> values) throws SQLException {
+  /** The same for a change whose last returned column is a BIGINT; their sum follows the counts. */
+  long[] executeBatchAndSum(
+      String sql, List<List<SqlParameter>> values, EngineTransaction.RowConsumer consumer)
+      throws SQLException {
     PreparedStatement statement = prepare(sql, SqlStatement.Keys.GENERATED).statement;
     long[] result = Arrays.copyOf(executeBatch(statement, values), values.size() + 1);
     try (ResultSet returned = statement.getGeneratedKeys()) {
       while (returned.next()) {
-        result[values.size()] += returned.getLong(1);
+        Object[] row = new Object[returned.getMetaData().getColumnCount()];
+        for (int i = 0; i < row.length; i++) {
+          row[i] = returned.getString(i + 1);
+        }
+        result[values.size()] += returned.getLong(row.length);
+        consumer.accept(row);
       }
     }
     return result;

@@ -52,6 +52,11 @@ abstract class JdbcEngine implements Engine {
   /** For the transaction on a connection. */
   abstract TransactionControl controlOf(JdbcConnection connection);
 
+  /** The query for the rows that checkpoints and exports hold of a table. */
+  String select(TableInfo table) {
+    return table.select(dialect());
+  }
+
   /** Takes a connection for a while. */
   final JdbcConnection take() throws SQLException {
     synchronized (this) {

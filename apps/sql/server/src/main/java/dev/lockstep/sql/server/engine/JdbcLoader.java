@@ -26,6 +26,11 @@ abstract class JdbcLoader implements Engine.Loader {
   /** How the value of a column is written in a statement. */
   abstract String marker(TableInfo.Column column);
 
+  /** The table into which rows of a table are inserted. */
+  TableInfo destination(TableInfo of) {
+    return of;
+  }
+
   /** What the driver is given for a row that was kept. */
   Object[] values(TableInfo of, Object[] row) throws SQLException {
     return row;
@@ -37,7 +42,9 @@ abstract class JdbcLoader implements Engine.Loader {
     if (to != table) {
       flush();
       table = to;
-      insert = connection.prepareStatement("INSERT INTO " + to.qualified() + columnsAndValues(to));
+      TableInfo into = destination(to);
+      insert =
+          connection.prepareStatement("INSERT INTO " + into.qualified() + columnsAndValues(into));
     }
     for (int i = 0; i < row.length; i++) {
       if (row[i] == null) {

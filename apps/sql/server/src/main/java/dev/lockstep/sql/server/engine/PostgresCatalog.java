@@ -21,7 +21,7 @@ final class PostgresCatalog {
   private static final String OURS = PostgresEngine.OURS;
 
   /** The application's relations, with the name that {@link DatabaseSchema#name} gives them. */
-  private static final String RELATIONS =
+  static final String RELATIONS =
       """
       WITH r AS (
         SELECT c.oid, c.relname, c.relkind, c.relforcerowsecurity,
@@ -71,7 +71,18 @@ final class PostgresCatalog {
               p.name,
               ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = k.confrelid
                   AND attnum = ANY (k.confkey) ORDER BY array_position(k.confkey, attnum)),
-              k.confupdtype IN ('c', 'n', 'd') OR k.confdeltype IN ('c', 'n', 'd'), k.condeferrable
+              k.confupdtype IN ('c', 'n', 'd') OR k.confdeltype IN ('c', 'n', 'd'), k.condeferrable,
+              ARRAY(SELECT CASE WHEN c.atttypid <> f.atttypid AND t.typname IN ('bpchar', 'text')
+                    THEN '::pg_catalog.' || t.typname ELSE '' END
+                  || CASE WHEN c.attcollation <> f.attcollation AND l.oid IS NOT NULL
+                    THEN ' COLLATE ' || l.collnamespace::regnamespace || '.' || quote_ident(l.collname)
+                    ELSE '' END
+                FROM unnest(k.conkey, k.confkey, k.conpfeqop) WITH ORDINALITY u (child, parent, op, n)
+                JOIN pg_attribute c ON c.attrelid = k.conrelid AND c.attnum = u.child
+                LEFT JOIN pg_attribute f ON f.attrelid = k.confrelid AND f.attnum = u.parent
+                LEFT JOIN pg_operator o ON o.oid = u.op
+                LEFT JOIN pg_type t ON t.oid = o.oprright AND t.typnamespace = 'pg_catalog'::regnamespace
+                LEFT JOIN pg_collation l ON l.oid = f.attcollation ORDER BY u.n)
           FROM pg_constraint k JOIN r ON r.oid = k.conrelid LEFT JOIN r p ON p.oid = k.confrelid
           WHERE k.conparentid = 0 AND (k.contype = 'f' OR k.contype IN ('p', 'u') AND k.condeferrable)""";
 
@@ -192,7 +203,8 @@ final class PostgresCatalog {
                         row.getString(3),
                         texts(row, 4),
                         row.getBoolean(5),
-                        row.getBoolean(6))));
+                        row.getBoolean(6),
+                        texts(row, 7))));
     pairs(connection, UNIQUE_COLUMNS, schema.uniqueColumns());
     pairs(connection, PARENTS, schema.parents());
     pairs(connection, TRIGGERS, schema.triggers());

@@ -7,10 +7,12 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +24,23 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class PostgresConstraints {
+  /** The values of a key, and a parameter marker for each. */
+  private record Key(List<String> markers, List<Object> values) {}
+
   private final PostgresControl.Layout layout;
   private final RowChanges changes;
   private final List<DatabaseSchema.Reference> references;
 
-  PostgresConstraints(PostgresControl.Layout layout, RowChanges changes) {
+  private final boolean typed;
+
+  /**
+   * For the rows of one step.
+   *
+   * @param typed whether a key keeps the types of the columns that it was read from. Version 2 of
+   *     the SQL rules reads it as the type of the other end, which may fail
+   */
+  PostgresConstraints(PostgresControl.Layout layout, RowChanges changes, boolean typed) {
+    this.typed = typed;
     this.layout = layout;
     this.changes = changes;
     references =
@@ -63,23 +77,33 @@ final class PostgresConstraints {
   }
 
   /** The keys without null that added (1) or removed (-1) rows of a table have. */
-  private Set<List<Object>> keys(@Nullable String whole, List<String> columns, int sign)
+  private Set<Key> keys(@Nullable String whole, List<String> columns, int sign)
       throws SQLException {
-    Set<List<Object>> keys = new LinkedHashSet<>();
+    Set<Key> keys = new LinkedHashSet<>();
     for (TableInfo table : written(whole)) {
       if (RowWriter.isStored(table, columns)) {
+        List<String> markers =
+            typed
+                ? markers(Objects.requireNonNull(whole), columns)
+                : Collections.nCopies(columns.size(), "?");
         for (Object[] row : changes.rows(table, sign)) {
-          keys.add(Arrays.asList(RowWriter.project(table, row, columns)));
+          keys.add(new Key(markers, Arrays.asList(RowWriter.project(table, row, columns))));
         }
       }
     }
-    keys.removeIf(key -> key.contains(null));
+    keys.removeIf(key -> key.values.contains(null));
     return keys;
   }
 
-  private Set<List<Object>> removedParentKeys(DatabaseSchema.Reference reference)
-      throws SQLException {
-    Set<List<Object>> keys = keys(reference.parent(), reference.parentColumns(), -1);
+  /** Markers for texts that are read as the types of a table's columns. */
+  static List<String> markers(String table, List<String> columns) {
+    return columns.stream()
+        .map(column -> "COALESCE(?, (NULL::" + table + ")." + Dialect.quoted(column) + ")")
+        .toList();
+  }
+
+  private Set<Key> removedParentKeys(DatabaseSchema.Reference reference) throws SQLException {
+    Set<Key> keys = keys(reference.parent(), reference.parentColumns(), -1);
     keys.removeAll(keys(reference.parent(), reference.parentColumns(), 1));
     return keys;
   }
@@ -89,10 +113,10 @@ final class PostgresConstraints {
     for (DatabaseSchema.Reference reference : references) {
       String parent = reference.parent();
       if (parent != null) {
-        Set<List<Object>> keys = keys(reference.child(), reference.columns(), 1);
+        Set<Key> keys = keys(reference.child(), reference.columns(), 1);
         keys.removeAll(keys(reference.child(), reference.columns(), -1));
-        for (List<Object> key : keys) {
-          find(connection, parent, reference.parentColumns(), key, " FOR KEY SHARE");
+        for (Key key : keys) {
+          find(connection, reference, parent, reference.parentColumns(), key, " FOR KEY SHARE");
         }
       }
     }
@@ -106,12 +130,13 @@ final class PostgresConstraints {
       if (isOpaque(reference)) {
         return true;
       }
-      for (List<Object> key :
+      for (Key key :
           reference.parent() == null
               ? keys(reference.child(), reference.columns(), 1)
               : removedParentKeys(reference)) {
-        List<String> now = find(latest, reference.child(), reference.columns(), key, "");
-        find(snapshot, reference.child(), reference.columns(), key, "").forEach(now::remove);
+        List<String> now = find(latest, reference, reference.child(), reference.columns(), key, "");
+        find(snapshot, reference, reference.child(), reference.columns(), key, "")
+            .forEach(now::remove);
         if (!now.isEmpty()) {
           return true;
         }
@@ -126,16 +151,23 @@ final class PostgresConstraints {
         continue;
       }
       String parent = reference.parent();
-      Set<List<Object>> keys = keys(reference.child(), reference.columns(), 1);
+      Set<Key> keys = keys(reference.child(), reference.columns(), 1);
       keys.addAll(removedParentKeys(reference));
-      for (List<Object> key : keys) {
+      for (Key key : keys) {
         int children =
-            find(connection, reference.child(), reference.columns(), key, " LIMIT 2").size();
+            find(connection, reference, reference.child(), reference.columns(), key, " LIMIT 2")
+                .size();
         boolean broken =
             parent == null
                 ? children > 1
                 : children > 0
-                    && find(connection, parent, reference.parentColumns(), key, " FOR KEY SHARE")
+                    && find(
+                            connection,
+                            reference,
+                            parent,
+                            reference.parentColumns(),
+                            key,
+                            " FOR KEY SHARE")
                         .isEmpty();
         if (broken) {
           return false;
@@ -145,19 +177,26 @@ final class PostgresConstraints {
     return true;
   }
 
-  /** The texts of the rows with a key. */
+  /** The texts of the rows with a key, in the table at either end of a reference. */
   private List<String> find(
       JdbcConnection connection,
+      DatabaseSchema.Reference reference,
       String table,
       List<String> columns,
-      List<Object> key,
+      Key key,
       String suffix)
       throws SQLException {
     String from = layout.partitioned().contains(table) ? table : "ONLY " + table;
+    StringJoiner where = new StringJoiner(" AND ", " WHERE ", suffix);
+    for (int i = 0; i < columns.size(); i++) {
+      String conversion = typed ? reference.conversions().get(i) : "";
+      where.add(
+          Dialect.quoted(columns.get(i)) + conversion + " = " + key.markers.get(i) + conversion);
+    }
     SqlResult result =
         connection.execute(
-            "SELECT ROW(t.*)::text FROM " + from + " t" + RowWriter.where(columns) + suffix,
-            key.stream().map(value -> new SqlParameter(value, Types.OTHER)).toList(),
+            "SELECT ROW(t.*)::text FROM " + from + " t" + where,
+            key.values.stream().map(value -> new SqlParameter(value, Types.OTHER)).toList(),
             0,
             SqlStatement.Keys.NONE);
     return result.rowsOrNull().rows().stream()

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -60,7 +61,7 @@ final class PostgresControl implements EngineControl {
           .replace("@", OWN_SCHEMA);
 
   /** Functions that are not immutable only because they follow settings that Lockstep fixes. */
-  private static final Set<String> FIXED_BY_SETTINGS =
+  static final Set<String> FIXED_BY_SETTINGS =
       Set.of(
           """
           to_char to_date to_timestamp to_number date_trunc date_part extract timezone date time
@@ -83,8 +84,41 @@ final class PostgresControl implements EngineControl {
 
   private static final Pattern RENAMES_LABEL = Pattern.compile("(?is)\\bRENAME\\b.*\\bVALUE\\b");
 
-  /** What transactions need of the schema. */
-  record Layout(Map<String, TableInfo> tables, DatabaseSchema schema, Set<String> partitioned) {}
+  /**
+   * What transactions need of the schema.
+   *
+   * @param placedByOid see {@link EngineControl#placedByOid}
+   */
+  record Layout(
+      Map<String, TableInfo> tables,
+      DatabaseSchema schema,
+      Set<String> partitioned,
+      LockTargets locks,
+      Map<String, String> placedByOid) {
+    static final Layout EMPTY =
+        new Layout(
+            Map.of(),
+            DatabaseSchema.empty(),
+            Set.of(),
+            new LockTargets(DatabaseSchema.empty(), List.of()),
+            Map.of());
+
+    /**
+     * The table through which rows are written that were read from this one, with their columns.
+     */
+    TableInfo destination(TableInfo table) {
+      TableInfo whole = tables.get(placedByOid.getOrDefault(table.qualified(), ""));
+      if (whole == null) {
+        return table;
+      }
+      List<TableInfo.Column> columns =
+          table.columns().stream()
+              .flatMap(
+                  own -> whole.columns().stream().filter(each -> each.name().equals(own.name())))
+              .toList();
+      return new TableInfo(whole.schema(), whole.name(), columns, whole.primaryKey());
+    }
+  }
 
   private final PostgresEngine engine;
   private @Nullable JdbcConnection kept;
@@ -94,7 +128,10 @@ final class PostgresControl implements EngineControl {
 
   private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
   private final Set<String> catalog = ConcurrentHashMap.newKeySet();
-  private volatile Layout layout = new Layout(Map.of(), DatabaseSchema.empty(), Set.of());
+  private volatile Layout layout = Layout.EMPTY;
+  private volatile Map<Long, Boolean> provedFunctions = Map.of();
+  private volatile @Nullable PostgresHazards hazards;
+  private volatile boolean version3;
 
   PostgresControl(PostgresEngine engine) {
     this.engine = engine;
@@ -102,6 +139,22 @@ final class PostgresControl implements EngineControl {
 
   Layout layout() {
     return layout;
+  }
+
+  boolean isVersion3() {
+    return version3;
+  }
+
+  /** Of the schema at the last {@link #refresh}. */
+  PostgresHazards hazards() {
+    return Objects.requireNonNull(hazards);
+  }
+
+  /** The database is emptied. */
+  void forget() {
+    version3 = false;
+    layout = Layout.EMPTY;
+    close();
   }
 
   interface Work<T> {
@@ -162,8 +215,37 @@ final class PostgresControl implements EngineControl {
               "SELECT relname FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace",
               row -> catalog.add(row.getString(1)));
           inherited = PostgresCatalog.forbidden(connection.jdbc());
+          provedFunctions = PostgresTrees.functions(connection.jdbc());
           return catalog.add("information_schema");
         });
+  }
+
+  @Override
+  public void installVersion3() {
+    version3 = true;
+  }
+
+  @Override
+  public Map<String, String> placedByOid() {
+    return layout.placedByOid();
+  }
+
+  @Override
+  public void probe(Change change) throws SQLException {
+    transaction(
+        connection -> {
+          enter(connection, change);
+          refuseTimeTexts(connection, Objects.requireNonNull(change.probe()));
+          return change;
+        });
+  }
+
+  private static void enter(JdbcConnection connection, Change change) throws SQLException {
+    String schema =
+        change.schema().isEmpty() ? Dialect.POSTGRESQL.defaultSchema() : change.schema();
+    PostgresCatalog.position(connection.jdbc(), change.positions());
+    connection.run(PostgresTransactionControl.context(change.timeMicros(), change.seed()));
+    connection.run("SET LOCAL search_path = " + Dialect.quoted(schema));
   }
 
   @Override
@@ -177,23 +259,18 @@ final class PostgresControl implements EngineControl {
   }
 
   private void execute(Change change, boolean checked) throws SQLException {
-    String schema =
-        change.schema().isEmpty() ? Dialect.POSTGRESQL.defaultSchema() : change.schema();
     engine.noteDeferral(change.sql());
     transaction(
         connection -> {
-          PostgresCatalog.position(connection.jdbc(), change.positions());
-          connection.run(PostgresTransactionControl.context(change.timeMicros(), change.seed()));
-          connection.run("SET LOCAL search_path = " + Dialect.quoted(schema));
-          String probe = change.probe();
-          if (probe != null && checked) {
-            refuseTimeTexts(connection, probe);
-            PostgresCatalog.position(connection.jdbc(), change.positions());
-          }
+          enter(connection, change);
           executeWithBodies(connection, change.sql());
           if (checked) {
             connection.run("SET LOCAL search_path = pg_catalog");
             PostgresCatalog.check(connection.jdbc(), inherited);
+            if (version3) {
+              new PostgresHazards(connection.jdbc(), provedFunctions)
+                  .refuseNewSince(hazards(), change.sql());
+            }
             if (RENAMES_LABEL.matcher(change.sql()).find()) {
               PostgresCatalog.recheckRows(connection.jdbc());
             }
@@ -258,7 +335,14 @@ final class PostgresControl implements EngineControl {
                 table.qualified(),
                 new TableInfo(table.schema(), table.name(), table.columns(), key));
           }
-          layout = new Layout(byName, schema, PostgresCatalog.partitioned(connection.jdbc()));
+          hazards = new PostgresHazards(connection.jdbc(), provedFunctions);
+          layout =
+              new Layout(
+                  byName,
+                  schema,
+                  PostgresCatalog.partitioned(connection.jdbc()),
+                  new LockTargets(schema, tables),
+                  hazards().placedByOid(schema));
           return schema;
         });
   }

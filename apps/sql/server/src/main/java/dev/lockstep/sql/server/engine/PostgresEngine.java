@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import org.postgresql.Driver;
@@ -172,6 +173,20 @@ public final class PostgresEngine extends JdbcEngine {
     return new PostgresTransactionControl(connection, control);
   }
 
+  /** Rows whose partition depends on an OID count as rows of the table above it. */
+  @Override
+  String select(TableInfo table) {
+    String own = super.select(table);
+    Map<String, String> placed = control.isVersion3() ? control.placedByOid() : Map.of();
+    String from = " FROM ONLY " + table.qualified();
+    if (placed.containsKey(table.qualified())) {
+      return own.replace(from, from + " WHERE false");
+    }
+    return placed.containsValue(table.qualified())
+        ? own.replace(from, " FROM " + table.qualified())
+        : own;
+  }
+
   /** Whether there may be constraints that are checked at the commit. */
   boolean defers() {
     return defers;
@@ -180,7 +195,7 @@ public final class PostgresEngine extends JdbcEngine {
   @Override
   public void clear() throws SQLException {
     followVersion2(false);
-    control.close();
+    control.forget();
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       List<String> schemas = new ArrayList<>();
@@ -335,6 +350,11 @@ public final class PostgresEngine extends JdbcEngine {
       @Override
       String marker(TableInfo.Column column) {
         return "CAST(? AS " + column.typeName() + ")";
+      }
+
+      @Override
+      TableInfo destination(TableInfo table) {
+        return control.layout().destination(table);
       }
     };
   }

@@ -139,6 +139,11 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
+  /** Stops the server that was started with a folder, if one runs, and removes its files. */
+  public static void discard(Path folder) {
+    installed().ifPresent(bin -> new PostgresServer(bin, place(folder), 0, "").close());
+  }
+
   private static int freePort() throws IOException {
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return free.getLocalPort();

@@ -88,10 +88,17 @@ final class PostgresTransaction extends JdbcTransaction {
   }
 
   @Override
+  @Deprecated
   public long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values) throws SQLException {
+    return sumTogetherOrNull(sql, values, row -> {});
+  }
+
+  @Override
+  public long[] sumTogetherOrNull(String sql, List<List<SqlParameter>> values, RowConsumer returned)
+      throws SQLException {
     return values.size() < TOGETHER_LEAST
         ? null
-        : together(() -> connection().executeBatchAndSum(sql, values), values.size());
+        : together(() -> connection().executeBatchAndSum(sql, values, returned), values.size());
   }
 
   /** What it does cannot be repeated from {@link #doneOrNull}. */
@@ -157,7 +164,7 @@ final class PostgresTransaction extends JdbcTransaction {
     List<TableInfo.Column> columns = table.stored();
     connection()
         .forEachRow(
-            table.select(Dialect.POSTGRESQL),
+            engine.select(table),
             (row, i) ->
                 columns.get(i - 1).typeName().equals("bytea") ? row.getBytes(i) : row.getString(i),
             consumer);

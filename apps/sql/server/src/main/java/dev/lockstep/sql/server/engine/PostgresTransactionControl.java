@@ -1,17 +1,24 @@
 package dev.lockstep.sql.server.engine;
 
 import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SqlParameter;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Types;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
 
 /** A transaction's part of {@link PostgresControl}. */
 @NullMarked
@@ -30,10 +37,16 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
           + " coalesce(sum(sign * hashtextextended(c.relname || content, 0)::numeric), 0)"
           + NAMED;
 
+  /** Keeps the driver from reusing a parsed statement, for which the server would send no tree. */
+  private static final AtomicLong RESOLVED = new AtomicLong();
+
   private final PostgresControl control;
 
+  /** The tables of the last recording, if its rows were too many. */
+  private final Set<String> overflowed = new HashSet<>();
+
   PostgresTransactionControl(JdbcConnection connection, PostgresControl control) {
-    super(connection, Dialect.POSTGRESQL);
+    super(connection);
     this.control = control;
   }
 
@@ -80,6 +93,13 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
           totals[1] = row.getBigDecimal(2).longValue();
         });
     RowChanges changes = totals[0] > bytesMax ? null : readWritten();
+    overflowed.clear();
+    if (changes == null) {
+      PostgresCatalog.each(
+          connection.jdbc(),
+          "SELECT DISTINCT n.nspname, c.relname" + NAMED,
+          row -> overflowed.add(DatabaseSchema.name(row.getString(1), row.getString(2))));
+    }
     connection.runPrepared("DELETE FROM " + WRITTEN + "; SET LOCAL lockstep.recording = 'off'");
     return new Recording(totals[1], changes);
   }
@@ -96,8 +116,16 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
             throw new SQLException(
                 "table " + name + " needs a column before it can have rows", "0A000");
           }
-          changes.count(
-              name, ResultHash.encoded(storedFields(table, row.getString(4))), row.getInt(3));
+          Object[] fields = storedFields(table, row.getString(4));
+          TableInfo whole =
+              control.layout().tables().get(control.placedByOid().getOrDefault(name, ""));
+          if (whole != null && control.isVersion3()) {
+            name = whole.qualified();
+            fields =
+                project(
+                    table, fields, whole.stored().stream().map(TableInfo.Column::name).toList());
+          }
+          changes.count(name, ResultHash.encoded(fields), row.getInt(3));
         });
     return changes;
   }
@@ -129,8 +157,34 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
     return fields.toArray();
   }
 
+  @Override
+  public Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
+    PostgresLocks locks = new PostgresLocks(control.layout(), connection);
+    return changes == null ? locks.ofTables(overflowed) : locks.ofRows(changes);
+  }
+
+  @Override
+  public Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
+    connection.runPrepared(
+        "SET LOCAL debug_pretty_print = off; SET LOCAL client_min_messages = log; SET LOCAL debug_print_rewritten = on");
+    try (PreparedStatement statement =
+        connection.jdbc().prepareStatement(sql + " /* " + RESOLVED.incrementAndGet() + " */")) {
+      JdbcParameters.bindTypes(statement, parameters);
+      statement.getParameterMetaData();
+      for (SQLWarning each = statement.getWarnings(); each != null; each = each.getNextWarning()) {
+        ServerErrorMessage told =
+            each instanceof PSQLWarning own ? own.getServerErrorMessage() : null;
+        String tree = told == null ? null : told.getDetail();
+        if (tree != null && tree.startsWith("({QUERY")) {
+          return control.hazards().resolve(tree);
+        }
+      }
+    }
+    throw new SQLException("the server does not send the parse tree of a statement", "58000");
+  }
+
   private PostgresConstraints constraints(RowChanges changes) {
-    return new PostgresConstraints(control.layout(), changes);
+    return new PostgresConstraints(control.layout(), changes, control.isVersion3());
   }
 
   @Override
@@ -171,8 +225,22 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
-  String rowId() {
-    return "ctid";
+  String rowId(TableInfo table) {
+    return hasPartitions(table) ? "(tableoid::text || ctid::text)" : "ctid";
+  }
+
+  @Override
+  TableInfo destination(TableInfo table) {
+    return control.layout().destination(table);
+  }
+
+  @Override
+  String only(TableInfo table) {
+    return (hasPartitions(table) ? "" : "ONLY ") + table.qualified();
+  }
+
+  private boolean hasPartitions(TableInfo table) {
+    return control.layout().partitioned().contains(table.qualified());
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,9 @@ public final class RowChanges {
   /** What a row takes in the encoding beside its values. */
   static final int ROW_OVERHEAD_BYTES = 8;
 
+  /** Stands before locks, which version 2 of the SQL rules lacks. No count begins with it. */
+  private static final int WITH_LOCKS = 0xFF;
+
   /**
    * By table and encoded row: how many copies were added, or removed if negative. A row with the
    * count 0 was written without being changed, and still conflicts with other writers.
@@ -36,6 +40,8 @@ public final class RowChanges {
   private final Map<String, SequenceState> sequences = new TreeMap<>();
 
   private final Map<String, SequenceState> sequencesBefore = new TreeMap<>();
+
+  private final Set<RowLock> locks = new HashSet<>();
 
   /** Notes that copies of an encoded row were added to a table, or removed from it. */
   void count(String table, byte[] row, int copies) {
@@ -52,6 +58,16 @@ public final class RowChanges {
   /** Where those stood for the group when the step read them. May be changed. */
   public Map<String, SequenceState> sequencesBefore() {
     return sequencesBefore;
+  }
+
+  /** The locks that the step took beside those on the rows it wrote. May be changed. */
+  public Set<RowLock> locks() {
+    return locks;
+  }
+
+  /** How many different versions of rows it holds. */
+  public long size() {
+    return counts.values().stream().mapToLong(Map::size).sum();
   }
 
   /** The qualified names of the tables that were written. */
@@ -84,7 +100,11 @@ public final class RowChanges {
 
   /** The canonical bytes. */
   public byte[] encode() {
-    ByteWriter out = new ByteWriter().i32(counts.size());
+    ByteWriter out = new ByteWriter();
+    if (!locks.isEmpty()) {
+      RowLock.write(out.u8(WITH_LOCKS), locks);
+    }
+    out.i32(counts.size());
     counts.forEach(
         (table, rows) -> {
           out.text(table).i32(rows.size());
@@ -99,6 +119,10 @@ public final class RowChanges {
   public static RowChanges decode(byte[] bytes) throws RefusedException {
     RowChanges changes = new RowChanges();
     ByteReader in = new ByteReader(bytes);
+    if (bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) == WITH_LOCKS) {
+      in.u8();
+      RowLock.read(in, changes.locks);
+    }
     for (int tables = in.count(8); tables > 0; tables--) {
       String table = in.string(NAME_BYTES_MAX);
       for (int rows = in.count(ROW_OVERHEAD_BYTES); rows > 0; rows--) {

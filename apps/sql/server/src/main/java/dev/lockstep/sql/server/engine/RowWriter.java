@@ -22,11 +22,9 @@ abstract class RowWriter {
   private static final int BATCH_ROWS = 500;
 
   final JdbcConnection connection;
-  private final Dialect dialect;
 
-  RowWriter(JdbcConnection connection, Dialect dialect) {
+  RowWriter(JdbcConnection connection) {
     this.connection = connection;
-    this.dialect = dialect;
   }
 
   /** The values for the driver of a recorded row. */
@@ -36,22 +34,33 @@ abstract class RowWriter {
       throws SQLException;
 
   /** The pseudo-column that identifies a row physically. */
-  abstract String rowId();
+  abstract String rowId(TableInfo table);
+
+  /** The table through which rows of a table are written. */
+  TableInfo destination(TableInfo table) {
+    return table;
+  }
+
+  /** The name of a table in a statement that is to reach only its own rows. */
+  String only(TableInfo table) {
+    return table.qualified();
+  }
 
   abstract @Nullable Object read(ResultSet row, int column) throws SQLException;
 
   final void write(RowChanges changes, Map<String, TableInfo> tables) throws SQLException {
     for (String name : changes.tables()) {
-      TableInfo table = tables.get(name);
-      if (table == null) {
+      TableInfo source = tables.get(name);
+      if (source == null) {
         throw new SQLException("rows were written to the unknown table " + name, "42P01");
       }
-      List<Object[]> added = new ArrayList<>(changes.rows(table, 1));
+      TableInfo table = destination(source);
+      List<Object[]> added = new ArrayList<>(changes.rows(source, 1));
       if (table.primaryKey().isEmpty() || !isStored(table, table.primaryKey())) {
-        added.addAll(deleteWithoutKey(table, changes.rows(table, -1), changes.rows(table, 0)));
+        added.addAll(deleteWithoutKey(table, changes.rows(source, -1), changes.rows(source, 0)));
       } else {
-        touch(table, changes.rows(table, 0));
-        List<Object[]> removed = changes.rows(table, -1);
+        touch(table, changes.rows(source, 0));
+        List<Object[]> removed = changes.rows(source, -1);
         checkAllFound(table, byKey("DELETE FROM " + only(table), table, removed) == removed.size());
       }
       insert(table, added);
@@ -61,12 +70,9 @@ abstract class RowWriter {
   /** A query for the stored columns, followed by {@link #rowId}. */
   private String scan(TableInfo table) {
     return Stream.concat(
-            table.stored().stream().map(each -> Dialect.quoted(each.name())), Stream.of(rowId()))
+            table.stored().stream().map(each -> Dialect.quoted(each.name())),
+            Stream.of(rowId(table)))
         .collect(Collectors.joining(", ", "SELECT ", " FROM " + only(table)));
-  }
-
-  private String only(TableInfo table) {
-    return (dialect == Dialect.POSTGRESQL ? "ONLY " : "") + table.qualified();
   }
 
   private static void checkAllFound(TableInfo table, boolean found) throws SQLException {
@@ -95,7 +101,7 @@ abstract class RowWriter {
     return batch(change + where(table.primaryKey()), keys);
   }
 
-  static String where(List<String> columns) {
+  private static String where(List<String> columns) {
     return columns.stream()
         .map(each -> Dialect.quoted(each) + " = ?")
         .collect(Collectors.joining(" AND ", " WHERE ", ""));
@@ -142,7 +148,7 @@ abstract class RowWriter {
           });
     }
     checkAllFound(table, wanted.values().stream().allMatch(left -> left <= 0));
-    batch("DELETE FROM " + only(table) + " WHERE " + rowId() + " = ?", ids);
+    batch("DELETE FROM " + only(table) + " WHERE " + rowId(table) + " = ?", ids);
     return surplus;
   }
 

@@ -143,7 +143,7 @@ public final class ScriptSource {
           " ORDER BY "
               + (postgres ? "ROW" + list + "::text COLLATE \"C\"" : String.join(", ", keys));
     }
-    rows = connection.openCursor(table.select(postgres ? Dialect.POSTGRESQL : Dialect.H2) + order);
+    rows = connection.openCursor(connection.engine().select(table) + order);
     columns = names.size();
     return table.qualified() + (postgres && names.isEmpty() ? "" : " " + list);
   }

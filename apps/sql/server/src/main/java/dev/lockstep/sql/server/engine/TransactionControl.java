@@ -1,7 +1,10 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SqlParameter;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,25 @@ public interface TransactionControl {
 
   /** Stops that, and returns the rows if they have at most so many bytes. */
   Recording stopRecording(int bytesMax) throws SQLException;
+
+  /**
+   * The locks that go with the rows which the last {@link #stopRecording} or {@link #apply}
+   * covered. Only under version 3 of the SQL rules.
+   *
+   * @param changes those rows; null if they were too many
+   */
+  default Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
+    throw new UnsupportedOperationException(
+        "the engine does not support version 3 of the SQL rules");
+  }
+
+  /**
+   * What PostgreSQL makes of a statement with parameters of these types. Nothing is executed. Only
+   * under version 3 of the SQL rules.
+   */
+  default Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
+    throw new UnsupportedOperationException("only PostgreSQL resolves statements");
+  }
 
   /** Whether no other transaction may run or hold a lock while these changes are applied. */
   boolean needsExclusiveAccess(RowChanges changes);

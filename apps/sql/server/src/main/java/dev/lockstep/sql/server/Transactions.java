@@ -1,0 +1,214 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.determinism.Refusals;
+import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.EngineTransaction;
+import java.sql.SQLException;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** Begins and commits transactions, and changes the schema, in the order. Service thread only. */
+@NullMarked
+final class Transactions {
+  private final Database database;
+  private final Speculation speculation;
+  private final Verification verification;
+  private final OpenTransactions open;
+  private final Bases bases;
+  private final ReplicatedState state;
+  private final Mastership mastership;
+  private long outcome = Outcomes.NOTHING;
+  private long rows;
+
+  /** For one command. */
+  Transactions(
+      Speculation speculation,
+      Verification verification,
+      OpenTransactions open,
+      Bases bases,
+      ReplicatedState state,
+      Mastership mastership) {
+    database = speculation.database();
+    this.speculation = speculation;
+    this.verification = verification;
+    this.open = open;
+    this.bases = bases;
+    this.state = state;
+    this.mastership = mastership;
+  }
+
+  /** Of the command; see {@link Outcomes}. */
+  long outcome() {
+    return outcome;
+  }
+
+  /** About how many rows the command has written or locked. */
+  long rows() {
+    return rows;
+  }
+
+  private void changed(Effect effect, long now) {
+    state.version++;
+    outcome = Outcomes.committed(effect.checksum());
+    rows = Math.max(effect.rows(), effect.locks().size());
+    database.locks().add(effect.locks(), state.version);
+    if (database.isVersion2()) {
+      state.version2OrNull.changedMicros = now;
+    }
+  }
+
+  Numbers numbers() {
+    return database.isVersion2() ? database.sequences() : new Counters(database, state.counters);
+  }
+
+  private static SqlReply noSchema(String name) {
+    return new SqlReply.Failed(Refusals.noSchema(name).failure());
+  }
+
+  SqlReply begin(TransactionKey key, String schema, Base.Entry entry, long now) {
+    if (bases.isDraining()) {
+      return new SqlReply.Deferred();
+    }
+    if (open.get(key) != null) {
+      return SqlReply.Failed.of("25001", "the transaction has begun already");
+    }
+    if (!database.hasSchema(schema)) {
+      return noSchema(schema);
+    }
+    SqlReply refusal = open.refusal(key.client());
+    if (refusal != null) {
+      return refusal;
+    }
+    speculation.endRead(key); // nobody could end one whose name is taken
+    Plan.Circumstances circumstances = new Plan.Circumstances(now, entry.seed());
+    EngineTransaction transaction = database.begin(schema, Engine.Patience.LONG);
+    SpeculativeTransaction.Beginning beginning =
+        new SpeculativeTransaction.Beginning(
+            key, transaction, schema, circumstances, false, state.version, state.commands);
+    open.add(key, new OpenTransactions.Open(speculation.begin(beginning), now));
+    return new SqlReply.Begun(now, mastership.master(), state.epoch);
+  }
+
+  SqlReply commit(TransactionKey key, SqlCommand.Commit command, MessageContext context) {
+    long now = context.timestampMicros();
+    OpenTransactions.Open ending = open.get(key);
+    if (ending == null) {
+      return new SqlReply.Failed(SpeculativeTransaction.ENDED.failure());
+    }
+    SpeculativeTransaction.Beginning beginning = ending.transaction().beginning();
+    boolean vouched =
+        !command.written().isEmpty()
+            || !Weights.areLimited(database, beginning.schema(), command.claims());
+    if (vouched
+        && !verification.isVouchedFor(
+            key.client(),
+            beginning.position(),
+            command,
+            context.instance(),
+            state.membersOrNull())) {
+      return new SqlReply.Failed(SqlFailure.untried());
+    }
+    open.seize(ending);
+    Commit commit =
+        new Commit(
+            database,
+            speculation,
+            ending.transaction(),
+            command,
+            vouched,
+            ending.version() != state.version);
+    database.locks().announce(ending.transaction().locks());
+    Commit.Verdict verdict = commit.carryOut();
+    if (verdict == Commit.Verdict.FALSE) {
+      // Somebody lies: the master, or this client. It is believed as often as others are.
+      mastership.suspect(key.client(), now);
+    }
+    if (verdict == Commit.Verdict.CHANGED) {
+      changed(commit.effect(), now);
+    }
+    database.locks().announce(Set.of());
+    return verdict.failureOrNull() == null
+        ? new SqlReply.Committed(state.version)
+        : new SqlReply.Failed(verdict.failureOrNull());
+  }
+
+  SqlReply executeNow(SqlCommand.ExecuteNow execute, Plan.Circumstances circumstances) {
+    if (!database.hasSchema(execute.schema())) {
+      return noSchema(execute.schema());
+    }
+    SqlStep step =
+        execute.step() instanceof SqlStep.Checked checked ? checked.step() : execute.step();
+    if (step instanceof SqlStep.Execute only) {
+      try {
+        SchemaChanges changes = new SchemaChanges(database, state);
+        SchemaChanges.Prepared definition =
+            changes.prepare(execute.schema(), only.statement().sql(), circumstances);
+        if (definition != null) {
+          return define(changes, definition, circumstances.timestampMicros());
+        }
+      } catch (RefusedSql e) {
+        return new SqlReply.Failed(e.failure());
+      } catch (DatabaseBroken e) {
+        throw e;
+      } catch (RuntimeException | StackOverflowError e) {
+        return new SqlReply.Failed(TransactionRun.stumbled(e));
+      }
+    }
+    if (!Weights.isLimited(database, execute.schema(), execute.step())) {
+      return new SqlReply.Failed(SqlFailure.untried());
+    }
+    Immediate immediate =
+        new Immediate(database, speculation, numbers(), execute.schema(), circumstances);
+    StepResult result = immediate.carryOut(execute.step());
+    if (immediate.hasChanged()) {
+      changed(immediate.effect(), circumstances.timestampMicros());
+    }
+    // An error may name the first bad row, and replies must be equal. The master's alone will do.
+    return result.failureOrNull() == null || Weights.failsAlike(database, execute.schema(), step)
+        ? new SqlReply.Result(result)
+        : new SqlReply.Failed(SqlFailure.untried());
+  }
+
+  /**
+   * Tables change while nobody uses them: all open transactions are rolled back, on all replicas.
+   */
+  private SqlReply define(SchemaChanges changes, SchemaChanges.Prepared definition, long now) {
+    endAll();
+    SqlReply reply = new SqlReply.Result(Immediate.NOTHING_DONE);
+    try {
+      definition.make();
+      changed(Effect.NONE, now);
+    } catch (RefusedSql e) {
+      reply = new SqlReply.Failed(e.failure());
+    } catch (DatabaseBroken e) {
+      throw e;
+    } catch (SQLException e) {
+      if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
+        throw new DatabaseBroken("a definition failed", e);
+      }
+      reply =
+          SqlReply.Failed.of(
+              e.getSQLState() == null ? "42000" : e.getSQLState(), database.messageOf(e));
+    } catch (RuntimeException | StackOverflowError e) {
+      reply = new SqlReply.Failed(TransactionRun.stumbled(e));
+    }
+    changes.settle();
+    bases.begin(state);
+    return reply;
+  }
+
+  void endAll() {
+    open.abandonAll();
+    speculation.abandonAll();
+    bases.retireAndAwait();
+    verification.awaitReaders();
+  }
+}

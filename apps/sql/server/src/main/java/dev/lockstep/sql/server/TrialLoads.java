@@ -1,0 +1,182 @@
+package dev.lockstep.sql.server;
+
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.sql.message.TrialLoad;
+import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.H2Engine;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads the present checkpoint into a scratch database when a client asks, one at a time and beside
+ * the service. Safe for any number of threads.
+ */
+@NullMarked
+final class TrialLoads implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TrialLoads.class);
+  private static final int KEPT = 8;
+  private static final int CLOSE_SECONDS = 30;
+  private static final TrialLoad RUNNING = new TrialLoad(TrialLoad.Status.RUNNING, "");
+
+  /** Does what a start does with a checkpoint. */
+  interface Loader {
+    void load(Engine engine, Path checkpoint) throws IOException, SQLException;
+  }
+
+  private final int self;
+  private final Dialect dialect;
+  private final Loader loader;
+  private final ExecutorService thread;
+
+  // Guarded by this.
+  private final Map<Long, TrialLoad> trials = new LinkedHashMap<>();
+  private @Nullable Path folder;
+  private @Nullable Engine scratch;
+
+  TrialLoads(int self, Dialect dialect, Loader loader) {
+    this.self = self;
+    this.dialect = dialect;
+    this.loader = loader;
+    thread =
+        Executors.newSingleThreadExecutor(
+            FewThreads.daemons(() -> "lockstep-" + self + "-sql-trial"));
+  }
+
+  /**
+   * Says where its files are, and removes what a trial has left there when the process was killed.
+   * Until then nothing is tried.
+   */
+  synchronized void open(Path place) {
+    folder = place;
+    thread.execute(() -> discard(place));
+  }
+
+  /** Says how far a trial has come, and begins it if no other one runs. On the service's thread. */
+  synchronized TrialLoad ask(long id, Supplier<Snapshot> state) {
+    Path place = folder;
+    if (place == null || thread.isShutdown()) {
+      return new TrialLoad(TrialLoad.Status.NOT_TRIED, "it is starting or stopping");
+    }
+    if (!trials.containsKey(id) && !trials.containsValue(RUNNING)) {
+      Snapshot snapshot = state.get();
+      trials.put(id, RUNNING);
+      if (trials.size() > KEPT) {
+        trials.remove(trials.keySet().iterator().next());
+      }
+      thread.execute(() -> finish(id, run(snapshot, place)));
+    }
+    return trials.getOrDefault(id, RUNNING);
+  }
+
+  private synchronized void finish(long id, TrialLoad result) {
+    trials.put(id, result);
+  }
+
+  private TrialLoad run(Snapshot snapshot, Path place) {
+    try {
+      Path checkpoint;
+      // Through a file, because schema changes wait until the snapshot is closed.
+      try (snapshot) {
+        checkpoint = Files.createDirectories(place).resolve("checkpoint");
+        try (OutputStream out = Files.newOutputStream(checkpoint)) {
+          snapshot.writeTo(out);
+        }
+      }
+      Path database = place.resolve("database");
+      return load(
+          dialect == Dialect.H2
+              ? H2Engine.inFile(database.resolve("lockstep"))
+              : PostgresServer.start(database, 0).engine(),
+          checkpoint);
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      return new TrialLoad(TrialLoad.Status.NOT_TRIED, String.valueOf(e.getMessage()));
+    } finally {
+      discard(place);
+    }
+  }
+
+  private TrialLoad load(Engine engine, Path checkpoint) {
+    try {
+      if (!hold(engine)) {
+        return new TrialLoad(TrialLoad.Status.NOT_TRIED, "it is stopping");
+      }
+      loader.load(engine, checkpoint);
+      return new TrialLoad(TrialLoad.Status.LOADED, "");
+    } catch (IOException | SQLException | RuntimeException e) {
+      LOG.warn("replica {}: its checkpoint does not load into a scratch database", self, e);
+      return new TrialLoad(TrialLoad.Status.FAILED, String.valueOf(e.getMessage()));
+    } finally {
+      closeScratch();
+    }
+  }
+
+  private synchronized boolean hold(Engine engine) {
+    scratch = engine;
+    return !thread.isShutdown();
+  }
+
+  private void closeScratch() {
+    Engine engine;
+    synchronized (this) {
+      engine = scratch;
+      scratch = null;
+    }
+    if (engine != null) {
+      engine.close();
+    }
+  }
+
+  /** Fails unless the snapshot of a loaded database has the bytes from which it was loaded. */
+  static void requireSame(Snapshot snapshot, Path checkpoint) throws IOException {
+    Path again = checkpoint.resolveSibling("again");
+    try (snapshot;
+        OutputStream out = Files.newOutputStream(again)) {
+      snapshot.writeTo(out);
+    }
+    if (Files.mismatch(checkpoint, again) >= 0) {
+      throw new IOException("the loaded database has other rows than the checkpoint");
+    }
+  }
+
+  private static void discard(Path place) {
+    PostgresServer.discard(place.resolve("database"));
+    try {
+      Supervisor.empty(place);
+    } catch (NoSuchFileException e) {
+      LOG.trace("no trial has left anything", e);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("the files in {} cannot be removed", place, e);
+    }
+  }
+
+  /** Ends a trial that runs by closing its database. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      thread.shutdown();
+    }
+    closeScratch();
+    try {
+      thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package dev.lockstep.sql.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.ServiceHost;
+import dev.lockstep.sql.message.TrialLoad;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class TrialLoadsTest {
+  @TempDir Path folder;
+
+  private record Host(Path directory) implements ServiceHost {
+    @Override
+    public byte[] cluster() {
+      return new byte[32];
+    }
+
+    @Override
+    public SortedMap<String, String> parameters() {
+      return new TreeMap<>();
+    }
+
+    @Override
+    public int replica() {
+      return 0;
+    }
+
+    /** Runs it up to its first pause. */
+    @Override
+    public void runInBackground(Runnable task) {
+      Thread.currentThread().interrupt();
+      task.run();
+      Thread.interrupted();
+    }
+  }
+
+  private static TrialLoad trial(LoneReplica replica, long id) throws Exception {
+    MessageContext client =
+        new MessageContext(
+            new MessageContext.BatchContext(0, 0, 0, 0, 0), new UUID(1, 2), 0, 0, -1);
+    while (true) {
+      TrialLoad answer =
+          TrialLoad.decode(
+              replica.service.answer(ByteBuffer.allocate(Long.BYTES).putLong(id).array(), client));
+      if (answer.status() != TrialLoad.Status.RUNNING) {
+        return answer;
+      }
+      Thread.sleep(5);
+    }
+  }
+
+  @Test
+  void aCheckpointThatWouldNotLoadIsFoundWhileTheReplicaRuns() throws Exception {
+    try (LoneReplica replica = LoneReplica.onH2(null).upgraded()) {
+      replica.service.hostOn(new Host(folder));
+      replica.run("create table t (n int)", "insert into t values (1)");
+      assertThat(trial(replica, 1).status()).isEqualTo(TrialLoad.Status.LOADED);
+      replica.alter("update t set n = 7");
+      replica.run("update t set n = n + 1");
+      TrialLoad failed = trial(replica, 2);
+      assertThat(failed.status()).isEqualTo(TrialLoad.Status.FAILED);
+      assertThat(failed.reason()).contains("does not give what was acknowledged");
+      assertThat(replica.rows("select n from t")).isEqualTo("[[8]]");
+      assertThat(folder.resolve("trial")).isEmptyDirectory();
+    }
+  }
+}
