@@ -41,6 +41,16 @@ final class AdvisoryLocks {
     void order(SqlCommand.Lock lock, long deadline) throws SQLException;
   }
 
+  /** The open transaction of the session, if it has one. */
+  interface Snapshot {
+    /**
+     * Makes it show the commits of the earlier holders of a lock that was just taken.
+     *
+     * @throws SQLException {@code 40001} if the application has seen too much for that
+     */
+    void catchUp(long key) throws SQLException;
+  }
+
   private final Lender group;
   private final long holder;
   private final Runnable onLost;
@@ -69,11 +79,12 @@ final class AdvisoryLocks {
    *
    * @throws SQLException {@code 57014} if the lock is not free in time, or the wait is cancelled
    */
-  SqlResult execute(AdvisoryCall call, long deadline) throws SQLException {
+  SqlResult execute(AdvisoryCall call, Snapshot snapshot, long deadline) throws SQLException {
     cancelled = false;
     if (call.unlocks()) {
       return result(call, unlock(call.key(), deadline));
     }
+    boolean isNew = !held.containsKey(call.key());
     for (long pause = PAUSE_MILLIS;
         !take(call.key(), deadline);
         pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
@@ -81,6 +92,14 @@ final class AdvisoryLocks {
         return result(call, false);
       }
       pause(pause, deadline);
+    }
+    if (isNew) {
+      try {
+        snapshot.catchUp(call.key());
+      } catch (SQLException e) {
+        giveUp(call.key(), deadline);
+        throw e;
+      }
     }
     if (call.isOfTransaction()) {
       ofTransaction.add(call.key());

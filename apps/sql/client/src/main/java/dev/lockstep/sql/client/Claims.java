@@ -27,12 +27,19 @@ final class Claims {
   /** Steps whose rows the commit may leave out. */
   private final Set<Integer> optional = new HashSet<>();
 
+  private boolean wrote;
+
   List<SqlCommand.Claim> all() {
     return claims;
   }
 
   int size() {
     return claims.size();
+  }
+
+  /** Whether a step has changed rows. Under version 1 of the SQL rules, results do not say that. */
+  boolean haveWritten() {
+    return wrote;
   }
 
   SqlStep step(int index) {
@@ -45,6 +52,7 @@ final class Claims {
         result instanceof StepResult.Wrote
             ? ResultHash.of(result.visible())
             : claims.get(size() - 1).hash());
+    wrote |= result instanceof StepResult.Wrote;
     noteRows(size() - 1, result);
   }
 

@@ -152,6 +152,27 @@ final class Group {
     }
   }
 
+  /**
+   * Whether a snapshot misses commits that an advisory lock guards; never before version 3 of the
+   * rules.
+   */
+  boolean isStale(SqlCommand.CheckLock check, long deadline) throws SQLException {
+    try {
+      awaitAnswer(order(check), deadline);
+      return false;
+    } catch (SQLException e) {
+      if (!"40001".equals(e.getSQLState()) && !"08P01".equals(e.getSQLState())) {
+        throw e;
+      }
+      return "40001".equals(e.getSQLState());
+    }
+  }
+
+  /** A question to one replica; see {@link ServiceProxy#askOne}. */
+  CompletableFuture<byte[]> askOne(int replica, byte[] query) {
+    return proxy.askOne(replica, query);
+  }
+
   static SQLException unexpected(SqlReply reply) {
     return SqlErrors.exception("08P01", "the group answered something else: " + reply);
   }

@@ -15,12 +15,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which version of the SQL rules the group follows, and switches it to version 2 once all
+ * Finds out which version of the SQL rules the group follows, and switches it to version 3 once all
  * replicas can. Safe for any number of threads.
  */
 @NullMarked
@@ -31,14 +32,16 @@ final class GroupRules {
   private static final long STRAGGLERS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final int LATEST = 3;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final ReplicatedSqlClient client;
   private final Executor background;
   private final int rowBytesMax;
   private final AtomicLong askedNanos = new AtomicLong();
-  private volatile boolean known;
-  private volatile boolean version2;
+
+  /** 0 until the group has said it. */
+  private volatile int version;
 
   GroupRules(ReplicatedSqlClient client, Executor background, int rowBytesMax) {
     this.client = client;
@@ -46,17 +49,20 @@ final class GroupRules {
     this.rowBytesMax = rowBytesMax;
   }
 
-  /** Asks the group the first time; under version 1 asks again now and then, without waiting. */
+  /**
+   * Whether it follows version 2 or a later one. Asks the group the first time; before version 3
+   * asks again now and then, without waiting.
+   */
   boolean isVersion2(long deadline) throws SQLException {
     long asked = askedNanos.get();
-    if (!known) {
+    if (version == 0) {
       askFirst(deadline);
-    } else if (!version2
+    } else if (version < LATEST
         && System.nanoTime() - asked > ASK_AGAIN_NANOS
         && askedNanos.compareAndSet(asked, System.nanoTime())) {
       background.execute(this::askAgain);
     }
-    return version2;
+    return version >= 2;
   }
 
   /** A statement or a batch in the form of version 2; any other step as it is. */
@@ -67,32 +73,42 @@ final class GroupRules {
   }
 
   private synchronized void askFirst(long deadline) throws SQLException {
-    if (!known) {
-      version2 = ask(deadline);
+    if (version == 0) {
       askedNanos.set(System.nanoTime());
-      known = true;
-      if (!version2) {
+      version = ask(deadline);
+      if (version < LATEST) {
         LOG.warn(
-            "the database follows version 1 of the SQL rules until all its replicas are upgraded and running");
+            "the database follows version {} of the SQL rules until all its replicas are upgraded and running",
+            version);
       }
     }
   }
 
   private void askAgain() {
     try {
-      version2 = ask(System.nanoTime() + ASK_AGAIN_NANOS);
+      version = ask(System.nanoTime() + ASK_AGAIN_NANOS);
     } catch (SQLException e) {
       LOG.debug("the group does not say which SQL rules it follows", e);
     }
   }
 
-  private boolean ask(long deadline) throws SQLException {
-    if (isDone(client.group().ask(new SqlCommand.Rules()), deadline)) {
-      return true;
+  private int ask(long deadline) throws SQLException {
+    if (isDone(client.group().ask(new SqlCommand.UpgradeTo3(Map.of())), deadline)) {
+      return 3;
     }
-    Map<Integer, byte[]> signatures = signatures(deadline);
+    if (!isDone(client.group().ask(new SqlCommand.Rules()), deadline)
+        && !upgrades(SqlVoucher.UPGRADE_ATTEMPT, SqlCommand.Upgrade::new, deadline)) {
+      return 1;
+    }
+    return upgrades(SqlVoucher.UPGRADE_TO_3_ATTEMPT, SqlCommand.UpgradeTo3::new, deadline) ? 3 : 2;
+  }
+
+  private boolean upgrades(
+      int attempt, Function<Map<Integer, byte[]>, SqlCommand> command, long deadline)
+      throws SQLException {
+    Map<Integer, byte[]> signatures = signatures(attempt, deadline);
     return signatures.size() >= client.all().size() - client.faults()
-        && isDone(client.group().order(new SqlCommand.Upgrade(signatures)), deadline);
+        && isDone(client.group().order(command.apply(signatures)), deadline);
   }
 
   private boolean isDone(CompletableFuture<byte[]> call, long deadline) throws SQLException {
@@ -108,11 +124,12 @@ final class GroupRules {
 
   /**
    * A replica of an older release ignores the request for its signature. So a step follows that
-   * every replica answers, and whose answer comes after the signature, if there is one.
+   * every replica answers, and whose answer comes after the signature, if there is one. If such a
+   * replica has answered, none are returned for version 3: a new database would leave it behind.
    */
-  private Map<Integer, byte[]> signatures(long deadline) throws SQLException {
+  private Map<Integer, byte[]> signatures(int attempt, long deadline) throws SQLException {
     long id = client.newTransactionId();
-    Probe probe = new Probe(id);
+    Probe probe = new Probe(id, attempt);
     client.links().listen(id, probe);
     try {
       client.group().awaitAnswer(client.group().ask(new SqlCommand.BeginRead(id, "")), deadline);
@@ -124,7 +141,10 @@ final class GroupRules {
         }
         LockSupport.parkNanos(PAUSE_NANOS);
       }
-      return Map.copyOf(probe.signatures);
+      return attempt == SqlVoucher.UPGRADE_ATTEMPT
+              || probe.signatures.keySet().containsAll(probe.heard)
+          ? Map.copyOf(probe.signatures)
+          : Map.of();
     } finally {
       client.links().forget(id);
       client.links().send(client.all(), new SessionMessage.End(id));
@@ -135,9 +155,11 @@ final class GroupRules {
     private final Map<Integer, byte[]> signatures = new ConcurrentHashMap<>();
     private final Set<Integer> heard = ConcurrentHashMap.newKeySet();
     private final long id;
+    private final int attempt;
 
-    Probe(long id) {
+    Probe(long id, int attempt) {
       this.id = id;
+      this.attempt = attempt;
     }
 
     @Override
@@ -158,7 +180,7 @@ final class GroupRules {
           .send(
               List.of(replica),
               List.of(
-                  new SessionMessage.Vouch(id, SqlVoucher.UPGRADE_ATTEMPT, 0),
+                  new SessionMessage.Vouch(id, attempt, 0),
                   new SessionMessage.Operation(id, 0, 0, true, new SqlStep.UseSchema(""))));
     }
 

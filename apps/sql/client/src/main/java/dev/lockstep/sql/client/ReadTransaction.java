@@ -39,7 +39,7 @@ final class ReadTransaction implements SessionLinks.Listener {
   private final String schema;
   private final long id;
   private final Answers answers = new Answers();
-  private final long clockMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+  private final long clockMicros;
   private long version = -1;
   private int attempt;
   private int stepsBegun;
@@ -47,8 +47,16 @@ final class ReadTransaction implements SessionLinks.Listener {
   /** The first ones, to be sent again. */
   private final List<SqlStep> steps = new ArrayList<>();
 
+  /** The hashes of their results. */
+  private final List<ByteBuffer> shown = new ArrayList<>();
+
   /** Begins with the first step, so that both take one round trip together. */
   ReadTransaction(ReplicatedSqlClient client, String schema) {
+    this(client, schema, ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+  }
+
+  private ReadTransaction(ReplicatedSqlClient client, String schema, long clockMicros) {
+    this.clockMicros = clockMicros;
     this.client = client;
     this.schema = schema;
     id = client.newTransactionId();
@@ -93,6 +101,29 @@ final class ReadTransaction implements SessionLinks.Listener {
     }
   }
 
+  /**
+   * See {@link AdvisoryLocks.Snapshot}. Returns this one, or a newer one that has read the same.
+   */
+  ReadTransaction caughtUp(long key, long deadline) throws SQLException {
+    if (!client.group().isStale(new SqlCommand.CheckLock(key, id, version), deadline)) {
+      return this;
+    }
+    ReadTransaction newer = new ReadTransaction(client, schema, clockMicros);
+    ReadTransaction ending = newer;
+    try {
+      for (SqlStep step : steps) {
+        newer.perform(step, deadline);
+      }
+      if (shown.size() != stepsBegun || !shown.equals(newer.shown)) {
+        throw SqlErrors.exception(SqlErrors.STALE_SNAPSHOT);
+      }
+      ending = this;
+      return newer;
+    } finally {
+      ending.end();
+    }
+  }
+
   private void send(List<Integer> replicas, int index, SqlStep step) {
     if (index == stepsBegun - 1) {
       answers.expect(replicas, attempt, index);
@@ -126,7 +157,9 @@ final class ReadTransaction implements SessionLinks.Listener {
         continue;
       }
       SessionMessage.Answer answer = event.answerOrNull();
-      if (!event.connected()) {
+      if (!client.all().contains(event.replica())) {
+        continue; // a learner, or one that has been removed
+      } else if (!event.connected()) {
         heard.add(event.replica());
       } else if (answer == null) {
         // The step was lost if it was sent before; if it was not, this replica has it twice.
@@ -136,10 +169,13 @@ final class ReadTransaction implements SessionLinks.Listener {
         heard.add(event.replica());
         disturbed |= answer.result().failureOrNull() != null;
         if (answer.version() == version && isAgreed(votes, event.replica(), answer.result())) {
+          if (index < STEPS_KEPT) {
+            shown.add(votes.get(event.replica()));
+          }
           return answer.result();
         }
       }
-      if (heard.size() == client.all().size()) {
+      if (heard.containsAll(client.all())) {
         if (votes.size() == heard.size() && !disturbed && (attempt > 0 || index > 0)) {
           throw SqlErrors.differentEverywhere();
         }

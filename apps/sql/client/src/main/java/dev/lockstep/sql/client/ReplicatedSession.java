@@ -27,9 +27,6 @@ final class ReplicatedSession implements SqlSession {
   /** How often a statement with auto-commit is run that conflicts with others. */
   private static final int TRIES_MAX = 10;
 
-  /** Statements of a batch that are sent as one step. */
-  private static final int BATCH_MAX = 500;
-
   private final ReplicatedSqlClient client;
   private final AdvisoryLocks locks;
   private boolean autoCommit = true;
@@ -179,11 +176,19 @@ final class ReplicatedSession implements SqlSession {
     if (call == null) {
       return first == FirstWord.OTHER ? null : SessionSettings.executeOrNull(this, statement);
     }
-    SqlResult result = locks.execute(call, deadline);
+    SqlResult result = locks.execute(call, this::catchUp, deadline);
     if (autoCommit) {
       locks.endTransaction(deadline);
     }
     return result;
+  }
+
+  private void catchUp(long key) throws SQLException {
+    if (writing != null) {
+      writing.catchUp(key, deadline());
+    } else if (reading != null) {
+      reading = reading.caughtUp(key, deadline());
+    }
   }
 
   private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
@@ -294,7 +299,9 @@ final class ReplicatedSession implements SqlSession {
     boolean defines =
         statements.stream().anyMatch(each -> FirstWord.of(each.sql()) == FirstWord.DEFINES);
     if (!readOnly && !defines) {
-      return autoCommit ? batchNow(statements) : batchInTransaction(statements);
+      return autoCommit
+          ? Batches.whole(statements, step -> now(step, deadline()))
+          : Batches.inParts(statements, this::batchInTransaction);
     }
     List<SqlResult> results = new ArrayList<>();
     for (SqlStatement statement : statements) {
@@ -307,26 +314,9 @@ final class ReplicatedSession implements SqlSession {
     return results;
   }
 
-  private List<SqlResult> batchNow(List<SqlStatement> statements) throws SQLException {
-    List<SqlResult> results = new ArrayList<>();
-    Batches.add(now(Batches.step(statements), deadline()), results);
-    if (results.size() != statements.size()) {
-      throw SqlErrors.exception("08P01", "the group answered fewer results than it was asked for");
-    }
-    return results;
-  }
-
-  /** A round trip to the master for each part of the batch, not for each statement. */
-  private List<SqlResult> batchInTransaction(List<SqlStatement> statements) throws SQLException {
-    List<SqlResult> results = new ArrayList<>();
-    for (int from = 0; from < statements.size(); from += BATCH_MAX) {
-      List<SqlStatement> part =
-          statements.subList(from, Math.min(statements.size(), from + BATCH_MAX));
-      long deadline = deadline();
-      SqlStep step = Batches.step(part);
-      Batches.add(writing(step, deadline).performBatch(step, deadline), results);
-    }
-    return results;
+  private StepResult batchInTransaction(SqlStep step) throws SQLException {
+    long deadline = deadline();
+    return writing(step, deadline).performBatch(step, deadline);
   }
 
   @Override

@@ -1,21 +1,23 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.client.ServiceProxy;
-import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.sql.message.TrialLoad;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -40,8 +42,6 @@ final class ReplicatedSqlClient implements SqlClient {
   private final IdBlocks ids;
   private final GroupRules rules;
   private final Crowds crowds = new Crowds();
-  private final List<Integer> replicas;
-  private final int faults;
   private final Set<ReplicatedSession> sessions = ConcurrentHashMap.newKeySet();
   private final AtomicLong verifiedNanos = new AtomicLong(System.nanoTime() - VERIFY_PAUSE_NANOS);
   private final ExecutorService background = thread("lockstep-sql-verify");
@@ -52,11 +52,11 @@ final class ReplicatedSqlClient implements SqlClient {
   ReplicatedSqlClient(
       ClusterConfig cluster,
       ClientCredentials credentials,
-      ClientSettings clientSettings,
+      ServiceProxy.Builder ordering,
       List<Endpoint> sessionPorts,
       SqlClientSettings settings) {
     this.settings = Objects.requireNonNull(settings, "settings");
-    proxy = ServiceProxy.builder(cluster, credentials).settings(clientSettings).build();
+    proxy = ordering.build();
     links = new SessionLinks(cluster, credentials, sessionPorts);
     group =
         new Group(
@@ -65,8 +65,6 @@ final class ReplicatedSqlClient implements SqlClient {
             () -> onDissent("replicas contradicted each other"));
     ids = new IdBlocks(group, settings.idBlock());
     rules = new GroupRules(this, background, group.commandBytesMax());
-    replicas = cluster.members().stream().map(ClusterConfig.Member::id).toList();
-    faults = cluster.view().faults();
     keeper.scheduleWithFixedDelay(
         () -> sessions.forEach(ReplicatedSession::keepLocks),
         AdvisoryLocks.KEEP_MICROS,
@@ -87,7 +85,9 @@ final class ReplicatedSqlClient implements SqlClient {
     return settings;
   }
 
+  /** They follow the newest view that the proxy knows. */
   SessionLinks links() {
+    links.follow(proxy.view());
     return links;
   }
 
@@ -108,15 +108,16 @@ final class ReplicatedSqlClient implements SqlClient {
   }
 
   int faults() {
-    return faults;
+    return proxy.view().faults();
   }
 
+  /** The members of the group. */
   List<Integer> all() {
-    return replicas;
+    return proxy.view().members().stream().map(View.Member::replica).toList();
   }
 
   List<Integer> others(int master) {
-    return replicas.stream().filter(replica -> replica != master).toList();
+    return all().stream().filter(replica -> replica != master).toList();
   }
 
   /** Not to be guessed, and not to be met by another program with this identity. */
@@ -164,7 +165,7 @@ final class ReplicatedSqlClient implements SqlClient {
       long id = newTransactionId();
       long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.max(1, millis));
       group.await(group.ask(new SqlCommand.BeginRead(id, schema)), deadline);
-      links.send(replicas, new SessionMessage.End(id));
+      links().send(all(), new SessionMessage.End(id));
       return true;
     } catch (SQLException e) {
       return false;
@@ -213,9 +214,21 @@ final class ReplicatedSqlClient implements SqlClient {
     return known;
   }
 
+  /** Any answer of the group tells the proxy of newer views. */
+  private void learnView() throws SQLException {
+    group.awaitAnswer(group.ask(new SqlCommand.Properties()), deadline());
+  }
+
   @Override
   public SqlVerification verify(boolean repair) throws SQLException {
+    learnView();
     return new Verifier(this).verify(repair, deadline());
+  }
+
+  @Override
+  public SortedMap<Integer, TrialLoad> tryLoad() throws SQLException {
+    learnView();
+    return TrialLoader.run(this);
   }
 
   @Override

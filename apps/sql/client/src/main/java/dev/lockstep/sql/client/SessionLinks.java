@@ -1,6 +1,7 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Contacts;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ClusterTrust;
 import dev.lockstep.network.Endpoint;
@@ -12,6 +13,7 @@ import dev.lockstep.network.TlsIdentity;
 import dev.lockstep.network.Transports;
 import dev.lockstep.network.Trust;
 import dev.lockstep.network.wire.GroupId;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SessionMessage;
 import io.netty.channel.EventLoop;
@@ -25,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * The connections of a client to the session ports of all replicas. Safe for any number of threads.
@@ -53,12 +56,18 @@ final class SessionLinks implements AutoCloseable {
   private final EventLoopGroup group = Transports.daemonLoops(1, "lockstep-sql-client");
   private final EventLoop loop = group.next();
   private final ReplicaLinks links;
+  private final Contacts contacts;
+  private final List<Endpoint> configured;
+  private volatile View followed;
   private final Map<Long, Listener> listeners = new ConcurrentHashMap<>();
   private final Set<DigestListener> digestListeners = new CopyOnWriteArraySet<>();
   private final Set<Integer> connected = ConcurrentHashMap.newKeySet();
 
   SessionLinks(ClusterConfig cluster, ClientCredentials credentials, List<Endpoint> endpoints) {
+    configured = List.copyOf(endpoints);
+    followed = cluster.view();
     ClusterTrust clusterTrust = cluster.trust();
+    contacts = new Contacts(cluster, clusterTrust, cluster.verifier());
     Trust trust =
         new Trust() {
           @Override
@@ -87,6 +96,34 @@ final class SessionLinks implements AutoCloseable {
             new Events(),
             new NetworkCounters());
     links.start();
+  }
+
+  /** Connects to the members and learners of a view, and to nobody else. */
+  void follow(View view) {
+    if (view.id() > followed.id()) {
+      move(view);
+    }
+  }
+
+  private synchronized void move(View view) {
+    if (view.id() > followed.id()) {
+      contacts.follow(view);
+      List<Endpoint> endpoints = view.everybody().flatMap(this::endpoint).toList();
+      loop.execute(() -> links.setEndpoints(endpoints));
+      followed = view;
+    }
+  }
+
+  /** A view has no address for a founder that has not moved. */
+  private Stream<Endpoint> endpoint(View.Member member) {
+    return member.address().length() == 0
+        ? configured.stream().filter(each -> each.replica() == member.replica())
+        : contacts
+            .of(List.of(member.replica()))
+            .map(
+                each ->
+                    new Endpoint(
+                        each.id(), each.host(), each.peerPort() + SessionMessage.PORT_OFFSET));
   }
 
   private final class Events implements LinkHandler {

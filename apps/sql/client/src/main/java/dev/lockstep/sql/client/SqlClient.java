@@ -1,16 +1,19 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClientSettings;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.network.Endpoint;
+import dev.lockstep.sql.message.TrialLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * A program's connection to a replicated database: one identity, shared by any number of sessions,
@@ -21,7 +24,7 @@ public interface SqlClient extends AutoCloseable {
    * A client of a cluster.
    *
    * @param clientSettings patience with the group
-   * @param sessionPorts where each replica listens to sessions
+   * @param sessionPorts where each founder of the group listens to sessions
    */
   static SqlClient of(
       ClusterConfig cluster,
@@ -29,7 +32,12 @@ public interface SqlClient extends AutoCloseable {
       ClientSettings clientSettings,
       List<Endpoint> sessionPorts,
       SqlClientSettings settings) {
-    return new ReplicatedSqlClient(cluster, credentials, clientSettings, sessionPorts, settings);
+    return new ReplicatedSqlClient(
+        cluster,
+        credentials,
+        ServiceProxy.builder(cluster, credentials).settings(clientSettings),
+        sessionPorts,
+        settings);
   }
 
   /**
@@ -55,8 +63,12 @@ public interface SqlClient extends AutoCloseable {
       SqlClusterFile sql =
           SqlClusterFile.read(
               client.clusterFile().resolveSibling(SqlClusterFile.NAME), client.cluster());
-      return of(
-          client.cluster(), client.credentials(), client.settings(), sql.endpoints(), settings);
+      return new ReplicatedSqlClient(
+          client.cluster(),
+          client.credentials(),
+          ServiceProxy.builder(client),
+          sql.endpoints(),
+          settings);
     } catch (IOException e) {
       throw SqlErrors.exception("08001", e.getMessage());
     }
@@ -79,6 +91,16 @@ public interface SqlClient extends AutoCloseable {
    * @param repair whether those that differ are to take up a copy of the others, if f+1 agree
    */
   SqlVerification verify(boolean repair) throws SQLException;
+
+  /**
+   * Has each replica load its present checkpoint into a scratch database, as it would at a start.
+   * Takes about as long as a start. The group serves meanwhile.
+   *
+   * @return by replica; none is still running
+   */
+  default SortedMap<Integer, TrialLoad> tryLoad() throws SQLException {
+    throw SqlErrors.exception("0A000", "this client makes no trial loads");
+  }
 
   /** Closes all sessions and the connections. */
   @Override

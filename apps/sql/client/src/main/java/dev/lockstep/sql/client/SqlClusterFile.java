@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.YamlDocument;
 import dev.lockstep.network.Endpoint;
+import dev.lockstep.sql.message.SessionMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +17,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What {@code sql.yaml} beside {@code cluster.yaml} says: what the databases are, and where
- * replicas listen to sessions. Public, and the same for everybody.
+ * What {@code sql.yaml} beside {@code cluster.yaml} says: what the databases are, and where the
+ * founding replicas listen to sessions. Public, and the same for everybody. A replica that has
+ * joined or moved listens {@link SessionMessage#PORT_OFFSET} ports above its port for peers.
  */
 public record SqlClusterFile(String engine, List<Session> sessions) {
   /** Its name. */
@@ -102,5 +104,11 @@ public record SqlClusterFile(String engine, List<Session> sessions) {
         .findFirst()
         .orElseThrow()
         .port;
+  }
+
+  /** The port of a founder, or of a replica that has joined. */
+  public int port(ClusterConfig.Member member) {
+    boolean named = sessions.stream().anyMatch(session -> session.replica == member.id());
+    return named ? port(member.id()) : member.peerPort() + SessionMessage.PORT_OFFSET;
   }
 }

@@ -81,6 +81,7 @@ final class Verifier implements SessionLinks.DigestListener {
         break;
       }
       if (event.digest.position() == position
+          && client.all().contains(event.replica)
           && digests.putIfAbsent(event.replica, event.digest) == null
           && agreed(digests) != null) {
         until = Math.min(deadline, System.nanoTime() + STRAGGLERS_NANOS);

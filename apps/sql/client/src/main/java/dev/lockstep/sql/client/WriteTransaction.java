@@ -30,6 +30,9 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** How often a transaction is begun anew before the application is told. */
   private static final int BEGUN_AGAIN_MAX = 5;
 
+  /** The same before it has written anything: then it only queues for a row that many want. */
+  private static final int QUEUED_MAX = 50;
+
   /**
    * The others are sent steps when the master has done so many, or after so long, or at the commit.
    * A short step costs them less than its message, and of a transaction that meets a conflict they
@@ -56,6 +59,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   private long epoch;
   private int attempt;
   private int timesBegunAgain;
+  private int timesQueued;
 
   /** Steps of this attempt that the other replicas were sent, and when that was last. */
   private int passedOn;
@@ -130,10 +134,12 @@ final class WriteTransaction implements SessionLinks.Listener {
     if (why.isConflict()) {
       place.conflict(claims.size());
     }
-    if (!why.isConflict() && !why.isEndedByGroup() || timesBegunAgain == BEGUN_AGAIN_MAX) {
+    if (!why.isConflict() && !why.isEndedByGroup()) {
       return false;
     }
-    timesBegunAgain++;
+    if (claims.haveWritten() ? ++timesBegunAgain > BEGUN_AGAIN_MAX : ++timesQueued > QUEUED_MAX) {
+      return false;
+    }
     end();
     attempt = 0;
     answers.clear();
@@ -152,6 +158,22 @@ final class WriteTransaction implements SessionLinks.Listener {
       }
     }
     return again;
+  }
+
+  /** See {@link AdvisoryLocks.Snapshot}. */
+  void catchUp(long key, long deadline) throws SQLException {
+    if (failure == null || mendable) {
+      boolean couldGoOn = mendable;
+      SqlFailure before = failure;
+      failure = SqlErrors.STALE_SNAPSHOT; // stays if anything goes wrong
+      mendable = false;
+      if (client.group().isStale(new SqlCommand.CheckLock(key, id, -1), deadline)
+          && !begunAgain(failure, deadline)) {
+        throw SqlErrors.exception(failure);
+      }
+      failure = before;
+      mendable = couldGoOn;
+    }
   }
 
   boolean isFailed() {

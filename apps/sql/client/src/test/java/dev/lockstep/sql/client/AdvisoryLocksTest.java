@@ -32,7 +32,7 @@ class AdvisoryLocksTest {
 
   @Test
   void aLockThatAnotherHasGotEndsTheSessionButSilenceDoesNot() throws SQLException {
-    locks.execute(LOCK, System.nanoTime());
+    locks.execute(LOCK, key -> {}, System.nanoTime());
     failureOrNull = "08007";
     locks.keep(System.nanoTime());
     assertThat(lost).isZero();
@@ -56,7 +56,7 @@ class AdvisoryLocksTest {
             },
             7,
             () -> lost++);
-    unlucky.execute(LOCK, System.nanoTime());
+    unlucky.execute(LOCK, key -> {}, System.nanoTime());
     unlucky.keep(System.nanoTime());
     unlucky.keep(System.nanoTime());
     assertThat(asked).containsExactly(Action.TAKE, Action.KEEP, Action.KEEP);
@@ -65,7 +65,7 @@ class AdvisoryLocksTest {
   @Test
   void whatMayHaveBeenTakenIsGivenBack() {
     failureOrNull = "08007";
-    assertThatThrownBy(() -> locks.execute(LOCK, System.nanoTime()))
+    assertThatThrownBy(() -> locks.execute(LOCK, key -> {}, System.nanoTime()))
         .isInstanceOf(SQLException.class);
     locks.keep(System.nanoTime());
     assertThat(asked).containsExactly(Action.TAKE, Action.GIVE_UP);
