@@ -27,12 +27,17 @@ import java.util.function.BooleanSupplier;
 /** Four replicas of a replicated database as processes, to do harm to. */
 final class SqlProcesses implements AutoCloseable {
   static final int REPLICAS = 4;
-  private static final int PORTS = 10 * REPLICAS;
+
+  /** With those that join. */
+  private static final int REPLICAS_MAX = REPLICAS + 6;
+
+  private static final int PORTS = 10 * REPLICAS_MAX;
+
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Path folder;
   private final Path directory;
-  private final Process[] replicas = new Process[REPLICAS];
+  private final Process[] replicas = new Process[REPLICAS_MAX];
 
   /** Makes the folder of a cluster; nothing runs yet. */
   SqlProcesses(Path folder, String engine) {
@@ -207,7 +212,10 @@ final class SqlProcesses implements AutoCloseable {
 
   @Override
   public void close() {
-    for (int id = 0; id < REPLICAS; id++) {
+    if (Files.exists(replica(REPLICAS))) {
+      Commands.run("sql", "down", directory.toString()); // those that 'view' has started
+    }
+    for (int id = 0; id < REPLICAS_MAX; id++) {
       kill(id);
       endDatabase(id);
     }

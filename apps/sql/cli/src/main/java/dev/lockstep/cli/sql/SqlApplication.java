@@ -3,6 +3,7 @@ package dev.lockstep.cli.sql;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.sql.client.SqlClusterFile;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** Registers {@code lockstep sql}. */
@@ -38,9 +41,16 @@ public final class SqlApplication implements Application {
   public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     ClusterDirectory cluster = ClusterDirectory.open(clusterFolder);
     SqlClusterFile.read(clusterFolder.resolve(SqlClusterFile.NAME), cluster.cluster());
-    return ReplicaProcesses.of(
-        cluster,
-        replica -> ReplicaProcesses.Command.of("sql", "replica", replica.path().toString()));
+    return ReplicaProcesses.of(cluster, SqlApplication::run);
+  }
+
+  @Override
+  public Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand() {
+    return Optional.of(SqlApplication::run);
+  }
+
+  private static ReplicaProcesses.Command run(ReplicaDirectory replica) {
+    return ReplicaProcesses.Command.of("sql", "replica", replica.path().toString());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.DownCommand;
-import dev.lockstep.cli.StatusCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -19,7 +18,7 @@ import picocli.CommandLine.Spec;
       SqlShellCommand.class,
       SqlImportCommand.class,
       SqlExportCommand.class,
-      StatusCommand.class,
+      SqlStatusCommand.class,
       SqlVerifyCommand.class,
       DownCommand.class,
       SqlReplicaCommand.class,

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.sql.client.SqlClusterFile;
+import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.server.DatabaseFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,9 +39,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class SqlInitCommand implements Callable<Integer> {
   private static final int REPLICAS_MAX = 64;
-
-  /** Behind those for peers, for clients and for the admin endpoint. */
-  private static final int SESSION_PORT_OFFSET = 3;
 
   private static final int TRANSACTION_BYTES_MIN = 1 << 20;
 
@@ -180,7 +178,7 @@ public final class SqlInitCommand implements Callable<Integer> {
             .map(
                 member ->
                     new SqlClusterFile.Session(
-                        member.id(), member.host(), member.peerPort() + SESSION_PORT_OFFSET))
+                        member.id(), member.host(), member.peerPort() + SessionMessage.PORT_OFFSET))
             .toList());
   }
 
@@ -204,6 +202,14 @@ public final class SqlInitCommand implements Callable<Integer> {
     out.printf("  lockstep sql shell %s    a prompt%n", made.path());
     out.printf(
         "  jdbc:lockstep:%s         for programs%n", made.path().toAbsolutePath().normalize());
+    if (options.ownersManage()) {
+      out.printf(
+          "A change of the group needs the approval of %d owners.%n",
+          made.cluster().managers().needed());
+    } else {
+      out.printf(
+          "The key in %s/ changes the group; keep it safe.%n", made.path().resolve("manager"));
+    }
     out.flush();
   }
 }

@@ -31,12 +31,15 @@ import picocli.CommandLine.Spec;
       "Run one replica of a replicated database, until it is stopped (Ctrl-C, SIGTERM).",
       "If its database fails, the replica rebuilds it. If the database is proved"
           + " to differ from the others, the replica installs a copy of theirs. The"
-          + " exit code is 1 if the replica stopped by itself, and 2 for bad input."
+          + " exit code is 1 if the replica stopped by itself, and 2 for bad input. A replica that"
+          + " is removed from the group erases its signing key and exits with 0; started again, it"
+          + " exits with 4."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
 public final class SqlReplicaCommand implements Callable<Integer> {
   private static final int STOPPED_BY_ITSELF = 1;
+  private static final int RETIRED = 4;
 
   @Parameters(paramLabel = "DIR", description = "The folder of the replica, like shop/replica-0.")
   private Path directory;
@@ -48,6 +51,12 @@ public final class SqlReplicaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    ReplicaDirectory found = ReplicaDirectory.openWithoutKeys(directory);
+    if (found.isRetired()) {
+      found.retire(); // it may have been stopped before the key was erased
+      report(found.retirementNotice() + ".");
+      return RETIRED;
+    }
     ReplicaDirectory opened = ReplicaDirectory.open(directory);
     SqlClusterFile sql =
         SqlClusterFile.read(
@@ -61,23 +70,30 @@ public final class SqlReplicaCommand implements Callable<Integer> {
         new Supervisor(
             opened.settings().data().orElseThrow(), // what was read from files has one
             () ->
-                SqlReplica.builder(
-                        opened.cluster(),
-                        opened.settings(),
-                        opened.credentials(),
-                        engine(sql.engine(), given))
+                SqlReplica.builder(ReplicaDirectory.open(directory), engine(sql.engine(), given))
                     .skip(skipped)
-                    .sessionPort(sql.port(opened.settings().id())));
+                    .sessionPort(sql.port(opened.cluster().member(opened.settings().id()))));
     Thread closing = new Thread(supervisor::close, "lockstep-shutdown");
     Runtime.getRuntime().addShutdownHook(closing);
     String reason = supervisor.run();
     if (Shutdown.hasBegun(closing)) {
       return 0;
     }
-    PrintWriter err = spec.commandLine().getErr();
-    err.println("lockstep: replica " + opened.settings().id() + " stopped: " + reason);
-    err.flush();
+    if (opened.isRetired()) {
+      spec.commandLine()
+          .getOut()
+          .println("replica " + opened.settings().id() + " has left the group");
+      spec.commandLine().getOut().flush();
+      return 0;
+    }
+    report("replica " + opened.settings().id() + " stopped: " + reason);
     return STOPPED_BY_ITSELF;
+  }
+
+  private void report(String sentence) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("lockstep: " + sentence);
+    err.flush();
   }
 
   private Engine engine(String engine, Optional<DatabaseFile> given) throws IOException {
