@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Runs statements on the database under test and on a plain engine, and keeps a script of them.
@@ -254,7 +255,7 @@ final class Comparison {
     setAutoCommit(true);
   }
 
-  private static Answer commit(Connection connection) {
+  static Answer commit(Connection connection) {
     try {
       connection.commit();
       return Answer.done(0);
@@ -294,6 +295,47 @@ final class Comparison {
     Savepoint[] both = savepoints.pop();
     subject.connection().releaseSavepoint(both[0]);
     plain.releaseSavepoint(both[1]);
+  }
+
+  /** See {@link Subject#connect}. */
+  Optional<Connection> connect() throws SQLException {
+    return subject.connect();
+  }
+
+  /** Counts statements that ran on such a connection, and how their transaction ended. */
+  void count(int statements, String event) {
+    IntStream.range(0, statements).forEach(each -> report.statement());
+    report.event(event);
+  }
+
+  /**
+   * Runs transactions on the plain engine that the database under test has committed, and keeps
+   * their changes if they give the same answers and leave the same tables.
+   */
+  boolean follows(List<Map<Sql, Answer>> transactions, List<Table> tables) throws SQLException {
+    Map<Sql, Answer> expected = new LinkedHashMap<>();
+    transactions.forEach(expected::putAll);
+    for (Table table : tables) {
+      Sql all = Sql.query("select * from " + table);
+      expected.put(all, Answer.of(subject.connection(), all));
+    }
+    plain.setAutoCommit(false);
+    boolean same =
+        expected.entrySet().stream()
+                .allMatch(
+                    each ->
+                        Oracle.difference(
+                                each.getKey(), Answer.of(plain, each.getKey()), each.getValue())
+                            .isEmpty())
+            && commit(plain).succeeded();
+    plain.rollback();
+    plain.setAutoCommit(true);
+    if (same) {
+      script.add(Script.BEGIN);
+      expected.forEach((sql, answer) -> script.add(Script.line(sql, answer)));
+      script.add(Script.COMMIT);
+    }
+    return same;
   }
 
   void checkpoint() throws SQLException {

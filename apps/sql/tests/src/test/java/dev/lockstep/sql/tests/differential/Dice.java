@@ -21,7 +21,10 @@ final class Dice {
     RENAMES,
     PHYSICAL_ORDER,
     USER_TYPES,
-    RARE_TYPES
+    RARE_TYPES,
+    HOSTILE_DATA,
+    PARTITIONS,
+    RACES
   }
 
   final boolean postgres;

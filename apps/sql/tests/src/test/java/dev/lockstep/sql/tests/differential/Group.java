@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,7 +48,7 @@ final class Group implements Subject {
                     defaults.transactionMicrosMax()))
             .start();
     LockstepDriver.name(name, cluster.client());
-    connection = DriverManager.getConnection("jdbc:lockstep:@" + name);
+    connection = connect().orElseThrow();
     Thread caller = Thread.currentThread();
     watchdog.scheduleWithFixedDelay(
         () -> interruptIfStopped(caller), 200, 200, TimeUnit.MILLISECONDS);
@@ -64,6 +65,11 @@ final class Group implements Subject {
   @Override
   public Connection connection() {
     return connection;
+  }
+
+  @Override
+  public Optional<Connection> connect() throws SQLException {
+    return Optional.of(DriverManager.getConnection("jdbc:lockstep:@" + name));
   }
 
   @Override

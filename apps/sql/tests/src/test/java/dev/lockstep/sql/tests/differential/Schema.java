@@ -50,6 +50,9 @@ final class Schema {
   /** Tables that only {@link PhysicalOrder} changes. */
   final List<Table> orderTables = new ArrayList<>();
 
+  /** Tables that only the generator which made them changes. */
+  final List<Table> otherTables = new ArrayList<>();
+
   final List<View> views = new ArrayList<>();
   final List<Counter> sequences = new ArrayList<>();
   final List<UserType> types = new ArrayList<>();
@@ -64,7 +67,7 @@ final class Schema {
   }
 
   List<Table> allTables() {
-    return Stream.concat(tables.stream(), orderTables.stream()).toList();
+    return Stream.of(tables, orderTables, otherTables).flatMap(List::stream).toList();
   }
 
   /** A table and those that a cascade from it can reach. */

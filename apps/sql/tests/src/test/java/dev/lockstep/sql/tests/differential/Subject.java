@@ -2,6 +2,7 @@ package dev.lockstep.sql.tests.differential;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /** The database under test. Methods throw {@link Failure} if it is not healthy. */
 interface Subject extends AutoCloseable {
@@ -16,6 +17,11 @@ interface Subject extends AutoCloseable {
   }
 
   Connection connection();
+
+  /** Opens another connection; empty if it has only one. */
+  default Optional<Connection> connect() throws SQLException {
+    return Optional.empty();
+  }
 
   /** Returns once every replica has stored a new checkpoint. */
   void checkpoint() throws SQLException;

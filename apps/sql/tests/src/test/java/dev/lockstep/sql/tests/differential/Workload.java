@@ -34,6 +34,9 @@ final class Workload {
   private final Changes changes;
   private final Queries queries;
   private final PhysicalOrder physicalOrder;
+  private final HostileData hostileData;
+  private final Partitions partitions;
+  private final Races races;
   private int steps;
 
   private Workload(Dice dice, Comparison both) {
@@ -47,6 +50,9 @@ final class Workload {
     changes = new Changes(dice, schema, both);
     queries = new Queries(dice, schema, both);
     physicalOrder = new PhysicalOrder(dice, schema, both);
+    hostileData = new HostileData(dice, schema, both);
+    partitions = new Partitions(dice, schema, both);
+    races = new Races(dice, schema, both);
   }
 
   /** Runs one seed after another until the settings' number of statements is reached. */
@@ -75,7 +81,12 @@ final class Workload {
       }
     }
     schema.allTables().forEach(both::compare);
-    both.verify();
+    both.checkpoint();
+    both.restart(Subject.Restart.ALL, 0, tableNames());
+  }
+
+  private List<String> tableNames() {
+    return schema.allTables().stream().map(Table::toString).toList();
   }
 
   private void step() throws SQLException {
@@ -96,6 +107,15 @@ final class Workload {
     } else if (choice >= 175 && choice < 181) {
       schema.allTables().forEach(both::compare);
       both.verify();
+    } else if (choice >= 181 && choice < 261 && dice.has(Dice.Feature.HOSTILE_DATA)) {
+      hostileData.next();
+    } else if (choice >= 261
+        && choice < 311
+        && dice.has(Dice.Feature.PARTITIONS)
+        && dice.postgres) {
+      partitions.next();
+    } else if (choice >= 311 && choice < 341 && dice.has(Dice.Feature.RACES)) {
+      races.next();
     } else {
       statement();
     }
@@ -176,9 +196,6 @@ final class Workload {
                 Subject.Restart.ALL,
                 Subject.Restart.ONE,
                 Subject.Restart.WIPE));
-    both.restart(
-        kind,
-        dice.below(Group.REPLICAS),
-        schema.allTables().stream().map(Table::toString).toList());
+    both.restart(kind, dice.below(Group.REPLICAS), tableNames());
   }
 }
