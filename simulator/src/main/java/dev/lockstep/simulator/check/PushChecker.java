@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * PUSH: a correct client accepts, and a correct replica sends, only pushes that the common log
@@ -80,7 +81,7 @@ public final class PushChecker implements Observer {
   }
 
   /** The client to which the result of the operation is pushed, if any. */
-  static ClientId receiverOrNull(Bytes encoded) {
+  static @Nullable ClientId receiverOrNull(Bytes encoded) {
     KvOperation operation = KvOperation.decodeOrNull(encoded);
     boolean pushes =
         operation != null

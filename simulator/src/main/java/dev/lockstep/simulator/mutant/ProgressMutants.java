@@ -11,6 +11,7 @@ import dev.lockstep.protocol.view.VoteSet;
 import dev.lockstep.simulator.adversary.catalogue.Obstructers;
 import dev.lockstep.simulator.plan.Fault;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Mutants in which one member can delay the others without breaking a rule (traces F51 to F61). */
@@ -30,6 +31,11 @@ final class ProgressMutants {
   private ProgressMutants() {}
 
   static List<Mutant> all() {
+    return Stream.concat(ofWaits().stream(), ofEstimates().stream()).toList();
+  }
+
+  /** Mutants in which a wait has no deadline, or somebody can use up what others wait for. */
+  private static List<Mutant> ofWaits() {
     return List.of(
         Mutants.stalls(
                 "junk-displaces-changes",
@@ -112,7 +118,12 @@ final class ProgressMutants {
                     return false;
                   }
                 })
-            .huntedIn(BFT.withChanges().withFault(Fault.ROLLING_RESTART.label())),
+            .huntedIn(BFT.withChanges().withFault(Fault.ROLLING_RESTART.label())));
+  }
+
+  /** Mutants in which a deadline, an estimate or a detector can be misled. */
+  private static List<Mutant> ofEstimates() {
+    return List.of(
         Mutants.stalls(
                 "freed-lock-holds-reads", "a lock holds reads back although a SYNC has freed it")
             .in(

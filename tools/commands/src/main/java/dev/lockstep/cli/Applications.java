@@ -1,8 +1,8 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
