@@ -1,13 +1,11 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -17,9 +15,7 @@ import dev.lockstep.storage.CheckpointReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +107,7 @@ final class ServiceExecutor {
   private final int resultBytes;
   private final ServiceFailures failures;
   private final ThrownCommands thrown = new ThrownCommands();
+  private final ReadExecution readExecution;
   private final Consumer<List<Result>> done;
   private final Consumer<String> onFatal;
   private final LongSupplier clock;
@@ -192,6 +189,7 @@ final class ServiceExecutor {
     tentative = new TentativeBatches(state);
     this.resultBytes = resultBytes;
     failures = new ServiceFailures(self, counters, clock);
+    readExecution = new ReadExecution(service, resultBytes, failures, thrown);
     this.done = done;
     this.onFatal = onFatal;
     this.clock = clock;
@@ -426,27 +424,9 @@ final class ServiceExecutor {
     if (query.directOrNull() != null) {
       return query.directOrNull().execute(context, thrown.isVerified());
     }
-    Map<Integer, String> threw = new HashMap<>();
-    int[] next = {0};
-    Bytes result =
-        Bundle.execute(
-            query.request(), command -> read(command, context, next[0]++, threw), resultBytes);
-    thrown.record(query.client(), query.request(), threw);
+    Bytes result = readExecution.execute(query.client(), query.request(), context);
     results.add(new Read(query.client(), query.request(), query.replier(), hashed(result)));
     return result.length();
-  }
-
-  private byte[] read(
-      byte[] command, MessageContext context, int index, Map<Integer, String> threw) {
-    try {
-      return service instanceof SingleExecutable single
-          ? single.executeUnordered(command, context)
-          : ((BatchExecutable) service).executeUnordered(command, context);
-    } catch (Throwable e) {
-      failures.onException(context, e);
-      threw.put(index, e.getClass().getName());
-      return null;
-    }
   }
 
   private Executed execute(Delivery delivery) {
