@@ -70,6 +70,27 @@ class NotaryYearsTest extends GroupTest {
 
   @Test
   @Tag("slow")
+  void aMirrorOfTheDiscardedHistoryIsNeverOverwritten() throws IOException {
+    start("");
+    group.ok("notary commit @g" + spend(1, 1));
+    group.ok("backup @g/replica-0 @b");
+    group.ok("notary commit @g" + spend(2, 2));
+    keepEvidence("first");
+    loseData(0);
+    restore("@b", "");
+
+    String again = "ledger mirror @g @first --commands";
+    assertThat(group.refused(again)).contains("new folder").doesNotContain("delete");
+    group.copy("first/checkpoint", "checkpoint");
+    group.delete("first/checkpoint");
+    assertThat(group.refused(again)).contains("new folder");
+    group.copy("checkpoint", "first/checkpoint");
+    assertThat(group.ok("notary resume @g --mirror @first --trust @first.yaml"))
+        .contains("1 commit");
+  }
+
+  @Test
+  @Tag("slow")
   void aLossIsAcceptedOnlyExplicitlyAndOnlyOnce() throws IOException {
     start("");
     group.ok("notary commit @g" + spend(1, 1));

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class Mirror {
   private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Pattern ORIGIN = Pattern.compile("lockstep/\\p{XDigit}{64}/");
 
   private final LedgerClient client;
   private final Path folder;
@@ -157,17 +159,23 @@ public final class Mirror {
    */
   private @Nullable TreeHead stored(MirrorFolder out) throws IOException {
     String text = out.checkpointText();
-    if (text == null) {
-      return null;
-    } else if (published != null && text.equals(published.note().toString())) {
+    if (published != null && published.note().toString().equals(text)) {
       return published;
     }
     Trust trust = client.trust();
-    if (!text.contains(trust.prefix())) {
-      throw new IOException(
-          folder
-              + " mirrors another group, or this one before a restore; choose a new folder."
-              + " If only its file 'checkpoint' is damaged, delete that file");
+    if (text == null || !text.contains(trust.prefix())) {
+      if ((text != null && ORIGIN.matcher(text).find()) || out.hasViewsOfAnother(trust)) {
+        throw new IOException(
+            folder
+                + " mirrors another group, or this one before a restore; keep it as it is, and"
+                + " choose a new folder");
+      } else if (text != null) {
+        throw new IOException(
+            folder.resolve("checkpoint")
+                + " is damaged. If the folder mirrors this ledger, delete that file; otherwise"
+                + " choose a new folder");
+      }
+      return null;
     }
     try {
       SignedNote note = SignedNote.parse(text);

@@ -90,13 +90,25 @@ final class MirrorFolder implements Store, AutoCloseable {
   /** Adds the views that the folder has; a mirror of an earlier release has none. */
   Trust withViews(Trust trust) throws IOException {
     Path file = folder.resolve(VIEWS);
-    if (!Files.exists(file)) {
-      return trust;
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      return trust.updatedBy(Trust.decode(in.readNBytes(MAX_VIEWS_BYTES)));
+    try {
+      return Files.exists(file) ? trust.updatedBy(views()) : trust;
     } catch (VerificationException e) {
       throw new IOException(file + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  /** Whether the folder has intact views of another group or generation. */
+  boolean hasViewsOfAnother(Trust trust) throws IOException {
+    try {
+      return Files.exists(folder.resolve(VIEWS)) && !views().prefix().equals(trust.prefix());
+    } catch (VerificationException damaged) {
+      return false;
+    }
+  }
+
+  private Trust views() throws IOException {
+    try (InputStream in = Files.newInputStream(folder.resolve(VIEWS))) {
+      return Trust.decode(in.readNBytes(MAX_VIEWS_BYTES));
     }
   }
 
