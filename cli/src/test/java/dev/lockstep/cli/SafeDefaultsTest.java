@@ -103,4 +103,19 @@ class SafeDefaultsTest extends GroupTest {
       assertThat(group.ok("kv @g range")).isEqualTo("+key\t=1+1\nnumber\t-1.5e3\nquoted\t'x\n");
     }
   }
+
+  @Test
+  void anEditedHeaderOfAnEscapedExportIsReadLikeAPlainOne() throws IOException {
+    startOne("");
+    Files.writeString(group.path("case.csv"), "'Key , VALUE\na,'=1\n");
+    Files.writeString(group.path("title.csv"), "Prices,\n'key,value\na,'=1\n");
+    Files.writeString(group.path("swapped.csv"), "value,'key\n'=1,a\n");
+    Files.writeString(group.path("data.csv"), "key,value\n'key,value\n");
+
+    assertThat(group.refused("kv @g load @title.csv")).contains("Line 2", "header");
+    assertThat(group.refused("kv @g load @swapped.csv")).contains("order");
+    group.ok("kv @g load @case.csv");
+    group.ok("kv @g load @data.csv");
+    assertThat(group.ok("kv @g range")).isEqualTo("'key\tvalue\na\t=1\n");
+  }
 }

@@ -87,6 +87,7 @@ final class DelimitedReader<T> implements RecordReader<T> {
     IntSummaryStatistics widths = new IntSummaryStatistics();
     boolean allEndEmpty = true;
     boolean escaped = false;
+    boolean headed = false;
     while (true) {
       long line = skippedLines + parser.getCurrentLineNumber() + 1;
       text.beginRecord(line);
@@ -111,14 +112,18 @@ final class DelimitedReader<T> implements RecordReader<T> {
       boolean isFirst = first;
       first = false;
       spaced &= cells.size() > 1 && cells.get(1).startsWith(" ");
-      if (isFirst && !Boolean.FALSE.equals(header) && FormulaEscape.isHeader(type, cells)) {
+      boolean awaitsHeader = isFirst ? !Boolean.FALSE.equals(header) : header == null && !headed;
+      if (awaitsHeader && FormulaEscape.isHeader(type, cells)) {
+        checkHeader(line, names(cells).stream().map(FormulaEscape::unescape).toList(), isFirst);
         escaped = true;
+        headed = true;
         remarks.add(
             "Line "
                 + line
                 + " is the header of an export with escaped cells, so leading apostrophes are removed.");
       } else if (header == null && isHeader(type, cells)) {
         checkHeader(line, cells, isFirst);
+        headed = true;
         remarks.add("Line " + line + " was skipped as a header (--no-header loads it).");
       } else if (!(isFirst && Boolean.TRUE.equals(header))) {
         widths.accept(row.size());
@@ -136,7 +141,7 @@ final class DelimitedReader<T> implements RecordReader<T> {
     return cells.stream().allMatch(cell -> cell.length() < 100) && type.isHeader(names(cells));
   }
 
-  private static List<String> names(List<String> cells) {
+  static List<String> names(List<String> cells) {
     return cells.stream()
         .map(cell -> cell.replace("\uFEFF", "").strip().toLowerCase(Locale.ROOT))
         .toList();

@@ -42,7 +42,10 @@ final class FormulaEscape {
     return names;
   }
 
+  /** Whether the cells are those of {@link #header}, in any case and order. */
   static boolean isHeader(RecordType<?> type, List<String> cells) {
-    return cells.stream().filter(cell -> !cell.isEmpty()).toList().equals(header(type));
+    List<String> filled = cells.stream().filter(cell -> !cell.isEmpty()).toList();
+    List<String> header = header(type);
+    return filled.size() == header.size() && DelimitedReader.names(filled).containsAll(header);
   }
 }
