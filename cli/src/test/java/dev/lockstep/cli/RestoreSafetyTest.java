@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ManagerFiles;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -166,11 +168,34 @@ class RestoreSafetyTest extends GroupTest {
     List<Bytes> founders = ClusterDirectory.open(group.path("g")).view().managers().keys();
     group.delete("g/replica-1", "g/manager-1", "g/replica-2", "g/manager-2");
 
-    restore("@b", "--replace 1 --successor 2=" + keygen("g", 7));
+    String successors = "--replace 1 --successor 2=" + keygen("g", 7);
+    assertThat(group.run("restore @b @g " + successors).out())
+        .contains("of member 0", "successor of member 1", "successor of member 2")
+        .contains(hex(ManagerFiles.publicKey(group.path("g/replica-7/public.yaml").toString())))
+        .doesNotContain(hex(founders.get(1)), hex(founders.get(2)));
+    restore("@b", successors);
     assertThat(ClusterDirectory.open(group.path("g")).view().managers().keys())
         .hasSize(4)
         .doesNotContain(founders.get(1), founders.get(2));
     group.ok("leader @g move 7");
+  }
+
+  private static String hex(Bytes key) {
+    return HexFormat.of().formatHex(key.array());
+  }
+
+  @Test
+  @Tag("slow")
+  void aReplicaThatMissedTheRestoreIsToldToRestore() throws IOException {
+    startOne("");
+    group.ok("backup @g/replica-0 @b");
+    group.ok("down @g");
+    Files.move(group.path("g/replica-0/data"), group.path("before"));
+    group.ok("restore @b @g --forget-later-decisions");
+    group.delete("g/replica-0/data");
+    Files.move(group.path("before"), group.path("g/replica-0/data"));
+
+    assertThat(group.run("up @g").out()).contains("restore the backup here too");
   }
 
   @Test

@@ -78,7 +78,8 @@ final class LogRecovery {
                 + found.configuration()
                 + ", and cluster.yaml is "
                 + config.configuration()
-                + " now, so it was edited or belongs to another cluster; put back the"
+                + " now. If the group was restored, move this folder away and restore the backup"
+                + " here too. Otherwise that file was edited or belongs to another cluster; put back the"
                 + " original cluster.yaml, because replaying the log under another"
                 + " configuration could make replicas diverge");
       }

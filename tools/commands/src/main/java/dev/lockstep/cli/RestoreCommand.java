@@ -134,14 +134,15 @@ final class RestoreCommand implements Callable<Integer> {
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
     if (!confirmed) {
       out.printf(
-          "Would give replicas %s the state in %s, in a group of %s%s. Everything"
+          "Would give replicas %s%s the state in %s, in a group of %s%s. Everything"
               + " decided after it would be discarded, including acknowledged writes. Add"
               + " --forget-later-decisions to restore.%n",
           here.stream().map(each -> each.settings().id()).toList(),
+          lost.isEmpty() ? "" : " and the successors in this folder",
           backup,
           describe(plan.group()),
           lost.isEmpty() ? "" : ", with successors for " + lost);
-      sayManagers(out, plan.group());
+      sayManagers(out, plan.group().managers().needed(), plan.plannedManagers());
       out.flush();
       return Main.BAD_INPUT;
     }
@@ -174,15 +175,14 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private static void sayManagers(PrintWriter out, ViewChange group) {
-    if (group.managers().needed() == 0) {
+  private static void sayManagers(PrintWriter out, int needed, List<String> managers) {
+    if (needed == 0) {
       out.println("The group has no managers; --managers gives it some.");
       return;
     }
     out.printf(
-        "A change needs %d of these managers; --managers replaces keys that are lost:%n",
-        group.managers().needed());
-    ViewDifference.managers(group).forEach(line -> out.println("  " + line));
+        "A change needs %d of these managers; --managers replaces keys that are lost:%n", needed);
+    managers.forEach(line -> out.println("  " + line));
   }
 
   /** The replicas of the view whose folders are here; all must be stopped and without data. */
@@ -250,7 +250,7 @@ final class RestoreCommand implements Callable<Integer> {
     View view = target.view();
     out.printf(
         "The group continues in view %d with %s.%n", view.id(), describe(ViewChange.of(view)));
-    sayManagers(out, ViewChange.of(view));
+    sayManagers(out, view.managers().needed(), ViewDifference.managers(ViewChange.of(view)));
     if (!changes.managers.isEmpty() && view.rulesVersion() == RulesVersion.FIRST) {
       out.println("WARNING: " + ViewSetManagersCommand.FOUNDERS_KEEP_RIGHTS);
     }

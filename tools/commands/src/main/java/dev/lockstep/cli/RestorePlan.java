@@ -196,6 +196,11 @@ final class RestorePlan {
     return group.group();
   }
 
+  /** A line for each manager that the group will have, with those of its successors. */
+  List<String> plannedManagers() {
+    return group.plannedManagers();
+  }
+
   /**
    * Writes the generation to {@code cluster.yaml} and its chain to {@code views}.
    *

@@ -7,6 +7,7 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.config.Hosts;
 import dev.lockstep.config.ManagerFiles;
 import dev.lockstep.config.Owner;
+import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.View;
@@ -131,6 +132,23 @@ final class RestoredGroup {
   /** The group so far: its successors are in it only after {@link #makeSuccessors}. */
   ViewChange group() {
     return group;
+  }
+
+  /** A line for each manager that the group will have, before its successors are made. */
+  List<String> plannedManagers() {
+    List<String> lines = new ArrayList<>(ViewDifference.managers(group));
+    for (int old : options.leaving()) {
+      if (needsOwnerKey(old)) {
+        Owner successor = successors.get(old);
+        Bytes key = successor == null ? null : successor.managerKey();
+        lines.set(
+            group.managers().keys().indexOf(Owner.keysOf(today).get(old)),
+            (key == null ? "a new manager-key" : "manager-key " + new SigningPublicKey(key))
+                + " of the successor of member "
+                + old);
+      }
+    }
+    return lines;
   }
 
   /** Adds the successors to {@code cluster.yaml}, with folders for those that are made here. */
