@@ -70,6 +70,50 @@ class ManagersTest extends GroupTest {
     assertThat(group.ok("kv @g quota")).contains("Quota: none");
   }
 
+  @Test
+  @Tag("slow")
+  void aReplicasPublicFileDoesNotBringBackAReplacedKey() throws IOException {
+    startOwned(2);
+    group.ok("manager-keygen @g next");
+    group.ok("view @g replace-manager 1 --public @g/manager-next/public.yaml");
+    group.ok("backup @g/replica-0 @b");
+    String first = "@g/replica-0/public.yaml";
+    String stale = "@g/replica-1/public.yaml";
+
+    assertThat(group.refused("view @g replace-manager 1 --public " + stale)).contains("replaced");
+    assertThat(group.refused("view @g set-managers " + first + " " + stale)).contains("replaced");
+    loseData(0, 1);
+    String restore = "restore @b @g --forget-later-decisions --managers " + first + ",";
+    assertThat(group.refused(restore + stale)).contains("replaced");
+    group.ok(restore + "@g/manager-next/public.yaml");
+  }
+
+  @Test
+  @Tag("slow")
+  void anOldKeyWhosePassphraseIsForgottenCanBeMovedAway() throws IOException {
+    startOne("");
+    group.ok("manager-keygen @g next");
+    group.ok("view @g set-managers @g/manager-next/public.yaml");
+    Files.writeString(group.path("forgotten"), "forgotten");
+    group.ok("passphrase @g/manager/key.pem --new-passphrase-file @forgotten");
+
+    assertThat(group.refused("kv @g quota 2MiB")).contains("encrypted", "move its folder away");
+    Files.move(group.path("g/manager"), group.path("old"));
+    group.ok("kv @g quota 2MiB");
+  }
+
+  @Test
+  void aFolderInPlaceOfAFileIsNamed() throws IOException {
+    group.init("--replicas 1");
+    for (String command :
+        List.of(
+            "view @g approve @g/manager --dry-run",
+            "passphrase @g/manager --remove",
+            "passphrase @g/manager/key.pem --new-passphrase-file @g/manager")) {
+      assertThat(group.refused(command)).contains("manager is a folder");
+    }
+  }
+
   private void carryOut(String command, String... owners) throws IOException {
     group.ok(command + " --propose @proposal");
     Stream.of(owners).forEach(owner -> group.approve(owner, "@proposal"));

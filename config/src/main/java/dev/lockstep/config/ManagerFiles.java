@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ManagerFiles {
   static final String KEY_FILE = "key.pem";
+
+  private static final Pattern KEY = Pattern.compile("\\p{XDigit}{64}");
 
   private ManagerFiles() {}
 
@@ -52,7 +55,7 @@ public final class ManagerFiles {
 
   /** The keys in {@code manager/}, in all {@code manager-N/}, and those of {@link #generate}. */
   static List<ManagerKey> keysIn(Path clusterFolder) throws IOException {
-    Set<ManagerKey> keys = new LinkedHashSet<>();
+    List<Path> files = new ArrayList<>();
     try (Stream<Path> folders = Files.list(clusterFolder)) {
       for (Path folder : folders.sorted().toList()) {
         String pattern =
@@ -61,8 +64,20 @@ public final class ManagerFiles {
                 : "manager(-\\d+)?";
         if (String.valueOf(folder.getFileName()).matches(pattern)
             && Files.exists(folder.resolve(KEY_FILE))) {
-          keys.add(ManagerKey.load(folder.resolve(KEY_FILE)));
+          files.add(folder.resolve(KEY_FILE));
         }
+      }
+    }
+    Set<ManagerKey> keys = new LinkedHashSet<>();
+    for (Path file : files) {
+      try {
+        keys.add(ManagerKey.load(file));
+      } catch (IOException e) {
+        if (files.size() == 1) {
+          throw e;
+        }
+        throw new ConfigException(
+            e.getMessage() + ". If that key is no longer used, move its folder away", e);
       }
     }
     return List.copyOf(keys);
@@ -75,7 +90,7 @@ public final class ManagerFiles {
    * @throws IOException with one sentence that names the source and what is wrong
    */
   public static Bytes publicKey(String source) throws IOException {
-    if (source.matches("\\p{XDigit}{64}")) {
+    if (KEY.matcher(source).matches()) {
       try {
         return SigningPublicKey.parse(source).raw();
       } catch (IllegalArgumentException e) {
@@ -95,6 +110,32 @@ public final class ManagerFiles {
       throw new ConfigException(file + " must name exactly one " + Owner.MANAGER_KEY);
     }
     return key;
+  }
+
+  /**
+   * Refuses the public file of a member whose owner has replaced the manager key in it. That file
+   * is never rewritten, so it would bring back a key that may be stolen.
+   *
+   * @param sources as for {@link #publicKey}
+   */
+  public static void requireNoneReplaced(List<String> sources, View view) throws IOException {
+    for (String source : sources) {
+      if (KEY.matcher(source).matches() || !Section.isKeyOf(Path.of(source), "replicas")) {
+        continue;
+      }
+      for (Owner owner : Owner.read(Path.of(source))) {
+        int id = owner.replica().id();
+        Bytes key = owner.managerKey();
+        if (key != null
+            && Owner.keysOf(view).containsKey(id)
+            && !view.managers().keys().contains(key)) {
+          throw new ConfigException(
+              ("%s names a manager key that the owner of replica %d has replaced; give the"
+                      + " public.yaml that 'lockstep manager-keygen' wrote, or the key itself")
+                  .formatted(source, id));
+        }
+      }
+    }
   }
 
   /**

@@ -76,7 +76,9 @@ public final class YamlDocument {
   private static String text(Path file) throws IOException {
     byte[] bytes;
     try {
-      if (Files.size(file) > MAX_BYTES) {
+      if (Files.isDirectory(file)) {
+        throw new ConfigException(file + " is a folder but must be a file");
+      } else if (Files.size(file) > MAX_BYTES) {
         throw new ConfigException(file + " is too long: more than 1 MiB");
       }
       bytes = Files.readAllBytes(file);

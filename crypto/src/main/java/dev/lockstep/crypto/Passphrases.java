@@ -87,6 +87,7 @@ public final class Passphrases {
 
   /** The lines of a file of passphrases that are not empty; at least one. */
   public static List<char[]> read(Path file) throws IOException {
+    Pem.requireNoFolder(file);
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_FILE_BYTES + 1);

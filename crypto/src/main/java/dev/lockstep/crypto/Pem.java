@@ -146,6 +146,7 @@ public final class Pem {
 
   static byte[] read(Path file, String type) throws IOException {
     try {
+      requireNoFolder(file);
       if (Files.size(file) > MAX_FILE) {
         throw new IOException(file + " is too long for a PEM file");
       }
@@ -154,6 +155,13 @@ public final class Pem {
       throw new IOException(file + " is missing", e);
     } catch (IllegalArgumentException | MalformedInputException e) {
       throw new IOException(file + " cannot be read: " + reason(e), e);
+    }
+  }
+
+  /** Java's own message for reading a folder does not name it. */
+  static void requireNoFolder(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a folder but must be a file");
     }
   }
 

@@ -57,6 +57,7 @@ final class RestoredGroup {
       group = group.withRevoked(target.clientId(client).bytes());
     }
     if (!options.managers.isEmpty()) {
+      ManagerFiles.requireNoneReplaced(options.managers, today);
       group = group.withManagers(ManagerFiles.managers(options.managers, options.needed, group));
     } else if (options.needed != null) {
       throw new IOException("--needed is for --managers");

@@ -44,6 +44,7 @@ final class ViewReplaceManagerCommand implements Callable<Integer> {
     Bytes next = ManagerFiles.publicKey(successor);
     try (GroupSession group = view.open()) {
       View now = group.manager().view();
+      ManagerFiles.requireNoneReplaced(List.of(successor), now);
       List<Bytes> keys = new ArrayList<>(now.managers().keys());
       int position =
           keys.indexOf(

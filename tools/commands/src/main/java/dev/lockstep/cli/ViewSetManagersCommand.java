@@ -49,7 +49,9 @@ final class ViewSetManagersCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (GroupSession group = view.open()) {
-      change(group, ManagerFiles.managers(managers, needed, ViewChange.of(group.manager().view())));
+      View now = group.manager().view();
+      ManagerFiles.requireNoneReplaced(managers, now);
+      change(group, ManagerFiles.managers(managers, needed, ViewChange.of(now)));
       return 0;
     }
   }
