@@ -131,6 +131,7 @@ final class PostgresControl implements EngineControl {
   private volatile Layout layout = Layout.EMPTY;
   private volatile Map<Long, Boolean> provedFunctions = Map.of();
   private volatile @Nullable PostgresHazards hazards;
+  private volatile @Nullable PostgresStoredTypes storedTypes;
   private volatile boolean version3;
 
   PostgresControl(PostgresEngine engine) {
@@ -274,6 +275,9 @@ final class PostgresControl implements EngineControl {
             if (RENAMES_LABEL.matcher(change.sql()).find()) {
               PostgresCatalog.recheckRows(connection.jdbc());
             }
+            if (version3) {
+              Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
+            }
           }
           return change;
         });
@@ -336,6 +340,7 @@ final class PostgresControl implements EngineControl {
                 new TableInfo(table.schema(), table.name(), table.columns(), key));
           }
           hazards = new PostgresHazards(connection.jdbc(), provedFunctions);
+          storedTypes = new PostgresStoredTypes(connection.jdbc());
           layout =
               new Layout(
                   byName,

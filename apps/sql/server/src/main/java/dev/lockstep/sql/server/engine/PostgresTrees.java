@@ -57,22 +57,27 @@ final class PostgresTrees {
           .replace("@", EngineControl.OWN_SCHEMA)
           .formatted(String.join(",", PostgresControl.FIXED_BY_SETTINGS));
 
+  /** Each type with each type of which it directly consists. */
+  static final String PARTS =
+      """
+      SELECT oid, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END FROM pg_type
+      UNION ALL SELECT rngtypid, rngsubtype FROM pg_range
+      UNION ALL SELECT (to_jsonb(r) ->> 'rngmultitypid')::oid, rngsubtype FROM pg_range r
+      UNION ALL SELECT c.reltype, a.atttypid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
+        WHERE a.attnum > 0 AND c.reltype <> 0""";
+
   /** Each type that is or contains a time, an enum, or the number of an object; and each text. */
   private static final String TYPES =
       """
-      WITH RECURSIVE parts (whole, part) AS (
-        SELECT oid, CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END FROM pg_type
-        UNION ALL SELECT rngtypid, rngsubtype FROM pg_range
-        UNION ALL SELECT (to_jsonb(r) ->> 'rngmultitypid')::oid, rngsubtype FROM pg_range r
-        UNION ALL SELECT c.reltype, a.atttypid FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
-          WHERE a.attnum > 0 AND c.reltype <> 0),
+      WITH RECURSIVE parts (whole, part) AS (%s),
       has (type, kind) AS (
         SELECT oid, CASE WHEN typtype = 'e' THEN 'enum' WHEN typcategory = 'D' THEN 'time'
           WHEN typcategory = 'S' THEN 'text' ELSE 'oid' END
         FROM pg_type WHERE typtype = 'e' OR typcategory IN ('D', 'S') OR oid < 16384
           AND typname ~ '^(reg(?!config|dictionary)|aclitem)'
         UNION SELECT whole, kind FROM parts JOIN has ON part = type WHERE whole IS NOT NULL)
-      SELECT type, kind FROM has""";
+      SELECT type, kind FROM has"""
+          .formatted(PARTS);
 
   private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
   private static final Pattern NODE = Pattern.compile("\\{(\\w+)");
