@@ -4,6 +4,7 @@ import static dev.lockstep.sql.testkit.SessionContract.assertState;
 import static dev.lockstep.sql.testkit.SessionContract.run;
 import static dev.lockstep.sql.testkit.SessionContract.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SqlCommand;
@@ -59,6 +60,12 @@ class AdvisoryLockTest {
     assertThat(value(one, "SELECT pg_advisory_unlock(1)")).isEqualTo(true);
     assertThat(value(two, TRY)).isEqualTo(true);
     assertThat(value(one, TRY)).as("with auto-commit the transaction was over").isEqualTo(true);
+  }
+
+  @Test
+  void anotherFormIsRefusedWithTheOneThatWorks() {
+    assertThatThrownBy(() -> run(one, "SELECT pg_advisory_xact_lock(1, 2)"))
+        .hasMessageContaining("such as SELECT pg_advisory_lock(?)");
   }
 
   @Test

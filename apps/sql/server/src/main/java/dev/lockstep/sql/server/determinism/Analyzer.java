@@ -91,8 +91,8 @@ public final class Analyzer {
     this.dialect = dialect;
     this.source = source;
     schema = control.refresh(tables);
-    names = new Names(dialect, control, schema, tables, true);
-    Names inDefinitions = new Names(dialect, control, schema, tables, false);
+    names = new Names(dialect, control, schema, tables, true, version3);
+    Names inDefinitions = new Names(dialect, control, schema, tables, false, version3);
     locks = new LockFinder(dialect, schema, tables, source);
     code = new StoredCode(inDefinitions, schema, locks);
     numbering = new Numbering(source, names, schema, code, control.sequences().keySet());

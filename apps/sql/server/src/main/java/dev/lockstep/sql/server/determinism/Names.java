@@ -30,6 +30,7 @@ final class Names {
   private final EngineControl control;
   private final DatabaseSchema schema;
   private final boolean checksPseudoColumns;
+  private final boolean version3;
   private final Set<String> columns = new HashSet<>();
   private final Set<String> inexact = new HashSet<>();
   private final Set<String> texts = new HashSet<>();
@@ -44,11 +45,13 @@ final class Names {
       EngineControl control,
       DatabaseSchema schema,
       List<TableInfo> all,
-      boolean checksPseudoColumns) {
+      boolean checksPseudoColumns,
+      boolean version3) {
     this.dialect = dialect;
     this.control = control;
     this.schema = schema;
     this.checksPseudoColumns = checksPseudoColumns;
+    this.version3 = version3;
     for (TableInfo table : all) {
       tables.add(table.name());
       for (TableInfo.Column column : table.columns()) {
@@ -72,6 +75,10 @@ final class Names {
 
   boolean checksPseudoColumns() {
     return checksPseudoColumns;
+  }
+
+  boolean isVersion3() {
+    return version3;
   }
 
   boolean isColumn(String name) {

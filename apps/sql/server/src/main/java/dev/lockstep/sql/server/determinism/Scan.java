@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ final class Scan {
   /** Those that keep their name, and so their column label, in Lockstep's schema. */
   private static final Set<String> POSTGRES_OWN =
       Set.of("NOW", "TRANSACTION_TIMESTAMP", "STATEMENT_TIMESTAMP", "UUID_GENERATE_V4");
+
+  /** The driver answers the supported calls of these functions, so only others get here. */
+  private static final Pattern ADVISORY = Pattern.compile("PG_(TRY_)?ADVISORY_\\w+");
 
   private static final Set<String> ORDER_FREE = Set.of("COUNT", "BOOL_AND", "BOOL_OR", "EVERY");
   private static final Set<String> ORDER_FREE_IF_EXACT = Set.of("SUM", "AVG", "MIN", "MAX");
@@ -297,6 +301,12 @@ final class Scan {
   private void builtIn(int at, String upper, @Nullable FunctionPolicy policy) {
     EngineControl.FunctionKind kind = names.function(stored(at));
     String name = tokens.get(at).text();
+    if (names.isVersion3() && ADVISORY.matcher(upper).matches()) {
+      refuse(
+          "this use of " + name,
+          "advisory locks are exclusive, and each call is a statement of its own with one integer, such as SELECT pg_advisory_lock(?)");
+      return;
+    }
     if (kind == EngineControl.FunctionKind.NONE && !upper.equals("ROWNUM")) {
       return;
     }
