@@ -19,6 +19,7 @@ public final class Checkers {
         new VoteChecker(context),
         new IncarnationChecker(context),
         new LockChecker(context),
+        new SyncChecker(context),
         new CertificateChecker(context),
         new AgreementChecker(),
         new LogChecker(context),

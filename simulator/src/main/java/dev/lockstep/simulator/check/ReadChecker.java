@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * I19: a correct replica answers a read from a state of the common log, which holds everything that
  * the replica had delivered or locked when the read arrived. Only a later regency can free a lock,
- * and never one whose value is decided.
+ * and never one whose value a quorum may have accepted.
  *
  * <p>A client would see a stale or uncommitted answer only if a quorum gave it, which is rare.
  */
@@ -40,21 +40,28 @@ final class ReadChecker implements Observer {
     long promised;
   }
 
-  private final boolean byzantine;
+  private record Ballot(long instance, long regency, Digest digest) {}
+
+  private final Groups groups;
+  private final Map<Ballot, Long> accepters = new HashMap<>();
   private final Map<Integer, Known> replicas = new HashMap<>();
   private final Map<Long, Digest> states = new HashMap<>();
 
-  /** By instance: the lowest regency that decided it, and the highest whose lock a read passed. */
+  /**
+   * By instance: the lowest regency that may have decided it, and the highest whose lock a read
+   * passed.
+   */
   private final Map<Long, Long> decidedIn = new HashMap<>();
 
   private final Map<Long, Long> passedIn = new HashMap<>();
 
   ReadChecker(CheckContext context) {
-    byzantine = context.view().byzantine();
+    groups = new Groups(context);
   }
 
   @Override
   public void saw(long now, Sighting sighting) {
+    groups.saw(sighting);
     if (sighting instanceof Sighting.Started seen) {
       replicas.remove(seen.replica());
       Checkpoint checkpoint = seen.state().checkpoint();
@@ -67,6 +74,9 @@ final class ReadChecker implements Observer {
       states.putIfAbsent(seen.instance(), seen.stateHash());
     } else if (sighting instanceof Sighting.Persisting seen) {
       persisting(of(seen.replica()), seen.record());
+    } else if (sighting instanceof Sighting.Sent seen
+        && seen.message() instanceof Message.Accept accept) {
+      accepted(seen.from(), new Ballot(accept.instance(), accept.regency(), accept.digest()));
     } else if (sighting instanceof Sighting.ReadArrived seen) {
       arrived(of(seen.replica()), seen.request());
     } else if (sighting instanceof Sighting.ReadServed seen) {
@@ -91,14 +101,26 @@ final class ReadChecker implements Observer {
   private void persisting(Known known, Record record) {
     if (record instanceof Record.Locked lock) {
       known.locks.put(lock.instance(), lock.regency());
-    } else if (record instanceof Record.Wrote wrote && !byzantine) {
+    } else if (record instanceof Record.Wrote wrote && !groups.isByzantineMode()) {
       known.locks.put(wrote.instance(), wrote.regency());
     } else if (record instanceof Record.Promised promise) {
       known.promised = Math.max(known.promised, promise.regency());
     } else if (record instanceof Record.Decided decided) {
-      decidedIn.merge(decided.batch().instance(), decided.certificate().regency(), Math::min);
-      checkFreed(decided.batch().instance());
+      mayBeDecided(decided.batch().instance(), decided.certificate().regency());
     }
+  }
+
+  private void accepted(int replica, Ballot ballot) {
+    Group group = groups.at(ballot.instance());
+    long all = accepters.merge(ballot, group.bit(replica), (one, other) -> one | other);
+    if (group.isVoteQuorumWithByzantine(all)) {
+      mayBeDecided(ballot.instance(), ballot.regency());
+    }
+  }
+
+  private void mayBeDecided(long instance, long regency) {
+    decidedIn.merge(instance, regency, Math::min);
+    checkFreed(instance);
   }
 
   private static void arrived(Known known, Digest read) {
@@ -140,7 +162,8 @@ final class ReadChecker implements Observer {
   private void checkFreed(long instance) {
     if (decidedIn.getOrDefault(instance, Long.MAX_VALUE) <= passedIn.getOrDefault(instance, -1L)) {
       throw new Violation(
-          "I19", "a read did not wait for a lock on instance " + instance + ", which is decided");
+          "I19",
+          "a read did not wait for a lock on instance " + instance + ", which may be decided");
     }
   }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class QuietDraw {
-  private static final int PERCENT = 20;
+  private static final int PERCENT = 30;
   private static final int KEPT_FAULTS_PERCENT = 10;
   private static final int RARE_CHECKPOINTS = 400;
 
@@ -112,7 +112,7 @@ final class QuietDraw {
         switch (obstructer) {
           case Obstructers.PAUSING -> List.of(Pace.EAGER, Pace.SPARSE);
           case Obstructers.TRICKLE, Obstructers.STARVING -> List.of(Pace.BUSY);
-          case Obstructers.OPEN -> List.of(Pace.BUSY, Pace.SPARSE, Pace.IDLE);
+          case Obstructers.OPEN -> List.of(Pace.BUSY, Pace.SPARSE, Pace.IDLE, Pace.IDLE);
           case Obstructers.NO_FILLERS -> List.of(Pace.IDLE);
           default -> all;
         };
@@ -157,7 +157,7 @@ final class QuietDraw {
     int readPercent =
         obstructer.equals(Obstructers.OPEN) && chance(random, 70)
             ? 100
-            : any(random, List.of(0, 0, 0, 50, 100));
+            : any(random, isShared ? List.of(0) : List.of(0, 0, 0, 50, 100));
     int clients =
         isCrowd && pace != Pace.EAGER ? between(random, 10, 14) : any(random, List.of(1, 2, 2));
     int outstanding = isPipeline && pace == Pace.BUSY ? between(random, 16, 24) : isShared ? 2 : 1;

@@ -16,6 +16,7 @@ import dev.lockstep.simulator.plan.RunConfig.Distance;
 import dev.lockstep.simulator.plan.RunConfig.Network;
 import dev.lockstep.simulator.plan.RunConfig.Workload;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -394,6 +395,10 @@ public final class RunConfigDraw {
     } else if (restrictions.changes() && chance(stream(seed, "focus"), 30)) {
       // These need more time than a turn among other behaviours gives them.
       names = List.of(inTurn(List.of("forged-view", "withhold-certify", "old-keys"), "focus"));
+    } else if (isWeighted(view) && chance(stream(seed, "heavy liars"), 25)) {
+      // Weights and counts differ most when the heaviest members lie about their locks.
+      order.sort(Comparator.comparingInt(each -> -view.members().get(each).weight()));
+      names = List.of(inTurn(List.of("stopdata-fake-lock", "stopdata-hide"), "heavy liars"));
     }
     if (view.byzantine()) {
       List<String> shared = behaviours(random, names, 0);
@@ -430,6 +435,10 @@ public final class RunConfigDraw {
       int who = order.get(view.faults() - room);
       faults.add(new FaultEvent(faults.size(), Fault.GONE, at, Long.MAX_VALUE, 1L << who, 0, 0));
     }
+  }
+
+  private static boolean isWeighted(View view) {
+    return view.members().stream().map(View.Member::weight).distinct().count() > 1;
   }
 
   /**

@@ -20,7 +20,8 @@ import org.jspecify.annotations.NullMarked;
  * The fault that causes rollbacks. From some instance on, the WRITEs of a regency reach one replica
  * only. It locks and executes those values, and the next leaders never get its STOPDATA, so they
  * propose others. Clients read meanwhile. In half of the strikes the replica misses the SYNC too,
- * and learns of the other values from their decisions.
+ * and learns of the other values from their decisions. In half, only the first value is lost: all
+ * lock the later ones, but get no ACCEPT, so the rollback also undoes values that stay bound.
  */
 @NullMarked
 final class LostLocks implements SimNetwork.Interceptor {
@@ -46,6 +47,7 @@ final class LostLocks implements SimNetwork.Interceptor {
   private long instance;
   private long regency;
   private boolean missesSync;
+  private boolean losesFirstOnly;
   private long until;
 
   LostLocks(Cluster cluster, List<ClientNode> clients, SplittableRandom random) {
@@ -122,6 +124,7 @@ final class LostLocks implements SimNetwork.Interceptor {
     instance = propose.instance();
     regency = propose.regency();
     missesSync = random.nextBoolean();
+    losesFirstOnly = random.nextBoolean();
     until = world.now() + TIMEOUTS * timeout;
     for (int i = 0; i < READS; i++) {
       ClientNode reader = clients.get(random.nextInt(clients.size()));
@@ -133,7 +136,12 @@ final class LostLocks implements SimNetwork.Interceptor {
 
   private boolean loses(int from, int to, Message message) {
     if (message instanceof Message.Write write) {
-      return to != victim && write.regency() == regency && write.instance() >= instance;
+      return to != victim
+          && write.regency() == regency
+          && (losesFirstOnly ? write.instance() == instance : write.instance() >= instance);
+    }
+    if (message instanceof Message.Accept accept) {
+      return accept.regency() == regency && accept.instance() > instance;
     }
     return from == victim
         ? message instanceof Message.StopData

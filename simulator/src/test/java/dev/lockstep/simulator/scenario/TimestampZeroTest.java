@@ -76,14 +76,14 @@ class TimestampZeroTest {
   }
 
   @Test
-  void aDecidedValueIsReplacedIfNoLockIsAsHighAsALockOfTheFirstRegency() {
+  void theSyncIsUnsoundIfNoLockIsAsHighAsALockOfTheFirstRegency() {
     assertThatThrownBy(
             () -> {
               playUntilLie(mutated());
               cluster.runFor(3 * TIMEOUT);
             })
         .isInstanceOfSatisfying(
-            Violation.class, found -> assertThat(found.check()).isEqualTo("I5"));
+            Violation.class, found -> assertThat(found.check()).isEqualTo("I21"));
   }
 
   @Test

@@ -21,7 +21,10 @@ public final class OpenInstances extends Obstructer {
     ALL_LOCK,
 
     /** All decide the second instance, and nobody gets the first. */
-    GAP
+    GAP,
+
+    /** All decide the second instance, and too few vote on the first. */
+    VOTED_GAP
   }
 
   private record Kept(int to, Message.ReplicaMessage message) {}
@@ -52,7 +55,7 @@ public final class OpenInstances extends Obstructer {
     } else if (open == 0 && context.nowMicros() > openedAt + percent(context, 50)) {
       open = context.lastDelivered() + 1;
       openedAt = context.nowMicros();
-      askForEmptyBatches(context, way() == Way.GAP ? open + 1 : open);
+      askForEmptyBatches(context, way() == Way.GAP || way() == Way.VOTED_GAP ? open + 1 : open);
     }
   }
 
@@ -90,6 +93,7 @@ public final class OpenInstances extends Obstructer {
     int rank = justEnough(context, 3).indexOf(to);
     return switch (way()) {
       case GAP -> vote.instance() == open;
+      case VOTED_GAP -> vote.instance() == open && (rank < 0 || !(vote instanceof Message.Propose));
       case ALL_LOCK -> rank < 0 || vote instanceof Message.Accept;
       case ONE_LOCKS ->
           rank < 0 || vote instanceof Message.Accept || (vote instanceof Message.Write && rank > 0);

@@ -4,7 +4,10 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.simulator.adversary.AdversaryContext;
 import org.jspecify.annotations.NullMarked;
 
-/** Proposes only in short bursts, or delays every proposal, by just under two timeouts. */
+/**
+ * Proposes only in short bursts, or delays every proposal, by just under two timeouts. It may be
+ * timely once, when the others are about to complain.
+ */
 @NullMarked
 public final class PausingLeader extends Obstructer {
   public PausingLeader(String name) {
@@ -16,6 +19,12 @@ public final class PausingLeader extends Obstructer {
     long pause = percent(context, 140 + pick(30, 1));
     long cycle = pause + percent(context, 20);
     long delay = chance(60, 2) ? pause - context.nowMicros() % cycle : pause;
-    context.sendLater(obstructs(context) ? delay : 0, to, propose);
+    context.sendLater(obstructs(context) && !relents(context) ? delay : 0, to, propose);
+  }
+
+  private boolean relents(AdversaryContext context) {
+    long from = context.conspiracy().obstructsFrom + (1_000 + pick(1_000, 3)) * MILLIS;
+    long since = context.nowMicros() - from;
+    return chance(50, 4) && since >= 0 && since < 1_500 * MILLIS;
   }
 }

@@ -20,7 +20,7 @@ public final class StarvingLeader extends Obstructer {
     if (!obstructs(context) || request.request().kind() != Request.Kind.ORDERED) {
       return true;
     }
-    if (starved == 0 && context.random().nextInt(8) == 0) {
+    if (starved == 0 && context.random().nextBoolean()) {
       starved = request.request().session();
     }
     return request.request().session() != starved;
