@@ -3,6 +3,8 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ManagerFiles;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -152,6 +154,12 @@ class RestoreSafetyTest extends GroupTest {
     group.ok("manager-keygen @g first");
 
     restore("@b", "--managers @g/manager-first/public.yaml --replace 3");
+    ClientDirectory client = ClientDirectory.open(group.path("g/client"));
+    try (ServiceProxy knowsNoViews =
+        ServiceProxy.builder(client.cluster(), client.credentials()).build()) {
+      knowsNoViews.invokeUnordered(new byte[1]);
+      assertThat(knowsNoViews.view().id()).isEqualTo(1);
+    }
     group.ok("view @g replace 0");
     group.ok("view @g upgrade-rules");
     group.ok("kv @g quota 2MiB");

@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.network.ClientConnection;
 import dev.lockstep.network.ClientListener;
 import dev.lockstep.network.wire.DirectQuery;
@@ -32,12 +33,14 @@ final class ClientGate implements ClientListener.Handler {
   private final RequestIntake intake;
   private final ClientRoutes routes;
   private final ReplicaCounters counters;
+  private final Message.FetchViews unaskedOrNull;
   private final Map<EventLoop, ClientLane> lanes = new ConcurrentHashMap<>();
 
   /**
    * @param protocol the protocol loop, to which the routes belong
    * @param questions called there
    * @param queries called on the client loop; returns null, or the reply that turns a query away
+   * @param unaskedOrNull answered for each client that connects, as if it had asked
    */
   ClientGate(
       Executor protocol,
@@ -46,7 +49,8 @@ final class ClientGate implements ClientListener.Handler {
       BiFunction<ClientId, DirectQuery, Message.Reply> queries,
       RequestIntake intake,
       ClientRoutes routes,
-      ReplicaCounters counters) {
+      ReplicaCounters counters,
+      Message.FetchViews unaskedOrNull) {
     this.protocol = protocol;
     this.handover = handover;
     this.questions = questions;
@@ -54,6 +58,18 @@ final class ClientGate implements ClientListener.Handler {
     this.intake = intake;
     this.routes = routes;
     this.counters = counters;
+    this.unaskedOrNull = unaskedOrNull;
+  }
+
+  /**
+   * Clients of a group that was founded without managers never ask for views, but a restore can
+   * give it one. Returns the question that they should ask then, and otherwise null.
+   */
+  static Message.FetchViews unaskedOrNull(ClusterConfig cluster) {
+    int first = cluster.view().id();
+    return cluster.managers().needed() == 0 && cluster.domains().restoredView(first + 1) != null
+        ? new Message.FetchViews(first)
+        : null;
   }
 
   @Override
@@ -64,6 +80,9 @@ final class ClientGate implements ClientListener.Handler {
     connection.attach(lane);
     lane.add(connection);
     protocol.execute(() -> routes.add(connection, lane));
+    if (unaskedOrNull != null && !DirectQueryServer.isPeer(connection.client())) {
+      protocol.execute(() -> questions.accept(new Asking(connection.client(), unaskedOrNull)));
+    }
   }
 
   /** It is a guest of the protocol loop, which this is. */

@@ -188,7 +188,8 @@ final class ReplicaAssembly {
                       given.requestVerifier,
                       counters),
                   routes,
-                  counters));
+                  counters,
+                  ClientGate.unaskedOrNull(cluster)));
       if (given.requestVerifier == null) { // which is the application's code, and may take long
         clients.hostOn(loop);
       }

@@ -78,7 +78,8 @@ class ClientGateTest {
               },
               counters),
           routes,
-          counters);
+          counters,
+          null);
 
   private FakeConnection connect(ClientId client, TestLoop loop) {
     FakeConnection connection = new FakeConnection(client, loop.loop());
