@@ -46,6 +46,7 @@ final class H2Control implements EngineControl {
   private final Map<String, FunctionKind> functions = new ConcurrentHashMap<>();
   private final List<Change> history = new ArrayList<>();
   private @Nullable H2Engine rehearsal;
+  private boolean version3;
   private volatile Layout layout = new Layout(Map.of(), Map.of(), Set.of(), Map.of());
 
   H2Control(H2Engine engine) {
@@ -62,6 +63,7 @@ final class H2Control implements EngineControl {
 
   /** The database is emptied or closed. */
   void forget() {
+    version3 = false;
     history.clear();
     dropRehearsal();
   }
@@ -82,6 +84,7 @@ final class H2Control implements EngineControl {
 
   @Override
   public void installVersion3() throws SQLException {
+    version3 = true;
     try (Connection connection = engine.administrate();
         Statement statement = connection.createStatement()) {
       statement.execute(
@@ -113,10 +116,14 @@ final class H2Control implements EngineControl {
     boolean rehearsed = false;
     try {
       Set<String> views = inspect(copy, H2Catalog::workingViews);
+      Set<String> dated = inspect(copy, H2ImpliedDates::in);
       execute(copy, empty);
       rehearsed = true;
       checkViews(copy, views);
       checkDump(copy);
+      if (version3) {
+        checkDates(copy, dated);
+      }
       executeWhole(change);
     } catch (SQLException | RuntimeException e) {
       if (rehearsed
@@ -172,6 +179,18 @@ final class H2Control implements EngineControl {
           "this change would break the view "
               + worked.iterator().next()
               + "; drop the view first, and create it again afterwards",
+          "0A000");
+    }
+  }
+
+  private static void checkDates(H2Engine copy, Set<String> before) throws SQLException {
+    Set<String> added = inspect(copy, H2ImpliedDates::in);
+    added.removeAll(before);
+    if (!added.isEmpty()) {
+      throw new SQLException(
+          added.iterator().next()
+              + " would complete a time of day with the current date, which differs when a"
+              + " checkpoint is loaded; add the time to a date instead",
           "0A000");
     }
   }
