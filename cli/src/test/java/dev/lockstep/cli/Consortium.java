@@ -44,7 +44,7 @@ final class Consortium implements AutoCloseable {
     this.group = group;
     this.workload = workload;
     this.story = story;
-    hasOwners = size > 1;
+    hasOwners = size > 1 && !workload.needsOneFolder();
     jvms = Jvms.ofThisBuild(group);
     older = Jvms.ofOlderRelease(group);
     IntStream.range(0, size).forEach(members::add);
@@ -88,7 +88,7 @@ final class Consortium implements AutoCloseable {
   // -------- founding, starting and stopping
 
   void found(boolean byOlderRelease, int checkpointPeriod) throws Exception {
-    String options = " --faults 0 --base-port " + group.basePort();
+    String options = " --faults " + members.size() / 4 + " --base-port " + group.basePort();
     if (hasOwners) {
       options =
           " --managers members --join "
@@ -107,8 +107,10 @@ final class Consortium implements AutoCloseable {
         text -> text.replaceFirst("(?m)^  period: \\d+", "  period: " + checkpointPeriod));
     for (int id : members) {
       handOut("g", home(id));
-      if (hasOwners || Files.exists(group.path("g/manager"))) {
-        keys.put(id, hasOwners ? home(id) + "/manager-" + id : "g/manager");
+      if (hasOwners) {
+        keys.put(id, home(id) + "/manager-" + id);
+      } else if (Files.exists(group.path("g/manager"))) {
+        keys.put(0, "g/manager");
       }
       if (byOlderRelease) {
         story.add("(c3efe50e) replica @" + replica(id));
@@ -152,26 +154,29 @@ final class Consortium implements AutoCloseable {
 
   /** Starts these replicas together, because each waits for a quorum. */
   void up(Collection<Integer> ids) throws Exception {
+    if (workload.needsOwnJvm()) {
+      startInOwnJvms(ids);
+      return;
+    }
     List<CompletableFuture<String>> starting = new ArrayList<>();
     for (int id : ids) {
-      if (workload.needsOwnJvm()) {
-        startInOwnJvm(id);
-      } else {
-        String command = "up @" + home(id) + workload.service();
-        story.add(command);
-        starting.add(
-            CompletableFuture.supplyAsync(
-                () -> group.ok(command), task -> new Thread(task).start()));
-      }
+      String command = "up @" + home(id) + workload.service();
+      story.add(command);
+      starting.add(
+          CompletableFuture.supplyAsync(() -> group.ok(command), task -> new Thread(task).start()));
     }
     starting.forEach(CompletableFuture::join);
   }
 
-  void startInOwnJvm(int id) throws Exception {
-    story.add(workload.replica() + " @" + replica(id) + " &");
-    jvms.startReplica(replica(id), workload.replica());
-    LocalReplica local = LocalReplica.in(group.path(replica(id)));
-    TestGroup.await("replica " + id + " is healthy", () -> local.ask().isHealthy());
+  void startInOwnJvms(Collection<Integer> ids) throws Exception {
+    for (int id : ids) {
+      story.add(workload.replica() + " @" + replica(id) + " &");
+      jvms.startReplica(replica(id), workload.replica());
+    }
+    for (int id : ids) {
+      LocalReplica local = LocalReplica.in(group.path(replica(id)));
+      TestGroup.await("replica " + id + " is healthy", () -> local.ask().isHealthy());
+    }
   }
 
   /** Kills a replica that has its own JVM, and stops any other. */
@@ -182,6 +187,15 @@ final class Consortium implements AutoCloseable {
       running.kill(replica(id));
     } else {
       ok("down @" + home(id) + " --replica " + id);
+    }
+  }
+
+  /** A replica that has left the group may have ended by itself. */
+  void stopIfRunning(int id) {
+    if (jvms.runs(replica(id))) {
+      jvms.kill(replica(id));
+    } else {
+      group.run("down @" + home(id) + " --replica " + id);
     }
   }
 

@@ -15,9 +15,12 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.map.BftMapList;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -127,9 +130,15 @@ enum Workload {
               .map(found -> found.group(1)));
     }
 
+    /** The driver keeps a client for each path. A new path gives what a new program would get. */
     private String shell(TestGroup group, String statement) {
-      Commands.Output done =
-          Commands.run("sql", "shell", group.path("g").toString(), "-e", statement);
+      Path link = group.path("link-" + UUID.randomUUID());
+      try {
+        Files.createSymbolicLink(link, group.path("g"));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      Commands.Output done = Commands.run("sql", "shell", link.toString(), "-e", statement);
       assertThat(done.code()).as(done.err()).isZero();
       return done.out();
     }

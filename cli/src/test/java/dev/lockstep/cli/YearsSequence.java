@@ -68,10 +68,16 @@ final class YearsSequence implements AutoCloseable {
                     Stream.of(Workload.values()),
                     Stream.of(Workload.NOTARY, Workload.NOTARY, Workload.LEDGER))
                 .toList());
-    owners =
-        new Consortium(
-            group, workload, workload.needsOneFolder() ? 1 : pick(List.of(1, 2, 4)), story);
+    owners = new Consortium(group, workload, size(), story);
     verifiers = new Verifiers(group, owners, workload, random);
+  }
+
+  /** An SQL group tolerates at least one fault. */
+  private int size() {
+    if (workload == Workload.SQL) {
+      return 4;
+    }
+    return workload.needsOneFolder() ? 1 : pick(List.of(1, 2, 4));
   }
 
   /** The commands so far. */
@@ -198,12 +204,9 @@ final class YearsSequence implements AutoCloseable {
   }
 
   private boolean replaceOwner() throws Exception {
-    if (workload == Workload.SQL) {
-      return false;
-    }
     int old = pick(owners.members);
     replace(old);
-    group.run("down @" + owners.home(old) + " --replica " + old);
+    owners.stopIfRunning(old);
     return true;
   }
 
@@ -239,7 +242,7 @@ final class YearsSequence implements AutoCloseable {
   private boolean loseKey() throws Exception {
     int manager = pick(owners.keys.keySet());
     owners.loseKey(manager);
-    if (owners.members.size() < 4) {
+    if (owners.keys.size() < 3) {
       assertThat(owners.refused("view @g revoke c3-1"))
           .containsAnyOf("--propose", "'lockstep restore --managers'");
       restoreWithNewKey(manager);
@@ -282,7 +285,7 @@ final class YearsSequence implements AutoCloseable {
   private boolean kill() throws Exception {
     int id = pick(owners.members);
     owners.stop(id);
-    owners.startInOwnJvm(id);
+    owners.startInOwnJvms(List.of(id));
     write();
     write();
     owners.stop(id);
@@ -338,9 +341,6 @@ final class YearsSequence implements AutoCloseable {
 
   /** A machine is gone with all its keys. Four owners replace it, and fewer must restore. */
   private boolean loseMachine() throws Exception {
-    if (workload == Workload.SQL) {
-      return false;
-    }
     int old = pick(owners.members);
     owners.stop(old);
     if (owners.hasOwners) {
@@ -407,7 +407,7 @@ final class YearsSequence implements AutoCloseable {
       done = owners.run(begin);
     }
     assertThat(done.out()).contains("cannot know what was decided after that");
-    for (int id : machines.subList(1, machines.size())) {
+    for (int id : machines.subList(1, owners.hasOwners ? machines.size() : 1)) {
       group.copy(first + "/cluster.yaml", owners.home(id) + "/cluster.yaml");
       owners.ok(
           restore.formatted(owners.home(id))
