@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.h2.constraint.Constraint;
 import org.h2.engine.SessionLocal;
-import org.h2.expression.BinaryOperation;
+import org.h2.expression.CompatibilityDatePlusTimeOperation;
 import org.h2.expression.Expression;
 import org.h2.schema.Schema;
 import org.h2.table.Column;
@@ -49,7 +49,7 @@ final class H2ImpliedDates {
         || impliesDate(value);
   }
 
-  /** Arithmetic, as in a date plus a time, takes the date from its operands. */
+  /** A date plus a time has its own date. */
   private static boolean impliesDate(Expression expression) {
     List<Integer> types = new ArrayList<>();
     for (int i = 0; i < expression.getSubexpressionCount(); i++) {
@@ -59,7 +59,7 @@ final class H2ImpliedDates {
       }
       types.add(typeOf(part));
     }
-    return !(expression instanceof BinaryOperation)
+    return !(expression instanceof CompatibilityDatePlusTimeOperation)
         && types.stream().anyMatch(H2ImpliedDates::isTime)
         && (isTimestamp(typeOf(expression))
             || types.stream().anyMatch(H2ImpliedDates::isTimestamp));
