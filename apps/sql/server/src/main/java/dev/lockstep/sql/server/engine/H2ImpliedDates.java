@@ -29,13 +29,15 @@ final class H2ImpliedDates {
       for (Constraint constraint : schema.getAllConstraints()) {
         Expression check = constraint.getExpression();
         if (check != null && impliesDate(check)) {
-          found.add("the check " + check.getTraceSQL());
+          Table table = constraint.getTable();
+          found.add(
+              "the check " + check.getTraceSQL() + (table == null ? "" : " of " + table.getName()));
         }
       }
       for (Table table : schema.getAllTablesAndViews(session)) {
         for (Column column : table.isView() ? new Column[0] : table.getColumns()) {
           if (column.isGenerated() && impliesDate(column)) {
-            found.add("the generated column " + column.getName());
+            found.add("the generated column " + column.getName() + " of " + table.getName());
           }
         }
       }
