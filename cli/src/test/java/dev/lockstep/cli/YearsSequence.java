@@ -315,13 +315,10 @@ final class YearsSequence implements AutoCloseable {
               .sorted()
               .toList();
     }
-    if (random.nextBoolean()) {
+    List<Path> segments = files.stream().filter(file -> file.toString().endsWith(".seg")).toList();
+    if (random.nextBoolean() && !segments.isEmpty()) {
       story.add("# the last log file is lost");
-      Files.delete(
-          files.stream()
-              .filter(file -> file.toString().endsWith(".seg"))
-              .reduce((earlier, later) -> later)
-              .orElseThrow());
+      Files.delete(segments.get(segments.size() - 1));
     } else {
       Path file = pick(files);
       story.add("# cut " + file);
