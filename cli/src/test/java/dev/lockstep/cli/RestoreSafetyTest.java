@@ -168,6 +168,33 @@ class RestoreSafetyTest extends GroupTest {
 
   @Test
   @Tag("slow")
+  void aGroupThatGotManagersByARestoreRemembersItsViews() throws IOException {
+    group.init("--replicas 1");
+    group.edit(
+        "g/cluster.yaml",
+        text ->
+            text.replaceFirst("(?s)\nmanagers:.*", "\n").replace("period: 10000", "period: 10"));
+    group.delete("g/manager");
+    group.ok("up @g --service kv");
+    group.ok("manager-keygen @g first");
+    String options = "--managers @g/manager-first/public.yaml";
+    for (int round = 0; round < 2; round++) {
+      IntStream.range(0, 12).forEach(key -> group.ok("kv @g put " + key + " 1"));
+      group.ok("backup @g/replica-0 @b" + round);
+      loseData(0);
+      restore("@b" + round, options);
+      group.ok("view @g revoke c1-" + round);
+      group.ok("view @g revoke c2-" + round);
+      IntStream.range(0, 25).forEach(key -> group.ok("kv @g put " + key + " 2"));
+      group.ok("down @g");
+      group.ok("up @g");
+      group.ok("view @g revoke c3-" + round);
+      group.ok("log @g/replica-0 verify");
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void successorsBringTheirOwnManagerKeys() throws IOException {
     startOwned(4);
     group.ok("kv @g put a 1");

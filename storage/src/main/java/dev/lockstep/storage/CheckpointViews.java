@@ -8,9 +8,11 @@ import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The decided views in the head of a checkpoint. Only a group with managers stores them. */
 @NullMarked
@@ -26,10 +28,10 @@ final class CheckpointViews {
 
   /** Whether every view that ordered an instance of the checkpoint is a proven one. */
   static boolean areProven(Bytes head, ProvenViews proven) throws LogException {
-    if (proven.first().managers().needed() == 0) {
+    CheckpointHead decoded = withViewsOrNull(head, proven);
+    if (decoded == null) {
       return true;
     }
-    CheckpointHead decoded = decode(head, proven);
     return views(decoded).stream()
         .filter(view -> view.firstInstance() <= decoded.instance())
         .allMatch(view -> view.equals(proven.at(view.firstInstance())));
@@ -40,10 +42,10 @@ final class CheckpointViews {
    * that was taken within those instances gets it here, in place of a view that was pending.
    */
   static Bytes withRestoredView(Bytes head, ProvenViews proven) throws LogException {
-    if (proven.first().managers().needed() == 0) {
+    CheckpointHead decoded = withViewsOrNull(head, proven);
+    if (decoded == null) {
       return head;
     }
-    CheckpointHead decoded = decode(head, proven);
     int next = proven.at(decoded.instance()).id() + 1;
     View restored = proven.domains().restoredView(next);
     if (restored == null || restored.firstInstance() > decoded.instance() + restored.window()) {
@@ -56,6 +58,18 @@ final class CheckpointViews {
     parts.set(PART, new Bytes(out.toByteArray()));
     return new CheckpointHead(decoded.instance(), decoded.headers(), decoded.certificates(), parts)
         .encode();
+  }
+
+  private static @Nullable CheckpointHead withViewsOrNull(Bytes head, ProvenViews proven)
+      throws LogException {
+    if (proven.newest().managers().needed() == 0) {
+      return null;
+    }
+    CheckpointHead decoded = decode(head, proven);
+    return ViewHistory.isStoredAt(
+            decoded.instance(), proven.first(), proven.domains()::restoredView)
+        ? decoded
+        : null;
   }
 
   private static CheckpointHead decode(Bytes head, ProvenViews proven) throws LogException {

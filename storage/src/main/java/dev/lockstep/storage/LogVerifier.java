@@ -242,7 +242,7 @@ public final class LogVerifier {
   /** Whether the batch is of a view that may have been decided, and is not certified so far. */
   private boolean awaitsCertificate(Batch batch) {
     long instance = batch.instance();
-    if (batch.header().view() <= views.newest().id() || views.first().managers().needed() == 0) {
+    if (batch.header().view() <= views.newest().id() || views.newest().managers().needed() == 0) {
       return false;
     }
     // The change was ordered W instances before, which may be inside a checkpoint.

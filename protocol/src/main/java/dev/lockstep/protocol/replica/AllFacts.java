@@ -102,18 +102,15 @@ abstract class AllFacts {
             timing.timeoutDoublings());
     clocks = new Clocks(genesis, views, clock, timeouts, work);
     sessions = new Sessions(view.limits(), rules.delivery());
-    if (views.isChangeable()) {
-      sessions.refuse(
-          (client, instance) -> {
-            Set<Bytes> revoked = views.revoked(instance);
-            return !revoked.isEmpty() && revoked.contains(client.bytes());
-          });
-    }
+    sessions.refuse(
+        (client, instance) -> {
+          Set<Bytes> revoked = views.revoked(instance);
+          return !revoked.isEmpty() && revoked.contains(client.bytes());
+        });
     held = new ReplyCache(view.limits());
     schedule =
         new CheckpointSchedule(config.checkpointing().period(), config.checkpointing().logBytes());
-    List<ReplicatedPart> delivered =
-        views.isChangeable() ? List.of(sessions, schedule, views) : List.of(sessions, schedule);
+    List<ReplicatedPart> delivered = List.of(sessions, schedule, views);
     protocolState = new ReplicatedState(genesis.window(), log, views, delivered, List.of(held));
     pool =
         new RequestPool(

@@ -336,6 +336,35 @@ public final class ViewHistory implements InstanceQuorums, ReplicatedPart {
 
   // -------- checkpoints
 
+  /**
+   * Whether a checkpoint of the instance holds the decided views. Until a group has managers only
+   * restores make views, and the configuration names those.
+   *
+   * @param restored see {@link Domains#restoredView}
+   */
+  public static boolean isStoredAt(long instance, View first, IntFunction<View> restored) {
+    View view = first;
+    while (view != null && view.managers().needed() == 0) {
+      view = restored.apply(view.id() + 1);
+    }
+    return view == first || (view != null && view.firstInstance() <= instance);
+  }
+
+  /** Whether a checkpoint of the instance holds this history. */
+  public boolean isStoredAt(long instance) {
+    return isStoredAt(instance, views.get(0).view, restored);
+  }
+
+  /** Goes on from a checkpoint that does not hold this history. */
+  public void restoreUnstored(long instance) {
+    dropUncertified();
+    decided = 1;
+    for (int before = 0; before < decided; ) {
+      before = decided;
+      onDelivered(instance);
+    }
+  }
+
   /** The views that were decided, the first one included. */
   @Override
   public Bytes snapshot() {

@@ -51,7 +51,7 @@ public final class ReplicatedState {
       headers.add(log.header(t));
       certificates.add(log.certificateOrNull(t));
     }
-    List<Bytes> parts = delivered.stream().map(ReplicatedPart::snapshot).toList();
+    List<Bytes> parts = stored(delivered, instance).map(ReplicatedPart::snapshot).toList();
     return new CheckpointHead(instance, headers, certificates, parts);
   }
 
@@ -71,7 +71,10 @@ public final class ReplicatedState {
 
   /** Goes on from this state. */
   public void adopt(CheckpointHead head) throws DecodeException {
-    restore(parts(), head);
+    restore(parts(head.instance()), head);
+    if (!views.isStoredAt(head.instance())) {
+      views.restoreUnstored(head.instance());
+    }
     log.restore(head.instance(), head.headers(), head.certificates());
     views.onDelivered(log.last());
   }
@@ -82,7 +85,8 @@ public final class ReplicatedState {
    * @return the newest view that would be known after its adoption
    */
   public View refuseUnfit(CheckpointHead head) throws DecodeException {
-    List<ReplicatedPart> blank = parts().stream().map(ReplicatedPart::blank).toList();
+    List<ReplicatedPart> blank =
+        parts(head.instance()).stream().map(ReplicatedPart::blank).toList();
     restore(blank, head);
     Digest spine = null;
     View newest = views.newest();
@@ -104,8 +108,12 @@ public final class ReplicatedState {
     return newest;
   }
 
-  private List<ReplicatedPart> parts() {
-    return Stream.concat(delivered.stream(), executed.stream()).toList();
+  private List<ReplicatedPart> parts(long instance) {
+    return Stream.concat(stored(delivered, instance), executed.stream()).toList();
+  }
+
+  private Stream<ReplicatedPart> stored(List<ReplicatedPart> parts, long instance) {
+    return parts.stream().filter(part -> part != views || views.isStoredAt(instance));
   }
 
   private static void restore(List<ReplicatedPart> parts, CheckpointHead head)
