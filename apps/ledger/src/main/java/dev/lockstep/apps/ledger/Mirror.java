@@ -114,6 +114,12 @@ public final class Mirror {
     if (old != null && !old.isPrefixOf(tree)) {
       throw new ForkException(old, head);
     }
+    if (out.checkpointText() == null && !out.holdsOnlyTilesOf(tree)) {
+      throw new IOException(
+          folder
+              + " has no checkpoint, and tiles that are not this ledger's. It may mirror another"
+              + " group, or this one before a restore; keep it as it is, and choose a new folder");
+    }
     long oldSize = old == null ? 0 : old.size();
     boolean checksAll = published == null || (withCommands && !hasCommands(out, tree, oldSize));
     tree.visitFrom(

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -173,8 +174,12 @@ final class MirrorFolder implements Store, AutoCloseable {
    * also have files of smaller widths, for earlier checkpoints.
    */
   Map<Path, byte[]> faultsOf(Tile tile) throws IOException {
+    return faultsOf(tile, tile.width() < Tile.WIDTH ? 1 : Tile.WIDTH);
+  }
+
+  private Map<Path, byte[]> faultsOf(Tile tile, int leastWidth) throws IOException {
     Map<Path, byte[]> files = new LinkedHashMap<>();
-    for (int width = tile.width() < Tile.WIDTH ? 1 : Tile.WIDTH; width <= tile.width(); width++) {
+    for (int width = leastWidth; width <= tile.width(); width++) {
       for (String level : tile.level == 0 ? List.of("0", "entries") : List.of("" + tile.level)) {
         Path file = path(level, tile.index, width);
         boolean exists = Files.exists(file);
@@ -187,6 +192,23 @@ final class MirrorFolder implements Store, AutoCloseable {
       }
     }
     return files;
+  }
+
+  /** Whether each tile that the folder has is right for the tree, as after an interrupted copy. */
+  boolean holdsOnlyTilesOf(Tree tree) throws IOException {
+    if (!Files.exists(folder.resolve("tile"))) {
+      return true;
+    }
+    long last = tree.size() / Tile.WIDTH;
+    for (int width = (int) (tree.size() % Tile.WIDTH) + 1; width <= Tile.WIDTH; width++) {
+      if (Files.exists(path("entries", last, width))) {
+        return false;
+      }
+    }
+    List<Path> wrong = new ArrayList<>();
+    tree.visitFrom(
+        0, tile -> faultsOf(tile, 1).keySet().stream().filter(Files::exists).forEach(wrong::add));
+    return wrong.isEmpty();
   }
 
   private static byte[] hashes(Tile tile, int width) {
