@@ -57,7 +57,8 @@ class NotaryYearsTest extends GroupTest {
     restore("@b", "");
     assertThat(group.refused("notary resume @g --mirror @first --trust @first.yaml"))
         .contains("--accept-loss");
-    group.refused("notary resume @g --mirror @second --trust @first.yaml");
+    assertThat(group.refused("notary resume @g --mirror @second --trust @first.yaml"))
+        .contains("does not fit --trust");
     group.ok("notary resume @g --mirror @second --trust @second.yaml --propose @p");
     assertThat(group.approve("@g", "@p")).contains("2 commits");
     group.ok("view @g submit @p");

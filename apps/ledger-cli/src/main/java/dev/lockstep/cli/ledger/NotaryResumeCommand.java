@@ -14,6 +14,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.Trust;
+import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -128,6 +129,12 @@ final class NotaryResumeCommand implements Callable<Integer> {
           MirrorReader.read(from, trust, commits::add, new Progress(spec.commandLine().getErr()));
     } catch (EarlierViewException e) {
       throw new IOException(TrustOptions.remedies(e, "Use a newer mirror"), e);
+    } catch (VerificationException e) {
+      throw new CommandFailure(
+          from
+              + " does not fit --trust: "
+              + e.getMessage()
+              + ". Give a mirror from before the restore, with the trust file of that time");
     } catch (UncheckedIOException e) {
       throw new IOException(
           Objects.requireNonNull(e.getCause()).getMessage()
