@@ -153,6 +153,8 @@ class QuotaCommandTest {
       assertThat(group.ok("up @g --service map")).contains("State quota: ");
       assertThat(group.json("map @g quota").path("quota_bytes").asLong()).isPositive();
       assertThat(group.ok("status @g")).doesNotContain("quota");
+      assertThat(group.run("map @g quota 1MiB").err()).doesNotContain("heap");
+      assertThat(group.run("map @g quota 9TiB").err()).contains("fill the heap of replica 0");
       group.ok("map @g quota none");
       assertThat(group.ok("status @g")).contains("no state quota", "lockstep map DIR quota");
       assertThat(group.ok("up @g")).doesNotContain("quota");

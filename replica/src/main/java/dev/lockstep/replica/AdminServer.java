@@ -111,7 +111,8 @@ final class AdminServer implements AutoCloseable {
         .put("service", now.service());
     if (sizeOrNull != null) {
       json.put("stateBytes", sizeOrNull.stateBytes())
-          .put("quotaBytes", sizeOrNull.quotaBytes().orElse(0));
+          .put("quotaBytes", sizeOrNull.quotaBytes().orElse(0))
+          .put("heapBytes", Runtime.getRuntime().maxMemory());
     }
     TransferStatus transfer = now.transfer();
     if (transfer.phase() == TransferStatus.Phase.NONE) {

@@ -14,6 +14,8 @@ import dev.lockstep.services.map.MapListService;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -30,6 +32,9 @@ final class DefaultQuota {
   private static final long FOR_ANY_HEAP =
       InitCommand.LEAST_HEAP_BYTES / InitCommand.HEAP_PER_QUOTA;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** Below this, replicas warn in their logs too. */
+  private static final int LEAST_HEAP_PER_QUOTA = 3;
 
   private DefaultQuota() {}
 
@@ -93,6 +98,27 @@ final class DefaultQuota {
           "The group has no state quota, so clients can fill the heap of all replicas; "
               + command(service)
               + " sets one.");
+    }
+  }
+
+  /** Prints a line if a replica in the folder has too small a heap for the quota. */
+  static void warnIfAboveHeap(Path folder, long quotaBytes, PrintWriter err) throws IOException {
+    if (!Files.exists(folder.resolve("cluster.yaml"))) {
+      return;
+    }
+    for (LocalReplica replica : LocalReplicas.ifAny(ClusterDirectory.open(folder))) {
+      JsonNode status = replica.ask().statusOrNull();
+      long heap = status == null ? 0 : status.path("heapBytes").asLong();
+      if (heap > 0 && quotaBytes > heap / LEAST_HEAP_PER_QUOTA) {
+        err.printf(
+                "Warning: clients can now fill the heap of replica %d. It has %s, which safely"
+                    + " holds %s; raise its -Xmx, or set a lower quota.%n",
+                replica.id(),
+                QuotaOptions.format(heap),
+                QuotaOptions.format(heap / InitCommand.HEAP_PER_QUOTA))
+            .flush();
+        return;
+      }
     }
   }
 

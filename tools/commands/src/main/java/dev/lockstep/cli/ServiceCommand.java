@@ -279,6 +279,9 @@ abstract class ServiceCommand implements Callable<Integer> {
                   + (quota == null ? "none" : QuotaOptions.format(quota))
                   + ".",
               fields("state_bytes", size, "quota_bytes", quota));
+          if (wanted.isPresent()) {
+            DefaultQuota.warnIfAboveHeap(directory, wanted.getAsLong(), err());
+          }
           return 0;
         });
   }
