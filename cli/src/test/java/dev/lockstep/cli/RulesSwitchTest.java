@@ -26,7 +26,7 @@ class RulesSwitchTest extends GroupTest {
     group.ok("backup @g/replica-0 @b");
     group.ok("view @g upgrade-rules --propose @p");
     assertThat(group.approve("@g", "@p"))
-        .contains("- rules version 1", "+ rules version 2")
+        .contains("- rules version 1", "+ rules version 2", "request-timeout set per replica")
         .doesNotContain("revoked", "ViewChange");
     group.ok("view @g submit @p");
 

@@ -81,7 +81,7 @@ final class ViewDifference {
     all.add("rules version " + view.rulesVersion());
     all.add("batch-bytes " + Units.SIZE.format(view.limits().batchBytes()));
     all.add("clock-bound " + Units.DURATION.format(view.limits().clockBoundMicros()));
-    all.add("request-timeout " + Units.DURATION.format(view.limits().requestTimeoutMicros()));
+    all.add("request-timeout " + ViewReport.requestTimeout(view.limits()));
     all.add("approvals needed " + view.managers().needed());
     all.add("policy " + ViewReport.policy(view.limits().policy()));
     if (!view.leaderOrder().isEmpty()) {

@@ -37,9 +37,7 @@ final class ViewReport {
         "batch-bytes %s, clock-bound %s, request-timeout %s%n",
         Units.SIZE.format(limits.batchBytes()),
         Units.DURATION.format(limits.clockBoundMicros()),
-        limits.requestTimeoutMicros() == 0
-            ? "set per replica"
-            : Units.DURATION.format(limits.requestTimeoutMicros()));
+        requestTimeout(limits));
     out.println("leader order " + view.leaderOrder());
     out.printf("a change needs %d of these managers:%n", view.managers().needed());
     ViewDifference.managers(ViewChange.of(view)).forEach(line -> out.println("  " + line));
@@ -110,6 +108,12 @@ final class ViewReport {
     summary.put("leader_order", view.leaderOrder());
     summary.put("policy", policy(view.limits().policy()));
     return summary;
+  }
+
+  static String requestTimeout(Limits limits) {
+    return limits.requestTimeoutMicros() == 0
+        ? "set per replica"
+        : Units.DURATION.format(limits.requestTimeoutMicros());
   }
 
   static Map<String, Object> policy(Policy policy) {
