@@ -286,7 +286,9 @@ final class Dialer {
             refusal.reason().text()
                 + (refusal.configurationOrNull() == null
                     ? ""
-                    : ": " + setup.group.compare(refusal.configurationOrNull())));
+                    : ": "
+                        + setup.group.compare(refusal.configurationOrNull())
+                        + ". If the group was restored, copy its new cluster.yaml and views"));
       } else if (answer instanceof Greeting.OtherVersion other) {
         end(Event.HELLO_REFUSED, versions.mismatch(other.version()));
       } else if (answered != version) {
