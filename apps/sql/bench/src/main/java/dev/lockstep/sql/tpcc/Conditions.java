@@ -92,31 +92,31 @@ public final class Conditions {
             group by h_w_id, h_d_id) h on h_w_id = d_w_id and h_d_id = d_id
           where d_ytd <> paid
         """);
-    String delivered =
-        """
-        (select o_w_id, o_d_id, o_c_id, sum(ol_amount) as bought from orders
-            join order_line on ol_w_id = o_w_id and ol_d_id = o_d_id and ol_o_id = o_id
-            where ol_delivery_d is not null group by o_w_id, o_d_id, o_c_id) o
-            on o_w_id = c_w_id and o_d_id = c_d_id and o_c_id = c_id
-        """;
     VIOLATIONS.put(
         10,
-        "select count(*) from customer left join "
-            + delivered
-            + """
-              left join (select h_c_w_id, h_c_d_id, h_c_id, sum(h_amount) as paid from history
-                group by h_c_w_id, h_c_d_id, h_c_id) h
-                on h_c_w_id = c_w_id and h_c_d_id = c_d_id and h_c_id = c_id
-              where c_balance <> coalesce(bought, 0) - coalesce(paid, 0)
-            """);
-    VIOLATIONS.put(
-        12,
-        "select count(*) from customer left join "
-            + delivered
-            + " where c_balance + c_ytd_payment <> coalesce(bought, 0)");
+        unbalancedCustomers(
+            "c_balance", "union all select h_c_w_id, h_c_d_id, h_c_id, h_amount from history"));
+    VIOLATIONS.put(12, unbalancedCustomers("c_balance + c_ytd_payment", ""));
   }
 
   private Conditions() {}
+
+  /**
+   * Counts the customers whose amounts differ from what was delivered to them. It is a union,
+   * because H2 would compute a joined sum again for each customer.
+   */
+  private static String unbalancedCustomers(String ownAmount, String furtherAmounts) {
+    return """
+        select count(*) from (select w from (
+            select c_w_id as w, c_d_id as d, c_id as c, %s as amount from customer
+            union all select o_w_id, o_d_id, o_c_id, -ol_amount from order_line
+              join orders on o_w_id = ol_w_id and o_d_id = ol_d_id and o_id = ol_o_id
+              where ol_delivery_d is not null
+            %s) amounts
+          group by w, d, c having sum(amount) <> 0) unbalanced
+        """
+        .formatted(ownAmount, furtherAmounts);
+  }
 
   /** The numbers of the conditions that do not hold. */
   public static List<Integer> violated(Database database) throws SQLException {
