@@ -124,6 +124,12 @@ public sealed interface Sighting {
   /** A correct replica has a reason of its own to replace this leader. */
   record Suspected(int replica, long regency, int leader) implements Sighting {}
 
+  /** A correct replica finds this leader slower than the policy expects. */
+  record Complained(int replica, int leader) implements Sighting {}
+
+  /** A correct replica begins a higher regency. */
+  record Installed(int replica) implements Sighting {}
+
   /** An unordered read reaches a correct replica. */
   record ReadArrived(int replica, Digest request) implements Sighting {}
 

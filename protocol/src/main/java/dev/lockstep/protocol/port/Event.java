@@ -53,5 +53,7 @@ public enum Event {
   /** A batch went to the service before it was decided. */
   TENTATIVE_BATCH,
   /** Batches that were executed tentatively are undone. */
-  ROLLED_BACK
+  ROLLED_BACK,
+  /** Most clients have waited longer than expected, so this replica wants another leader. */
+  SLOW_LEADER
 }

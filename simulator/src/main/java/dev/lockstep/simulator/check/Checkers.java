@@ -43,6 +43,7 @@ public final class Checkers {
     return List.of(
         new DelayChecker(context, around),
         new LeaderChecker(context, around),
+        new ComplaintChecker(around),
         new PushArrivalChecker(context));
   }
 }

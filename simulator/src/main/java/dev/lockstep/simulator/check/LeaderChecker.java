@@ -1,5 +1,6 @@
 package dev.lockstep.simulator.check;
 
+import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Observer;
@@ -33,7 +34,8 @@ final class LeaderChecker implements Observer {
   private final LateDeliveries late;
   private long busyAt;
 
-  private long regencySince;
+  /** When the regency's term began at the earliest: with its first request. */
+  private long termSince;
 
   /** When the calm regency first delivered a command, or {@link Long#MAX_VALUE}. */
   private long commandAt = Long.MAX_VALUE;
@@ -70,6 +72,11 @@ final class LeaderChecker implements Observer {
     slow.saw(now, sighting, clock.isCalm() && policy().deposesSlowLeader());
     if (sighting instanceof Sighting.Suspected seen) {
       suspected(seen, wasSettled);
+    } else if (sighting instanceof Sighting.Started
+        || (sighting instanceof Sighting.Persisting seen
+            && seen.record() instanceof Record.Decided decided
+            && !decided.bodies().isEmpty())) {
+      termSince = Math.min(termSince, now);
     } else if (sighting instanceof Sighting.Issued || sighting instanceof Sighting.ViewKnown) {
       busyAt = now;
     } else if (sighting instanceof Sighting.Delivered seen
@@ -113,12 +120,12 @@ final class LeaderChecker implements Observer {
         && !isSuspected
         && context.byzantine().isEmpty()
         && groups.newest().view().id() == 0) {
-      if (policy().termMicros() == 0 || now - regencySince < policy().termMicros()) {
+      if (policy().termMicros() == 0 || now - termSince < policy().termMicros()) {
         throw new Violation("V7", "regency " + clock.regency() + " begins before a term is over");
       }
       checkSuccessor(groups.newest().view());
     }
-    regencySince = now;
+    termSince = Long.MAX_VALUE;
     isSuspected = false;
   }
 

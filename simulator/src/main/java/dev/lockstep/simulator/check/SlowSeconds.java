@@ -19,7 +19,10 @@ final class SlowSeconds {
   private static final long SECOND = 1_000_000;
 
   /** Three would do for the replicas, but their seconds begin at other moments. */
-  private static final int LATE_SECONDS = 8;
+  private static final int LATE_SECONDS = 5;
+
+  /** After its pause a replica opens a trial in one of its seconds, and judges it in the next. */
+  private static final long TRIAL_MICROS = 4 * SECOND;
 
   /** Well above what replicas expect of a local group that no adversary keeps busy. */
   private static final long LATE_MICROS = 250_000;
@@ -37,7 +40,7 @@ final class SlowSeconds {
    */
   private final Map<ClientId, Long> balances = new HashMap<>();
 
-  private final Map<Integer, Integer> suspicions = new HashMap<>();
+  private final Map<Integer, Integer> complaints = new HashMap<>();
   private long pausedUntil;
   private long second;
   private int lateSeconds;
@@ -54,10 +57,10 @@ final class SlowSeconds {
   }
 
   void saw(long now, Sighting sighting, boolean mustDepose) {
-    if (sighting instanceof Sighting.Suspected seen) {
-      int earlier = suspicions.merge(seen.replica(), 1, Integer::sum) - 1;
+    if (sighting instanceof Sighting.Complained seen) {
+      int earlier = complaints.merge(seen.replica(), 1, Integer::sum) - 1;
       pausedUntil = Math.max(pausedUntil, now + (PAUSE_MICROS << Math.min(earlier, 10)));
-    } else if (!mustDepose || !around.onlyLeadersDelay() || now < pausedUntil) {
+    } else if (!mustDepose || !around.onlyLeadersDelay()) {
       lateSeconds = 0;
     } else if (sighting instanceof Sighting.Issued seen
         && seen.request().kind() != Request.Kind.UNORDERED) {
@@ -66,17 +69,18 @@ final class SlowSeconds {
         && seen.message() instanceof Message.Reply reply) {
       Sent sent = waiting.remove(reply.requestDigest());
       if (sent != null) {
-        answered(sent.client(), now - sent.at(), now / SECOND);
+        answered(sent.client(), now - sent.at(), now);
       }
     }
   }
 
-  private void answered(ClientId client, long waited, long inSecond) {
+  private void answered(ClientId client, long waited, long now) {
+    long inSecond = now / SECOND;
     if (inSecond > second && !balances.isEmpty()) {
       lateSeconds = balances.values().stream().allMatch(each -> each > 0) ? lateSeconds + 1 : 0;
       balances.clear();
     }
-    if (lateSeconds >= LATE_SECONDS) {
+    if (lateSeconds >= LATE_SECONDS && now > pausedUntil + TRIAL_MICROS) {
       throw new Violation("V7", "a leader stays after " + lateSeconds + " slow seconds");
     }
     second = inSecond;

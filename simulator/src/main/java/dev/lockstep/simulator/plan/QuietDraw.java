@@ -68,6 +68,10 @@ final class QuietDraw {
     View view = view(obstructer, timeout);
     SortedMap<Integer, List<String>> adversaries =
         new TreeMap<>(isLeader ? Map.of(0, List.of(obstructer)) : Map.of());
+    if (obstructer.equals(Obstructers.PAUSING) && view.faults() > 1 && faults.isEmpty()) {
+      // Only a second slow leader shows whether replicas keep their pause, and end it.
+      adversaries.put(1, List.of(obstructer));
+    }
     return new RunConfigBuilder(usual)
         .pace(pace)
         .timing(timing)

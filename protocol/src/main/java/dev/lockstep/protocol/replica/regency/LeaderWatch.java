@@ -118,7 +118,7 @@ public final class LeaderWatch implements RegencyListener {
     if (mayComplain()) {
       complainedAt = clock.now();
       pause = Math.min(2 * pause, MAX_PAUSE_MICROS);
-      stops.suspect("most clients wait longer than expected");
+      stops.suspectAsSlow();
     }
   }
 

@@ -95,6 +95,12 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     replaceLeader(reason);
   }
 
+  /** The leader stays within the timeouts, but misses what the policy expects (RULES 43). */
+  void suspectAsSlow() {
+    out.count(Event.SLOW_LEADER, regency.leader());
+    suspect("most clients wait longer than expected");
+  }
+
   /**
    * When this replica last suspected another, which had not abdicated; long ago if it never did.
    */

@@ -6,10 +6,15 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Proposes only in short bursts, or delays every proposal, by just under two timeouts. It may be
- * timely once, when the others are about to complain.
+ * timely once, when the others are about to complain, or late so rarely that nobody may complain.
  */
 @NullMarked
 public final class PausingLeader extends Obstructer {
+  /** Long enough to be remembered if scores never fell, and too short for a complaint. */
+  private static final long RARE_SPELL = 1_000 * MILLIS;
+
+  private static final long RARE_CYCLE = 12_000 * MILLIS;
+
   public PausingLeader(String name) {
     super(name);
   }
@@ -23,6 +28,10 @@ public final class PausingLeader extends Obstructer {
   }
 
   private boolean relents(AdversaryContext context) {
+    if (chance(20, 5)) {
+      long since = context.nowMicros() - context.conspiracy().obstructsFrom;
+      return since % RARE_CYCLE >= RARE_SPELL;
+    }
     long from = context.conspiracy().obstructsFrom + (1_000 + pick(1_000, 3)) * MILLIS;
     long since = context.nowMicros() - from;
     return chance(50, 4) && since >= 0 && since < 1_500 * MILLIS;
