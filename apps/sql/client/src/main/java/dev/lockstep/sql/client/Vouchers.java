@@ -58,13 +58,23 @@ final class Vouchers {
 
   /** Whether the replicas that were heard have all done the steps, and no f+1 of them agree. */
   boolean allDiffer(int attempt) {
+    Map<ByteBuffer, Integer> counts = countByDigest(attempt);
+    return counts.size() > client.faults() + 1
+        && !counts.containsKey(ByteBuffer.wrap(SqlVoucher.abstention()))
+        && counts.values().stream().allMatch(count -> count <= client.faults());
+  }
+
+  /** Whether f+1 replicas say the same. */
+  boolean agree(int attempt) {
+    return countByDigest(attempt).values().stream().anyMatch(count -> count > client.faults());
+  }
+
+  private Map<ByteBuffer, Integer> countByDigest(int attempt) {
     Map<ByteBuffer, Integer> counts = new HashMap<>();
     heard.values().stream()
         .filter(each -> each.attempt() == attempt)
         .forEach(each -> counts.merge(ByteBuffer.wrap(each.digest()), 1, Integer::sum));
-    return counts.size() > client.faults() + 1
-        && !counts.containsKey(ByteBuffer.wrap(SqlVoucher.abstention()))
-        && counts.values().stream().allMatch(count -> count <= client.faults());
+    return counts;
   }
 
   /**

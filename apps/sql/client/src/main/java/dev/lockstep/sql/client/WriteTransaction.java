@@ -8,7 +8,6 @@ import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,15 +32,6 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** The same before it has written anything: then it only queues for a row that many want. */
   private static final int QUEUED_MAX = 50;
 
-  /**
-   * The others are sent steps when the master has done so many, or after so long, or at the commit.
-   * A short step costs them less than its message, and of a transaction that meets a conflict they
-   * need not hear at all.
-   */
-  private static final int HELD_STEPS = 16;
-
-  private static final long HELD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
   private static final Set<String> EXHAUSTED_SEQUENCE = Set.of("2200H", "90006");
 
   private final ReplicatedSqlClient client;
@@ -55,16 +45,13 @@ final class WriteTransaction implements SessionLinks.Listener {
   private final boolean checked;
   private final Answers answers = new Answers();
   private final Vouchers vouchers;
+  private final Followers followers;
   private int master;
   private long epoch;
   private int attempt;
   private int timesBegunAgain;
   private int timesQueued;
-
-  /** Steps of this attempt that the other replicas were sent, and when that was last. */
-  private int passedOn;
-
-  private long passedOnNanos;
+  private int timesOutvoted;
 
   /** Why nothing more can be done but to roll back; null while all is well. */
   private SqlFailure failure;
@@ -79,6 +66,7 @@ final class WriteTransaction implements SessionLinks.Listener {
     this.schema = schema;
     this.place = place;
     vouchers = new Vouchers(client);
+    followers = new Followers(client, claims);
   }
 
   /**
@@ -109,9 +97,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       }
       master = known.master();
       epoch = known.epoch();
-
-      passedOn = 0;
-      passedOnNanos = System.nanoTime();
+      followers.reset();
       begun = true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -248,8 +234,8 @@ final class WriteTransaction implements SessionLinks.Listener {
         send(index, step);
       } else {
         claims.add(step, answer.result());
-        if (answer.result().failureOrNull() == null) {
-          passOnWhenDue();
+        if (answer.result().failureOrNull() == null && followers.isDue()) {
+          followers.passOn(id, attempt, master);
         }
         return answer.result().visible();
       }
@@ -261,27 +247,6 @@ final class WriteTransaction implements SessionLinks.Listener {
     client
         .links()
         .send(List.of(master), new SessionMessage.Operation(id, attempt, index, true, step));
-  }
-
-  /** In the optimised variant the others follow the master, by several steps at a time. */
-  private void passOnWhenDue() {
-    if (client.settings().variant() == SqlVariant.OPTIMISED
-        && (claims.size() - passedOn >= HELD_STEPS
-            || System.nanoTime() - passedOnNanos >= HELD_NANOS)) {
-      passOn();
-    }
-  }
-
-  /** Has the other replicas do what the master has done. */
-  private void passOn() {
-    List<SessionMessage> messages = new ArrayList<>();
-    for (; passedOn < claims.size(); passedOn++) {
-      messages.add(
-          new SessionMessage.Operation(id, attempt, passedOn, false, claims.step(passedOn)));
-    }
-    messages.add(new SessionMessage.Confirm(id, attempt, passedOn));
-    client.links().send(client.others(master), messages);
-    passedOnNanos = System.nanoTime();
   }
 
   /**
@@ -334,7 +299,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       master = now.master();
       epoch = now.epoch();
       attempt++;
-      passedOn = 0;
+      followers.reset();
       answers.clear();
       if (repeat(deadline)) {
         return;
@@ -396,7 +361,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** False if it must be tried again, since the transaction is under way again or vouched for. */
   private boolean committed(long deadline) throws SQLException {
     if (client.settings().variant() == SqlVariant.OPTIMISED) {
-      passOn();
+      followers.passOn(id, attempt, master);
     }
     try {
       Map<Integer, byte[]> given = vouchers.given();
@@ -421,9 +386,9 @@ final class WriteTransaction implements SessionLinks.Listener {
     }
   }
 
-  /** Begins anew if the others met a conflict; rolls back if too few vouch. */
+  /** Tries again after a conflict or an outvoted master; rolls back if too few vouch. */
   private void gatherVouchers(long deadline) throws SQLException {
-    passOn();
+    followers.passOn(id, attempt, master);
     if (vouchers.gather(id, attempt, claims.all(), deadline)) {
       return;
     }
@@ -434,6 +399,10 @@ final class WriteTransaction implements SessionLinks.Listener {
       rollback();
       throw SqlErrors.exception(SqlFailure.conflict());
     }
+    if (vouchers.agree(attempt) && timesOutvoted++ < client.faults()) {
+      replaceOutvotedMaster(deadline);
+      return;
+    }
     // Perhaps the master has lied. The group believes a client as often as others.
     client.group().order(new SqlCommand.Suspect(epoch));
     rollback();
@@ -441,6 +410,17 @@ final class WriteTransaction implements SessionLinks.Listener {
         ? SqlErrors.differentEverywhere()
         : SqlErrors.exception(
             "40001", "too few replicas can do the transaction's statements; run it again");
+  }
+
+  /** The master has lied, or scans its rows in another order. Nobody need notice the latter. */
+  private void replaceOutvotedMaster(long deadline) throws SQLException {
+    vouchers.forget();
+    try {
+      replaceMaster(deadline);
+    } catch (SQLException e) {
+      rollback();
+      throw e;
+    }
   }
 
   /** Does not wait: what comes after it is ordered after it. */

@@ -1,0 +1,68 @@
+package dev.lockstep.sql.testkit;
+
+import static dev.lockstep.sql.testkit.SessionContract.run;
+import static dev.lockstep.sql.testkit.SessionContract.value;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.SessionMessage.Answer;
+import dev.lockstep.sql.message.StepResult;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A master's rows may differ without a lie: after a restart it scans them in another order. */
+@Timeout(90)
+class OutvotedMasterTest {
+  private static final int MASTER = 0;
+  private static final String COPY = "INSERT INTO t SELECT id + 10 FROM t";
+
+  @Test
+  void anotherMasterRepeatsWhatTheApplicationHasNotSeen() throws SQLException {
+    try (LocalSqlCluster cluster = LocalSqlCluster.start();
+        SqlSession session = cluster.client().openSession()) {
+      run(session, "CREATE TABLE t (id INT PRIMARY KEY)");
+      run(session, "INSERT INTO t VALUES (1), (2)");
+
+      cluster.lie(MASTER, OutvotedMasterTest::otherRows);
+      session.setAutoCommit(false);
+      run(session, COPY);
+      session.commit();
+      assertThat(value(session, "SELECT COUNT(*) FROM t")).isEqualTo(4L);
+    }
+  }
+
+  @Test
+  void whatTheApplicationHasSeenIsNotReplaced() throws SQLException {
+    try (LocalSqlCluster cluster = LocalSqlCluster.start();
+        SqlSession session = cluster.client().openSession()) {
+      run(session, "CREATE TABLE t (id INT PRIMARY KEY)");
+      run(session, "INSERT INTO t VALUES (1), (2)");
+
+      cluster.lie(MASTER, Lies.wrongCounts());
+      session.setAutoCommit(false);
+      run(session, COPY);
+      assertThatExceptionOfType(SQLException.class)
+          .isThrownBy(session::commit)
+          .matches(e -> e.getSQLState().equals("40001"));
+      run(session, COPY);
+      session.commit();
+      assertThat(value(session, "SELECT COUNT(*) FROM t")).isEqualTo(4L);
+    }
+  }
+
+  private static Answer otherRows(Answer answer) {
+    if (!(answer.result() instanceof StepResult.Wrote wrote)) {
+      return answer;
+    }
+    byte[] digest = wrote.digest().clone();
+    digest[0]++;
+    return new Answer(
+        answer.transaction(),
+        answer.attempt(),
+        answer.index(),
+        answer.version(),
+        new StepResult.Wrote(wrote.result(), digest, StepResult.Wrote.Carry.NEVER, new byte[0]));
+  }
+}
