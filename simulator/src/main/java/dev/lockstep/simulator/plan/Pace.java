@@ -12,6 +12,9 @@ public enum Pace {
   /** The pause after a call is less than a timeout. */
   BUSY(60),
 
+  /** As busy, for long enough that a wait can restart more often than it may. */
+  SUSTAINED(100),
+
   /** One or two clients call in a loop. */
   EAGER(50),
 
@@ -38,7 +41,7 @@ public enum Pace {
       case EAGER -> random.nextLong(timeout / 40, timeout / 20);
       case SPARSE -> random.nextLong(4 * timeout, 10 * timeout);
       case IDLE -> timeout * (random.nextBoolean() ? random.nextLong(2, 6) : 50);
-      case STEADY, BUSY -> random.nextLong(timeout / 10, timeout * 6 / 10);
+      case STEADY, BUSY, SUSTAINED -> random.nextLong(timeout / 10, timeout * 6 / 10);
     };
   }
 }

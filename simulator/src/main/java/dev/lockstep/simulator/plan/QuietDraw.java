@@ -115,7 +115,8 @@ final class QuietDraw {
     List<Pace> suited =
         switch (obstructer) {
           case Obstructers.PAUSING -> List.of(Pace.EAGER, Pace.SPARSE);
-          case Obstructers.TRICKLE, Obstructers.STARVING -> List.of(Pace.BUSY);
+          case Obstructers.TRICKLE -> List.of(Pace.BUSY);
+          case Obstructers.STARVING -> List.of(Pace.SUSTAINED);
           case Obstructers.OPEN -> List.of(Pace.BUSY, Pace.SPARSE, Pace.IDLE, Pace.IDLE);
           case Obstructers.NO_FILLERS -> List.of(Pace.IDLE);
           default -> all;
@@ -127,7 +128,9 @@ final class QuietDraw {
     View view = usual.view();
     Limits drawn = view.limits();
     Limits shipped = Limits.defaults(drawn.authentication());
-    Limits sizes = chance(random, 70) ? shipped : drawn;
+    // A starving leader gets far only where few requests make a portion, and its term is long.
+    boolean favoursStarving = obstructer.equals(Obstructers.STARVING) && chance(random, 70);
+    Limits sizes = chance(random, 70) && !favoursStarving ? shipped : drawn;
     boolean deposes = chance(random, obstructer.equals(Obstructers.PAUSING) ? 90 : 40);
     Policy policy = drawn.policy();
     Limits limits =
@@ -145,7 +148,9 @@ final class QuietDraw {
             drawn.clockBoundMicros(),
             drawn.authentication(),
             0,
-            policy.withLeaders(deposes || policy.tuning(), policy.termMicros()));
+            policy.withLeaders(
+                (deposes && !favoursStarving) || policy.tuning(),
+                favoursStarving ? 0 : policy.termMicros()));
     List<Integer> weights = view.members().stream().map(View.Member::weight).toList();
     int window = restrictions.window() == null && chance(random, 50) ? WIDE_WINDOW : view.window();
     return View.genesis(view.mode(), window, weights, view.faults(), limits)

@@ -21,7 +21,8 @@ import org.jspecify.annotations.NullMarked;
  * only. It locks and executes those values, and the next leaders never get its STOPDATA, so they
  * propose others. Clients read meanwhile. In half of the strikes the replica misses the SYNC too,
  * and learns of the other values from their decisions. In half, only the first value is lost: all
- * lock the later ones, but get no ACCEPT, so the rollback also undoes values that stay bound.
+ * lock the later ones, but get no ACCEPT, so the rollback also undoes values that stay bound. Or
+ * all but the one replica lock them, so that they follow a gap which it has just filled.
  */
 @NullMarked
 final class LostLocks implements SimNetwork.Interceptor {
@@ -48,6 +49,7 @@ final class LostLocks implements SimNetwork.Interceptor {
   private long regency;
   private boolean missesSync;
   private boolean losesFirstOnly;
+  private boolean locksFirstOnly;
   private long until;
 
   LostLocks(Cluster cluster, List<ClientNode> clients, SplittableRandom random) {
@@ -125,6 +127,7 @@ final class LostLocks implements SimNetwork.Interceptor {
     regency = propose.regency();
     missesSync = random.nextBoolean();
     losesFirstOnly = random.nextBoolean();
+    locksFirstOnly = losesFirstOnly && random.nextBoolean();
     until = world.now() + TIMEOUTS * timeout;
     for (int i = 0; i < READS; i++) {
       ClientNode reader = clients.get(random.nextInt(clients.size()));
@@ -136,9 +139,11 @@ final class LostLocks implements SimNetwork.Interceptor {
 
   private boolean loses(int from, int to, Message message) {
     if (message instanceof Message.Write write) {
-      return to != victim
-          && write.regency() == regency
-          && (losesFirstOnly ? write.instance() == instance : write.instance() >= instance);
+      boolean isLater = write.instance() > instance;
+      return write.regency() == regency
+          && (to == victim
+              ? isLater && locksFirstOnly
+              : write.instance() == instance || (isLater && !losesFirstOnly));
     }
     if (message instanceof Message.Accept accept) {
       return accept.regency() == regency && accept.instance() > instance;
