@@ -7,7 +7,7 @@
 
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Lockstep</name>
@@ -92,6 +92,10 @@
     <lockstep.testHeap>1g</lockstep.testHeap>
     <!-- Options for the compilers of the JVM that tests run in: it ends before much inlining has paid. -->
     <lockstep.testCompilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5</lockstep.testCompilers>
+
+    <!-- Releases up to 0.3 were all 0.1.0-SNAPSHOT. An installation leads that version to this one. -->
+    <lockstep.relocationPhase>install</lockstep.relocationPhase>
+    <lockstep.relocationPom>artifact.xml</lockstep.relocationPom>
 
     <accp.version>2.5.0</accp.version>
     <archunit.version>1.5.0</archunit.version>
@@ -666,6 +670,47 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocation</id>
+            <phase>${lockstep.relocationPhase}</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/relocation</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}/bom/src/relocation</directory>
+                  <filtering>true</filtering>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocation</id>
+            <phase>${lockstep.relocationPhase}</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${project.build.directory}/relocation/${lockstep.relocationPom}</file>
+              <pomFile>${project.build.directory}/relocation/${lockstep.relocationPom}</pomFile>
+              <packaging>pom</packaging>
+              <extension>pom</extension>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- "mvn spotless:apply" rewrites the sources to the format that "mvn verify" checks. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -791,6 +836,7 @@
       <id>release</id>
       <properties>
         <maven.install.skip>true</maven.install.skip>
+        <lockstep.relocationPhase>none</lockstep.relocationPhase>
         <altDeploymentRepository>staging::file:${maven.multiModuleProjectDirectory}/target/staging</altDeploymentRepository>
       </properties>
       <build>

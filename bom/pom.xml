@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>lockstep-bom</artifactId>
@@ -15,6 +15,10 @@
 
   <name>Lockstep BOM</name>
   <description>The versions of all Lockstep artifacts, to import into dependencyManagement</description>
+
+  <properties>
+    <lockstep.relocationPom>bom.xml</lockstep.relocationPom>
+  </properties>
 
   <dependencyManagement>
     <dependencies>

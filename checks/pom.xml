@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>lockstep-checks</artifactId>
@@ -18,6 +18,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
     <checks.phase>verify</checks.phase>
     <checks.skip>false</checks.skip>

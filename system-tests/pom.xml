@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>lockstep-system-tests</artifactId>
@@ -16,6 +16,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The second compiler would take a quarter of a processor from the groups that are tested. -->
     <lockstep.testCompilers>-XX:TieredStopAtLevel=1</lockstep.testCompilers>

@@ -14,12 +14,13 @@
 
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep-spring-boot-3-test</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <name>Lockstep under Spring Boot 3</name>
 
   <properties>
     <java.version>17</java.version>
     <maven.install.skip>true</maven.install.skip>
+    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -14,12 +14,13 @@
 
   <groupId>dev.lockstep</groupId>
   <artifactId>lockstep-spring-boot-4-test</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <name>Lockstep under Spring Boot 4</name>
 
   <properties>
     <java.version>17</java.version>
     <maven.install.skip>true</maven.install.skip>
+    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

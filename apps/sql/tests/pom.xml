@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
@@ -17,6 +17,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
+    <lockstep.relocationPhase>none</lockstep.relocationPhase>
     <maven.deploy.skip>true</maven.deploy.skip>
     <flyway.version>11.20.0</flyway.version>
     <hibernate.version>6.6.5.Final</hibernate.version>

@@ -46,7 +46,7 @@ class MainTest {
   @Test
   void versionIsOneLine() {
     assertThat(run("--version")).isZero();
-    assertThat(out.toString()).startsWith("lockstep ").hasLineCount(1);
+    assertThat(out.toString()).matches("lockstep \\d+\\.\\d+\\.\\S+ \\(commit \\w+\\)\\R");
     assertThat(err.toString()).isEmpty();
   }
 

@@ -166,7 +166,7 @@ class ReleaseFixturesTest {
     Files.writeString(
         yaml, Files.readString(yaml).replace("limits:\n", "limits:\n  client-in-flight: 4096\n"));
     assertThat(group.refused("replica @kv/replica-0 --service kv"))
-        .contains("release 7ce7ce7", "client-in-flight");
+        .contains("release 0.1", "client-in-flight");
   }
 
   @Test

@@ -24,7 +24,7 @@ final class ServiceParameters {
   static SortedMap<String, String> checked(Map<String, String> parameters, boolean legacyRules) {
     Rule.require(
         parameters.isEmpty() || !legacyRules,
-        "parameters cannot be added to a cluster that release 7ce7ce7 made");
+        "parameters cannot be added to a cluster that release 0.1 made");
     long bytes = 0;
     for (Map.Entry<String, String> each : parameters.entrySet()) {
       String name = each.getKey();

@@ -94,6 +94,8 @@ final class AdminServer implements AutoCloseable {
     ObjectNode json = JSON.createObjectNode();
     json.put("replica", now.replica())
         .put("cluster", now.cluster())
+        .put("version", BuildInfo.version())
+        .put("commit", BuildInfo.commit())
         .put("process", ProcessHandle.current().pid())
         .put("healthy", now.isHealthy())
         .put("state", name(now))

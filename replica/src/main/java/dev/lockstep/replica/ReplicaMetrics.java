@@ -26,6 +26,10 @@ final class ReplicaMetrics implements AutoCloseable {
           .tag("event", event.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
+    Gauge.builder("lockstep.build.info", () -> 1)
+        .description("The release that runs")
+        .tags("version", BuildInfo.version(), "commit", BuildInfo.commit())
+        .register(registry);
     Gauge.builder("lockstep.disk.free.bytes", space, FreeSpace::bytes)
         .description("Free space in the data folder")
         .register(registry);

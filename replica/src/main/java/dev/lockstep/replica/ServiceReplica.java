@@ -326,7 +326,7 @@ public final class ServiceReplica implements AutoCloseable {
     View view = cluster.view();
     LOG.info(
         "replica {}: {} of cluster {} (configuration {}) with {} replicas, f = {}, {}; peers at {}, clients at {}, {},"
-            + " signatures by {}",
+            + " signatures by {}; Lockstep {}",
         id,
         view.mode().name().toLowerCase(Locale.ROOT),
         cluster.name(),
@@ -337,7 +337,8 @@ public final class ServiceReplica implements AutoCloseable {
         peerAddress(),
         clientAddress(),
         Transports.description(),
-        parts.describeSignatures());
+        parts.describeSignatures(),
+        BuildInfo.description());
     if (!cluster.tls()) {
       LOG.warn(
           "replica {}: connections are NOT protected: anybody who reaches the ports can pretend to"

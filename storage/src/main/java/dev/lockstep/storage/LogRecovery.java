@@ -68,7 +68,7 @@ final class LogRecovery {
         if (found.configuration().equals(config.cluster())) {
           throw new LogException(
               directory
-                  + " was begun by release 7ce7ce7, and cluster.yaml is not that release's file: it"
+                  + " was begun by release 0.1, and cluster.yaml is not that release's file: it"
                   + " must have no limits.client-in-flight, managers or restored. After a restore,"
                   + " move this folder away and restore the backup here too");
         }

@@ -208,7 +208,7 @@ class ReplicaLogTest {
     assertThatThrownBy(() -> ReplicaLog.open(directory, changed, listener))
         .isInstanceOf(LogException.class)
         .as("the header names the cluster alone, as that release wrote it")
-        .hasMessageContaining("begun by release 7ce7ce7");
+        .hasMessageContaining("begun by release 0.1");
     Path fresh = directory.resolve("fresh");
     ReplicaLog.create(fresh, LogFixture.CLUSTER, 2);
     ReplicaLog.open(fresh, changed, listener).close();

@@ -4,6 +4,7 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.launch.GroupException;
+import dev.lockstep.replica.BuildInfo;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -234,7 +235,7 @@ public final class Main implements Runnable {
     return line.endsWith(".") || line.endsWith("?") || line.endsWith("!") ? line : line + ".";
   }
 
-  /** Reads the version from the manifest of the jar. */
+  /** The version and the commit. */
   public static final class Version implements IVersionProvider {
 
     /** Made by picocli. */
@@ -242,8 +243,7 @@ public final class Main implements Runnable {
 
     @Override
     public String[] getVersion() {
-      String version = Main.class.getPackage().getImplementationVersion();
-      return new String[] {"lockstep " + (version == null ? "(development build)" : version)};
+      return new String[] {"lockstep " + BuildInfo.description()};
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.replica.BuildInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +23,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record ProjectTemplate(String name, String javaPackage) {
-  /** For a command that runs from class folders, which have no manifest. */
-  private static final String DEVELOPMENT_VERSION = "0.1.0-SNAPSHOT";
-
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
   private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
 
@@ -107,13 +105,12 @@ record ProjectTemplate(String name, String javaPackage) {
   }
 
   private String text(String template) throws IOException {
-    String version = Main.class.getPackage().getImplementationVersion();
     try (InputStream in = Main.class.getResourceAsStream("new/" + template + ".template")) {
       return new String(Objects.requireNonNull(in, template).readAllBytes(), StandardCharsets.UTF_8)
           .replace("{{name}}", name)
           .replace("{{package}}", javaPackage)
           .replace("{{folder}}", packageFolder())
-          .replace("{{version}}", version == null ? DEVELOPMENT_VERSION : version);
+          .replace("{{version}}", BuildInfo.version());
     }
   }
 }

@@ -85,6 +85,7 @@ public final class StatusCommand implements Callable<Integer> {
       all.put("cluster", cluster.name());
       all.put("faults", faults);
       all.put("rules", rules(directory, rows));
+      all.put("mixed", new ReplicaVersions(rows).isMixed());
       all.put("healthy", healthy);
       all.putArray("replicas").addAll(rows);
       Json.print(spec.commandLine().getOut(), all);
@@ -223,6 +224,7 @@ public final class StatusCommand implements Callable<Integer> {
             text(transfer.path("source")));
       }
     }
+    new ReplicaVersions(rows).lines().forEach(out::println);
     int rules = rules(directory, rows);
     out.printf(
         "The group runs under %s.%n",
