@@ -45,7 +45,7 @@ public final class WriteApiBaseline {
     Deque<String> pending = new ArrayDeque<>();
     for (ClassFile type : classes.values()) {
       if (isPublic(type, classes)
-          && packages.stream().anyMatch(name -> type.getName().startsWith(name + "."))) {
+          && packages.stream().anyMatch(name -> isIn(name, type.getName()))) {
         pending.add(type.getName());
       }
     }
@@ -58,6 +58,10 @@ public final class WriteApiBaseline {
       }
     }
     write(api, Path.of(args[2]));
+  }
+
+  private static boolean isIn(String packageOrType, String type) {
+    return (type.replace('$', '.') + ".").startsWith(packageOrType + ".");
   }
 
   private static Map<String, ClassFile> read(Path jar) throws IOException {
