@@ -114,8 +114,8 @@ public final class Demo {
     narrator.say(
         "Replica "
             + leader
-            + ", the leader, was killed with SIGKILL. After 0.4 s the others forward their pending"
-            + " requests, and after another 0.4 s they change the leader.");
+            + ", the leader, was killed with SIGKILL. The others see its connections close, and"
+            + " change the leader.");
     watch(6);
     gap = completions.longestGapMillis(killed, System.nanoTime());
     figures.put("killed_leader", leader);
