@@ -200,7 +200,7 @@ class ViewCommandTest {
 
   private void everybodyHasAnotherPatience() {
     assertThat(Commands.run("view", cluster(), "set-limits", "--clock-bound", "soon").err())
-        .contains("--clock-bound is 'soon' but must be a whole number with the unit");
+        .contains("--clock-bound is 'soon' but must be a number with the unit");
     assertThat(does("view", cluster(), "set-limits", "--request-timeout", "300ms"))
         .contains("View 4 ");
     assertThat(does("view", cluster(), "show"))

@@ -342,8 +342,8 @@ class FilesTest {
     wrong(
         made,
         "batch-bytes: 1 MiB",
-        "batch-bytes: 1 MB",
-        "limits.batch-bytes is \"1 MB\" but must be a whole number with the unit B, KiB,");
+        "batch-bytes: 1 Mbit",
+        "limits.batch-bytes is \"1 Mbit\" but must be a number with the unit B, KiB,");
     wrong(
         made,
         "batch-bytes: 1 MiB",
@@ -353,7 +353,7 @@ class FilesTest {
         made,
         "session-timeout: 10 min",
         "session-timeout: 10",
-        "limits.session-timeout is 10 but must be a whole number with the unit us, ms,");
+        "limits.session-timeout is 10 but must be a number with the unit us, ms,");
     wrong(
         made,
         "session-timeout: 10 min",

@@ -25,10 +25,35 @@ class UnitsTest {
   }
 
   @Test
+  void spellingsOfOtherProgramsAreRead() {
+    assertThat(Units.DURATION.parse("1.5 S")).contains(1_500_000L);
+    assertThat(Units.DURATION.parse("5m")).isEqualTo(Units.DURATION.parse("300 s"));
+    assertThat(Units.DURATION.parse("2 days")).isEqualTo(Units.DURATION.parse("48h"));
+    assertThat(Units.SIZE.parse("4g")).contains(4L << 30);
+    assertThat(Units.SIZE.parse("2GB")).contains(2_000_000_000L);
+    assertThat(Units.SIZE.parse("1.1Ki")).contains(1_126L);
+  }
+
+  @Test
+  void onlyUnitsThatEveryReleaseReadsAreWritten() {
+    assertThat(Units.DURATION.format(86_400_000_000L)).isEqualTo("24 h");
+    assertThat(Units.SIZE.format(1L << 40)).isEqualTo("1024 GiB");
+  }
+
+  @Test
   void whatIsNoQuantityIsRefused() {
     for (String bad :
         new String[] {
-          "", "5", "ms", "-5 ms", "5.5 ms", "5 m", "5 MS", "999999999999999999 h", "٣ ms"
+          "",
+          "5",
+          "ms",
+          "-5 ms",
+          "5,5 ms",
+          "5. ms",
+          "5 MiB",
+          "1e3 s",
+          "999999999999999999 h",
+          "٣ ms"
         }) {
       assertThat(Units.DURATION.parse(bad)).as(bad).isEmpty();
     }

@@ -24,6 +24,7 @@ public abstract class ApplicationArgument {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "30",
       description = "How long to wait for the replicas, for each call (default: ${DEFAULT-VALUE}).")
   private int timeout;

@@ -55,10 +55,18 @@ final class BenchCommand implements Callable<Integer> {
   @Option(names = "--mode", paramLabel = "bft|cft", description = "Byzantine or crash mode.")
   private Mode mode = Mode.BFT;
 
-  @Option(names = "--request", paramLabel = "BYTES", description = "Size of an operation.")
+  @Option(
+      names = "--request",
+      paramLabel = "BYTES",
+      converter = Quantities.Bytes.class,
+      description = "Size of an operation.")
   private int request;
 
-  @Option(names = "--reply", paramLabel = "BYTES", description = "Size of a result.")
+  @Option(
+      names = "--reply",
+      paramLabel = "BYTES",
+      converter = Quantities.Bytes.class,
+      description = "Size of a result.")
   private int reply;
 
   @Option(names = "--clients", paramLabel = "N", description = "Number of clients.")
@@ -119,6 +127,7 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "S",
+      converter = Quantities.Seconds.class,
       description =
           "Longest warm-up in seconds; measuring starts earlier when JIT compilation"
               + " has settled; default: 120, and 3 in a suite.")
@@ -127,6 +136,7 @@ final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "S",
+      converter = Quantities.Seconds.class,
       description = "Seconds that are measured; default: 20, and 5 in a suite.")
   private Integer seconds;
 

@@ -52,6 +52,7 @@ final class ClientCertCommand implements Callable<Integer> {
   @Option(
       names = "--days",
       paramLabel = "N",
+      converter = Quantities.Days.class,
       description =
           "Days until the certificate expires (default: 7300; for --renew, as many as before).")
   private Integer days;

@@ -48,6 +48,7 @@ final class CompareCommand implements Callable<Integer> {
       names = "--payload",
       split = ",",
       paramLabel = "BYTES",
+      converter = Quantities.Bytes.class,
       description = "Sizes of operations; results are as long.")
   private Set<Integer> payloads = new LinkedHashSet<>(List.of(0));
 
@@ -78,12 +79,17 @@ final class CompareCommand implements Callable<Integer> {
   @Option(names = "--rounds", paramLabel = "N", description = "How often each side is measured.")
   private int rounds = 3;
 
-  @Option(names = "--seconds", paramLabel = "S", description = "How long each load is measured.")
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      converter = Quantities.Seconds.class,
+      description = "How long each load is measured.")
   private int seconds = 2;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
+      converter = Quantities.Seconds.class,
       description =
           "Longest warm-up of a system, which ends when JIT compilation has settled;"
               + " half as long again for each further fault that it tolerates.")

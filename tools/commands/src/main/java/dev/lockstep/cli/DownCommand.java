@@ -37,6 +37,7 @@ public final class DownCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "10",
       description = "How long to wait before a replica is killed (default: ${DEFAULT-VALUE}).")
   private int timeout;

@@ -89,6 +89,7 @@ final class LabCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "N",
+      converter = Quantities.Seconds.class,
       defaultValue = "30",
       description = "Virtual time to measure (default: ${DEFAULT-VALUE}).")
   private int seconds;
@@ -102,12 +103,14 @@ final class LabCommand implements Callable<Integer> {
   @Option(
       names = "--request-bytes",
       paramLabel = "N",
+      converter = Quantities.Bytes.class,
       description = "Payload of each command (default: 0).")
   private int requestBytes;
 
   @Option(
       names = "--reply-bytes",
       paramLabel = "N",
+      converter = Quantities.Bytes.class,
       description = "Payload of each result (default: 0).")
   private int replyBytes;
 
@@ -132,6 +135,7 @@ final class LabCommand implements Callable<Integer> {
   @Option(
       names = "--slow-down",
       paramLabel = "SITE=MS",
+      converter = {Quantities.Key.class, Quantities.Millis.class},
       description = "After a third of the time, the round trips of this site grow by so much.")
   private Map<String, Integer> slowdowns = new LinkedHashMap<>();
 

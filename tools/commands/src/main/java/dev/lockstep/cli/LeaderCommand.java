@@ -62,6 +62,7 @@ final class LeaderCommand implements Runnable {
       @Option(
               names = "--timeout",
               paramLabel = "SECONDS",
+              converter = Quantities.Seconds.class,
               defaultValue = "60",
               description = "How long to wait for it (default: ${DEFAULT-VALUE}).")
           int timeout,

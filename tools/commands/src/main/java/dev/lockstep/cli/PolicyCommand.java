@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     name = "set-policy",
     description = {
       "Change the options for wide-area networks. Options that are not given stay unchanged.",
-      "First upgrade all replicas and clients: those of release 1e4b0723 cannot follow this change."
+      "First upgrade all replicas and clients: those of release 0.2 cannot follow this change."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)

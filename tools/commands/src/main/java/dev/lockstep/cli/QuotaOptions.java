@@ -1,10 +1,8 @@
 package dev.lockstep.cli;
 
-import java.math.BigDecimal;
+import dev.lockstep.config.Units;
 import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -13,9 +11,6 @@ import picocli.CommandLine.Parameters;
 /** The arguments of {@code quota}. */
 @NullMarked
 final class QuotaOptions {
-  private static final Pattern SIZE =
-      Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?)\\s*(?:b|([kmgt])(b|ib?)?)");
-
   @Parameters(
       paramLabel = "SIZE",
       arity = "0..1",
@@ -49,14 +44,9 @@ final class QuotaOptions {
     if (text.equals("none")) {
       return OptionalLong.empty();
     }
-    Matcher parts = SIZE.matcher(text);
-    if (parts.matches()) {
-      int power = parts.group(2) == null ? 0 : "kmgt".indexOf(parts.group(2)) + 1;
-      BigDecimal unit = BigDecimal.valueOf("b".equals(parts.group(3)) ? 1000 : 1024).pow(power);
-      BigDecimal bytes = new BigDecimal(parts.group(1)).multiply(unit);
-      if (bytes.toBigInteger().signum() > 0 && bytes.toBigInteger().bitLength() < Long.SIZE) {
-        return OptionalLong.of(bytes.longValue());
-      }
+    long bytes = Units.SIZE.parse(text).orElse(0L);
+    if (bytes > 0) {
+      return OptionalLong.of(bytes);
     }
     throw new IllegalArgumentException(
         "SIZE is '" + size + "' but must be a size with its unit, such as 500MiB, or 'none'");

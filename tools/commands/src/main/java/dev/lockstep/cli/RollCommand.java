@@ -46,6 +46,7 @@ final class RollCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "60",
       description = "How long to wait for each replica (default: ${DEFAULT-VALUE}).")
   private int timeout;

@@ -47,6 +47,7 @@ abstract class ServiceCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "10",
       scope = ScopeType.INHERIT,
       description = "How long to wait for the replicas, for each call (default: ${DEFAULT-VALUE}).")

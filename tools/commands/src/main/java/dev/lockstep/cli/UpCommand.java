@@ -34,6 +34,7 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "60",
       description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;

@@ -57,6 +57,7 @@ final class ViewCommand implements Runnable {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "60",
       scope = ScopeType.INHERIT,
       description = "How long to wait for each step (default: ${DEFAULT-VALUE}).")

@@ -44,7 +44,7 @@ final class WeightsCommand implements Callable<Integer> {
       paramLabel = "ID",
       split = ",",
       description =
-          "All members, in the order in which they lead. Replicas of release 1e4b0723 cannot follow this change.")
+          "All members, in the order in which they lead. Replicas of release 0.2 cannot follow this change.")
   private List<Integer> order = new ArrayList<>();
 
   @ParentCommand private ViewCommand parent;

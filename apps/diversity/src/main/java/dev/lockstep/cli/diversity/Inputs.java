@@ -9,6 +9,7 @@ import dev.lockstep.apps.diversity.pool.Pool;
 import dev.lockstep.apps.diversity.pool.PoolFile;
 import dev.lockstep.apps.diversity.risk.Assessment;
 import dev.lockstep.cli.Json;
+import dev.lockstep.cli.Quantities;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -48,6 +49,7 @@ final class Inputs {
   @Option(
       names = "--max-feed-age",
       paramLabel = "DAYS",
+      converter = Quantities.Days.class,
       defaultValue = "7",
       description = "Refuse feeds that are older (default: ${DEFAULT-VALUE}).")
   private int maxFeedAge;

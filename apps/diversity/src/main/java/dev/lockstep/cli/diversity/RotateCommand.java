@@ -7,6 +7,7 @@ import dev.lockstep.apps.diversity.risk.Plan;
 import dev.lockstep.apps.diversity.rotation.Rotation;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.GroupSessions;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.GroupSession;
 import java.io.IOException;
@@ -67,6 +68,7 @@ final class RotateCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "600",
       description =
           "How long each program may run, and the new replica may take to catch up (default:"

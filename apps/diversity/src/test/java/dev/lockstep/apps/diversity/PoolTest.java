@@ -34,7 +34,7 @@ class PoolTest {
           threshold: 8 | treshold: 8 | there is no key treshold
           threshold: 8 | threshold: 8,5 | threshold is "8,5" but must be a number
           threshold: 8 | threshold: 0 | above 0
-          threshold: 8 | max-age: 90 | max-age is 90 but must be a whole number with the unit
+          threshold: 8 | max-age: 90 | max-age is 90 but must be a number with the unit
           {id: E | {id: A | images[4].id is "A" but must be unique
           {id: E | {id: --rm | images[4].id
           {id: 3 | {id: 2 | replicas[3].id is 2 but must be unique

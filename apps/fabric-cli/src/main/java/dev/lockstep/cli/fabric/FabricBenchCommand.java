@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.msp.MspFolder;
@@ -60,6 +61,7 @@ final class FabricBenchCommand implements Callable<Integer> {
   @Option(
       names = "--envelope",
       paramLabel = "BYTES",
+      converter = Quantities.Bytes.class,
       split = ",",
       defaultValue = "200",
       description =
@@ -99,6 +101,7 @@ final class FabricBenchCommand implements Callable<Integer> {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "5",
       description = "Warm-up before each measurement (default: ${DEFAULT-VALUE}).")
   private int warmUp;
@@ -106,6 +109,7 @@ final class FabricBenchCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "15",
       description = "How long each measurement takes (default: ${DEFAULT-VALUE}).")
   private int seconds;

@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Quantities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -30,6 +31,7 @@ final class FabricDownCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "15",
       description = "How long to wait before a process is killed (default: ${DEFAULT-VALUE}).")
   private int timeout;

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Quantities;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -56,6 +57,7 @@ final class FabricEvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--envelope",
       paramLabel = "BYTES",
+      converter = Quantities.Bytes.class,
       split = ",",
       defaultValue = "40,200,1024,4096",
       description =
@@ -74,6 +76,7 @@ final class FabricEvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "30",
       description =
           "Warm-up before the first measurement of a service (default: ${DEFAULT-VALUE}).")
@@ -82,6 +85,7 @@ final class FabricEvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "10",
       description = "How long each measurement takes (default: ${DEFAULT-VALUE}).")
   private int seconds;

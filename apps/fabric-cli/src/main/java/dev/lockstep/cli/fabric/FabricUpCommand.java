@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.cli.WanOptions;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
@@ -35,6 +36,7 @@ final class FabricUpCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "120",
       description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;

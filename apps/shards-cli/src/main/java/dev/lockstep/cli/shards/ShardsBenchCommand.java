@@ -1,5 +1,6 @@
 package dev.lockstep.cli.shards;
 
+import dev.lockstep.cli.Quantities;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -56,6 +57,7 @@ final class ShardsBenchCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "S",
+      converter = Quantities.Seconds.class,
       defaultValue = "2",
       description =
           "The length of each measurement; a phase of hot-spot is 4 times as long (default: ${DEFAULT-VALUE}).")

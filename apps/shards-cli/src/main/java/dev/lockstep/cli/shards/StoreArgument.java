@@ -2,6 +2,7 @@ package dev.lockstep.cli.shards;
 
 import dev.lockstep.apps.shards.Groups;
 import dev.lockstep.apps.shards.StoreFolder;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ManagerKey;
 import java.io.IOException;
@@ -27,6 +28,7 @@ final class StoreArgument {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "30",
       description = "How long to wait for a group, for each call (default: ${DEFAULT-VALUE}).")
   private int timeout;

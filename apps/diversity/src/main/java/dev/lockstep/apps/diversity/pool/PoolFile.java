@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -40,7 +39,6 @@ public final class PoolFile {
   private static final Pattern ECOSYSTEM = Pattern.compile("[A-Za-z][ -~&&[^,]]*");
   private static final Pattern NAME = Pattern.compile("[!-~&&[^,;*]]+");
   private static final Pattern VERSION = Pattern.compile("[\\w.-]*\\d[\\w.-]*(\\.\\*)?");
-  private static final Pattern DAYS = Pattern.compile("(\\d{1,5}) *(?:d|days?)");
 
   private PoolFile() {}
 
@@ -231,15 +229,10 @@ public final class PoolFile {
   }
 
   private static Duration duration(Value value) {
-    String text = value.textOrInteger();
-    Matcher days = DAYS.matcher(text);
-    if (days.matches()) {
-      return Duration.ofDays(Long.parseLong(days.group(1)));
-    }
     return Units.DURATION
-        .parse(text)
+        .parse(value.textOrInteger())
         .map(micros -> Duration.of(micros, ChronoUnit.MICROS))
-        .orElseThrow(() -> value.mustBe("a whole number with the unit s, min, h or d"));
+        .orElseThrow(() -> value.mustBe(Units.DURATION.rule()));
   }
 
   private static List<String> command(Value value) {

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.etcd;
 
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.report.MarkdownTable;
 import dev.lockstep.report.Spread;
 import java.io.IOException;
@@ -48,6 +49,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
   @Option(
       names = "--seconds",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "2",
       description = "The length of one measurement (default: ${DEFAULT-VALUE}).")
   private int seconds;
@@ -55,6 +57,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "10",
       description = "How long each load runs on each endpoint first (default: ${DEFAULT-VALUE}).")
   private int warmup;

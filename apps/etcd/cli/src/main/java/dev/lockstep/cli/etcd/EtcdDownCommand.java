@@ -2,6 +2,7 @@ package dev.lockstep.cli.etcd;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Quantities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -26,6 +27,7 @@ final class EtcdDownCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "10",
       description = "How long to wait before a process is killed (default: ${DEFAULT-VALUE}).")
   private int timeout;

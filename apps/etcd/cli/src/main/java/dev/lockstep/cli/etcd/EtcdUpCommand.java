@@ -2,6 +2,7 @@ package dev.lockstep.cli.etcd;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ final class EtcdUpCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "60",
       description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;

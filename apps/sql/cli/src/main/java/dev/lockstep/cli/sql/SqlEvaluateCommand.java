@@ -1,5 +1,6 @@
 package dev.lockstep.cli.sql;
 
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.sql.tpcc.Options;
 import dev.lockstep.sql.tpcc.Scale;
 import java.io.IOException;
@@ -53,10 +54,18 @@ final class SqlEvaluateCommand implements Callable<Integer> {
   @Option(names = "--rounds", paramLabel = "N", description = "Measurements of each database.")
   private int rounds = 3;
 
-  @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Before each measurement.")
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      description = "Before each measurement.")
   private int warmupSeconds = 5;
 
-  @Option(names = "--seconds", paramLabel = "SECONDS", description = "Of each measurement.")
+  @Option(
+      names = "--seconds",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      description = "Of each measurement.")
   private int seconds = 15;
 
   @Option(

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.cli.WanOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ public final class SqlUpCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "600",
       description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
   private int timeout;

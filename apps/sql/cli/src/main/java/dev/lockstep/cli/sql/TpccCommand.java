@@ -1,6 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.Quantities;
 import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.tpcc.Loader;
 import dev.lockstep.sql.tpcc.Options;
@@ -61,10 +62,18 @@ final class TpccCommand implements Callable<Integer> {
   @Option(names = "--think", description = "Add the specification's keying and think times.")
   private boolean think;
 
-  @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Before the measurement.")
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      description = "Before the measurement.")
   private int warmupSeconds = 10;
 
-  @Option(names = "--seconds", paramLabel = "SECONDS", description = "Of the measurement.")
+  @Option(
+      names = "--seconds",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      description = "Of the measurement.")
   private int seconds = 60;
 
   @Option(names = "--isolation", paramLabel = "LEVEL", description = "Of all transactions.")
