@@ -74,16 +74,29 @@ public final class ValueFetcher implements Lacking {
     if (slot.questions.next == 0) {
       boolean bodies = slot.proposal != null || slot.decidedValueOrNull() != null;
       slot.questions.repeated = 0;
-      slot.questions.next =
-          clock.now()
-              + (bodies
-                  ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4)
-                  : fetchMicros / 2);
+      askAfter(
+          slot,
+          bodies
+              ? timeouts.lossAfter(Math.max(fetchMicros, timeouts.base()) / 4)
+              : fetchMicros / 2);
       if (slot.proposal != null && slot.view.byzantine()) {
         // Not later where rounds are slow: a client that holds up deliveries makes them so.
         slot.questions.late = clock.now() + fetchMicros / LATE_PART;
       }
     }
+  }
+
+  private void askAfter(Slot slot, long pause) {
+    long next = clock.now() + pause;
+    long latest = complaintDeadline(slot);
+    slot.questions.next = latest > clock.now() ? Math.min(next, latest) : next;
+  }
+
+  /** A regency may end after the longest timeout, and then a complaint is too late (trace F62). */
+  private long complaintDeadline(Slot slot) {
+    return pool.isSigned() || slot.openSince < 0
+        ? Long.MAX_VALUE
+        : slot.openSince + timeouts.longest() / 2;
   }
 
   /** When the next question is due, in microseconds. */
@@ -113,7 +126,7 @@ public final class ValueFetcher implements Lacking {
       long pause = timeouts.lossAfter(fetchMicros << Math.min(rounds(slot), MOST_DOUBLINGS));
       slot.questions.next = 0;
       if (fetch(slot)) {
-        slot.questions.next = clock.now() + pause;
+        askAfter(slot, pause);
       } else {
         work.touch(slot.instance);
       }
@@ -181,7 +194,8 @@ public final class ValueFetcher implements Lacking {
     }
     if (!pool.isSigned()
         && slot.openSince >= 0
-        && clock.now() - slot.openSince > timeouts.lossAfter(timeouts.base())) {
+        && (clock.now() - slot.openSince > timeouts.lossAfter(timeouts.base())
+            || clock.now() >= complaintDeadline(slot))) {
       complain(propose, lacking);
     }
     return true;
