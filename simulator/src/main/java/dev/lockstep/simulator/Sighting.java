@@ -130,6 +130,9 @@ public sealed interface Sighting {
   /** A correct replica begins a higher regency. */
   record Installed(int replica) implements Sighting {}
 
+  /** A correct replica has had its service run ahead, or roll back, to this instance. */
+  record RanAhead(int replica, long instance) implements Sighting {}
+
   /** An unordered read reaches a correct replica. */
   record ReadArrived(int replica, Digest request) implements Sighting {}
 

@@ -3,7 +3,7 @@ package dev.lockstep.simulator;
 /**
  * A checker's finding. Ends the run.
  *
- * <p>{@code check} is the short name of the invariant (I1 ... I21, V1 ... V9, LINEARIZABLE, STALL,
+ * <p>{@code check} is the short name of the invariant (I1 ... I22, V1 ... V9, LINEARIZABLE, STALL,
  * HALT).
  */
 public final class Violation extends RuntimeException {

@@ -31,6 +31,7 @@ public final class Checkers {
         new ResultChecker(context),
         new ReplyChecker(context),
         new ReadChecker(context),
+        new RollbackChecker(),
         new AnswerChecker(context),
         new PushChecker(),
         new NoteChecker(),

@@ -24,6 +24,11 @@ final class LateDeliveries {
   private final Surroundings around;
   private final Map<Digest, Long> issuedAt = new HashMap<>();
 
+  /** When a request and its predecessors were all issued; and the latest such time by session. */
+  private final Map<Digest, Long> completeAt = new HashMap<>();
+
+  private final Map<Long, Long> sessionCompleteAt = new HashMap<>();
+
   /** By replica: the longest wait under the present leader. */
   private final Map<Integer, Long> longest = new HashMap<>();
 
@@ -39,10 +44,19 @@ final class LateDeliveries {
         longest.remove(seen.replica());
       } else if (seen.record() instanceof Record.Decided decided) {
         for (Request body : decided.bodies()) {
-          longest.merge(seen.replica(), now - issuedAt.getOrDefault(body.digest(), now), Math::max);
+          longest.merge(seen.replica(), now - completeAt(body, now), Math::max);
         }
       }
     }
+  }
+
+  /** No leader can order a request before its predecessors. The first delivery settles the time. */
+  private long completeAt(Request body, long now) {
+    long issued = issuedAt.getOrDefault(body.digest(), now);
+    return body.session() == 0
+        ? issued
+        : completeAt.computeIfAbsent(
+            body.digest(), any -> sessionCompleteAt.merge(body.session(), issued, Math::max));
   }
 
   boolean hasSeenOne(int replica, View view) {

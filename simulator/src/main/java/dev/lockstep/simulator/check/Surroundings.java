@@ -12,6 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param roundTrip no usual round trip between two endpoints is longer
  * @param faulty replicas that are Byzantine, die for good, have a wrong clock, or are both distant
  *     and cut off from a client
+ * @param hasByzantineClients whether a client may do worse than send its requests out of order
  * @param onlyLeadersDelay whether nothing but a leader's delays makes requests slow
  * @param distance the one-way time between two replicas, as far as their sites give it
  */

@@ -156,6 +156,7 @@ final class SimExecution {
   void runAhead(Delivery delivery) {
     handOver();
     sentAhead = delivery.instance();
+    world.saw(new Sighting.RanAhead(process.id(), sentAhead));
     process.at(
         slot(delivery.size()),
         () -> {
@@ -169,6 +170,7 @@ final class SimExecution {
   void rollBack(long instance) {
     handOver();
     sentAhead = instance - 1;
+    world.saw(new Sighting.RanAhead(process.id(), sentAhead));
     process.at(
         slot(1),
         () -> {

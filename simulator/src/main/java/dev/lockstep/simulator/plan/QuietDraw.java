@@ -80,11 +80,17 @@ final class QuietDraw {
         .checkpointing(checkpointing())
         .workload(workload(obstructer, pace, view, healAt))
         .adversaries(adversaries)
-        .clientAdversaries(
-            Collections.nCopies(
-                obstructer.equals(Obstructers.JUNK) ? between(random, 1, 3) : 0, obstructer))
+        .clientAdversaries(Collections.nCopies(obstructingClients(obstructer), obstructer))
         .faults(faults)
         .build();
+  }
+
+  private int obstructingClients(String obstructer) {
+    return switch (obstructer) {
+      case Obstructers.JUNK -> between(random, 1, 3);
+      case Obstructers.REVERSED -> 3; // most of all clients
+      default -> 0;
+    };
   }
 
   private String obstructer() {
@@ -95,10 +101,14 @@ final class QuietDraw {
     if (restrictions.fault() != null
         || !view.byzantine()
         || view.faults() == 0
-        || chance(random, 25)) {
+        || chance(random, 20)) {
       return Restrictions.NONE;
     }
-    return any(random, restrictions.changes() ? Obstructers.all() : Obstructers.LEADERS);
+    return any(
+        random,
+        Obstructers.all().stream()
+            .filter(name -> restrictions.changes() || !name.equals(Obstructers.JUNK))
+            .toList());
   }
 
   /** Mostly so rare that a restart replays the whole log, as with the shipped period. */
@@ -119,6 +129,7 @@ final class QuietDraw {
           case Obstructers.STARVING -> List.of(Pace.SUSTAINED);
           case Obstructers.OPEN -> List.of(Pace.BUSY, Pace.SPARSE, Pace.IDLE, Pace.IDLE);
           case Obstructers.NO_FILLERS -> List.of(Pace.IDLE);
+          case Obstructers.REVERSED -> List.of(Pace.BUSY);
           default -> all;
         };
     return any(random, chance(random, 85) ? suited : all);
@@ -131,7 +142,8 @@ final class QuietDraw {
     // A starving leader gets far only where few requests make a portion, and its term is long.
     boolean favoursStarving = obstructer.equals(Obstructers.STARVING) && chance(random, 70);
     Limits sizes = chance(random, 70) && !favoursStarving ? shipped : drawn;
-    boolean deposes = chance(random, obstructer.equals(Obstructers.PAUSING) ? 90 : 40);
+    boolean aimsAtPolicy = List.of(Obstructers.PAUSING, Obstructers.REVERSED).contains(obstructer);
+    boolean deposes = chance(random, aimsAtPolicy ? 90 : 40);
     Policy policy = drawn.policy();
     Limits limits =
         new Limits(

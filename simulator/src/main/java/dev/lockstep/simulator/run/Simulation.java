@@ -123,7 +123,7 @@ public final class Simulation {
         config.retransmitCap(),
         config.roundTrip(),
         faulty,
-        !config.clientAdversaries().isEmpty(),
+        !config.clientAdversaries().stream().allMatch(Obstructers.REVERSED::equals),
         Obstructers.LEADERS.containsAll(config.adversaryNames())
             && !config.faultNames().contains(Fault.PAUSE.label())
             && !config.faultNames().contains(Fault.CLIENT_LINK.label()),

@@ -12,6 +12,7 @@ import dev.lockstep.simulator.adversary.client.ClientJunkChanges;
 import dev.lockstep.simulator.adversary.client.ClientLate;
 import dev.lockstep.simulator.adversary.client.ClientNotLeader;
 import dev.lockstep.simulator.adversary.client.ClientOpenReplay;
+import dev.lockstep.simulator.adversary.client.ClientReversed;
 import dev.lockstep.simulator.adversary.client.ClientSingle;
 import dev.lockstep.simulator.adversary.client.ClientWriteAsRead;
 import java.util.LinkedHashMap;
@@ -63,6 +64,7 @@ public final class ClientAdversaries {
         Obstructers.JUNK,
         "unsigned RECONFIGUREs just before each signed one",
         ClientJunkChanges::new);
+    add(Obstructers.REVERSED, "requests long before their predecessors", ClientReversed::new);
   }
 
   private ClientAdversaries() {}

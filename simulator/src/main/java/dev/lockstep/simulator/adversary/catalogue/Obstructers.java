@@ -20,15 +20,16 @@ public final class Obstructers {
   public static final String OPEN = "open-instances";
   public static final String NO_FILLERS = "no-fillers";
   public static final String JUNK = "client-junk-changes";
+  public static final String REVERSED = "client-reversed";
 
   /** Those that are replicas. */
   public static final List<String> LEADERS = List.of(PAUSING, TRICKLE, STARVING, OPEN, NO_FILLERS);
 
   private Obstructers() {}
 
-  /** The leaders and the client. */
+  /** The leaders and the clients. */
   public static List<String> all() {
-    return Stream.concat(LEADERS.stream(), Stream.of(JUNK)).toList();
+    return Stream.concat(LEADERS.stream(), Stream.of(JUNK, REVERSED)).toList();
   }
 
   static void register() {
