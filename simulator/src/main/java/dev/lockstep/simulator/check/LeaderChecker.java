@@ -1,12 +1,15 @@
 package dev.lockstep.simulator.check;
 
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -32,6 +35,10 @@ final class LeaderChecker implements Observer {
   private final CalmClock clock = new CalmClock();
   private final SlowSeconds slow;
   private final LateDeliveries late;
+
+  /** By replica: the highest regency that it has asked for. */
+  private final Map<Integer, Long> asked = new HashMap<>();
+
   private long busyAt;
 
   /** When the regency's term began at the earliest: with its first request. */
@@ -72,6 +79,9 @@ final class LeaderChecker implements Observer {
     slow.saw(now, sighting, clock.isCalm() && policy().deposesSlowLeader());
     if (sighting instanceof Sighting.Suspected seen) {
       suspected(seen, wasSettled);
+    } else if (sighting instanceof Sighting.Sent seen
+        && seen.message() instanceof Message.Stop stop) {
+      asked.merge(seen.from(), stop.regency(), Math::max);
     } else if (sighting instanceof Sighting.Started
         || (sighting instanceof Sighting.Persisting seen
             && seen.record() instanceof Record.Decided decided
@@ -102,8 +112,11 @@ final class LeaderChecker implements Observer {
         around.hasByzantineClients()
             || (policy().deposesSlowLeader()
                 && late.hasSeenOne(seen.replica(), groups.newest().view()));
+    // Whatever made the leader ask for its own replacement was judged when it happened.
+    boolean followsLeader = asked.getOrDefault(seen.leader(), 0L) > seen.regency();
     if (isSettled
         && !canBeSlowed
+        && !followsLeader
         && seen.regency() == clock.regency()
         && !around.faulty().contains(seen.leader())
         && !context.wrongClocks().contains(seen.replica())) {

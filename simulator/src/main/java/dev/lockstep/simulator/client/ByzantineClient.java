@@ -234,14 +234,24 @@ public final class ByzantineClient implements SimClient, ClientContext {
   }
 
   @Override
+  public void toAllAlike(Request request) {
+    for (int replica = 0; replica < replicas; replica++) {
+      send(replica, request, random.nextInt(replicas), next - 1);
+    }
+  }
+
+  @Override
   public void send(int replica, Request request) {
+    send(replica, request, random.nextInt(replicas), request.sequence() - random.nextInt(8));
+  }
+
+  private void send(int replica, Request request, int replier, long answered) {
     cluster
         .network()
         .send(
             world.clientEndpoint(place),
             replica,
-            new Message.ClientRequest(
-                request, random.nextInt(replicas), request.sequence() - random.nextInt(8), true));
+            new Message.ClientRequest(request, replier, answered, true));
   }
 
   @Override

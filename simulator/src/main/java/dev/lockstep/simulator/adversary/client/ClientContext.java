@@ -55,4 +55,7 @@ public interface ClientContext {
   void send(int replica, Request request);
 
   void toAll(Request request);
+
+  /** Tells all truly which requests were answered, so that all admit it or none does. */
+  void toAllAlike(Request request);
 }

@@ -24,10 +24,10 @@ public final class ClientReversed implements ClientAdversary {
       session = context.session();
       early = context.next() + 1;
       predecessorAt = context.wallMicros() + LEAD_MICROS;
-      context.toAll(context.request(early, context.write()));
+      context.toAllAlike(context.request(early, context.write()));
     } else if (context.wallMicros() >= predecessorAt) {
       predecessorAt = Long.MAX_VALUE;
-      context.toAll(context.request(early - 1, context.write()));
+      context.toAllAlike(context.request(early - 1, context.write()));
     }
   }
 }
