@@ -4,6 +4,7 @@ import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlVoucher;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -58,23 +59,31 @@ final class Vouchers {
 
   /** Whether the replicas that were heard have all done the steps, and no f+1 of them agree. */
   boolean allDiffer(int attempt) {
-    Map<ByteBuffer, Integer> counts = countByDigest(attempt);
-    return counts.size() > client.faults() + 1
-        && !counts.containsKey(ByteBuffer.wrap(SqlVoucher.abstention()))
-        && counts.values().stream().allMatch(count -> count <= client.faults());
+    Map<ByteBuffer, List<Integer>> replicas = byDigest(attempt);
+    return replicas.size() > client.faults() + 1
+        && !replicas.containsKey(ByteBuffer.wrap(SqlVoucher.abstention()))
+        && agreeing(attempt).isEmpty();
   }
 
-  /** Whether f+1 replicas say the same. */
-  boolean agree(int attempt) {
-    return countByDigest(attempt).values().stream().anyMatch(count -> count > client.faults());
+  /** At least f+1 replicas that say the same, or none. */
+  List<Integer> agreeing(int attempt) {
+    return byDigest(attempt).values().stream()
+        .filter(same -> same.size() > client.faults())
+        .findAny()
+        .orElse(List.of());
   }
 
-  private Map<ByteBuffer, Integer> countByDigest(int attempt) {
-    Map<ByteBuffer, Integer> counts = new HashMap<>();
-    heard.values().stream()
-        .filter(each -> each.attempt() == attempt)
-        .forEach(each -> counts.merge(ByteBuffer.wrap(each.digest()), 1, Integer::sum));
-    return counts;
+  private Map<ByteBuffer, List<Integer>> byDigest(int attempt) {
+    Map<ByteBuffer, List<Integer>> replicas = new HashMap<>();
+    heard.forEach(
+        (replica, each) -> {
+          if (each.attempt() == attempt) {
+            replicas
+                .computeIfAbsent(ByteBuffer.wrap(each.digest()), any -> new ArrayList<>())
+                .add(replica);
+          }
+        });
+    return replicas;
   }
 
   /**

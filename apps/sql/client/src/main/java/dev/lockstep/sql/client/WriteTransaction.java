@@ -8,8 +8,10 @@ import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -46,12 +48,12 @@ final class WriteTransaction implements SessionLinks.Listener {
   private final Answers answers = new Answers();
   private final Vouchers vouchers;
   private final Followers followers;
+  private final Set<Integer> outvoted = new HashSet<>();
   private int master;
   private long epoch;
   private int attempt;
   private int timesBegunAgain;
   private int timesQueued;
-  private int timesOutvoted;
 
   /** Why nothing more can be done but to roll back; null while all is well. */
   private SqlFailure failure;
@@ -296,15 +298,20 @@ final class WriteTransaction implements SessionLinks.Listener {
       if (!(reply instanceof SqlReply.Master now)) {
         throw Group.unexpected(reply);
       }
-      master = now.master();
       epoch = now.epoch();
-      attempt++;
-      followers.reset();
-      answers.clear();
-      if (repeat(deadline)) {
+      if (repeatAt(now.master(), deadline)) {
         return;
       }
     }
+  }
+
+  /** Has a replica do all steps again, as this transaction's master. False if it is silent. */
+  private boolean repeatAt(int replica, long deadline) throws SQLException {
+    master = replica;
+    attempt++;
+    followers.reset();
+    answers.clear();
+    return repeat(deadline);
   }
 
   private void sendClaims(int from) {
@@ -399,24 +406,26 @@ final class WriteTransaction implements SessionLinks.Listener {
       rollback();
       throw SqlErrors.exception(SqlFailure.conflict());
     }
-    if (vouchers.agree(attempt) && timesOutvoted++ < client.faults()) {
-      replaceOutvotedMaster(deadline);
-      return;
+    if (checked && vouchers.allDiffer(attempt)) {
+      rollback();
+      throw SqlErrors.differentEverywhere();
     }
     // Perhaps the master has lied. The group believes a client as often as others.
     client.group().order(new SqlCommand.Suspect(epoch));
-    rollback();
-    throw checked && vouchers.allDiffer(attempt)
-        ? SqlErrors.differentEverywhere()
-        : SqlErrors.exception(
-            "40001", "too few replicas can do the transaction's statements; run it again");
-  }
-
-  /** The master has lied, or scans its rows in another order. Nobody need notice the latter. */
-  private void replaceOutvotedMaster(long deadline) throws SQLException {
+    boolean isNew = outvoted.add(master);
+    Optional<Integer> next =
+        vouchers.agreeing(attempt).stream().filter(each -> !outvoted.contains(each)).findFirst();
+    if (!isNew || next.isEmpty()) {
+      rollback();
+      throw SqlErrors.exception(
+          "40001", "too few replicas can do the transaction's statements; run it again");
+    }
+    // Or it scans its rows in another order, which the application need not notice.
     vouchers.forget();
     try {
-      replaceMaster(deadline);
+      if (!repeatAt(next.get(), deadline)) {
+        replaceMaster(deadline);
+      }
     } catch (SQLException e) {
       rollback();
       throw e;

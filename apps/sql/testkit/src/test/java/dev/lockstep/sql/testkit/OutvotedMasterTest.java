@@ -25,11 +25,15 @@ class OutvotedMasterTest {
       run(session, "CREATE TABLE t (id INT PRIMARY KEY)");
       run(session, "INSERT INTO t VALUES (1), (2)");
 
-      cluster.lie(MASTER, OutvotedMasterTest::otherRows);
       session.setAutoCommit(false);
-      run(session, COPY);
-      session.commit();
-      assertThat(value(session, "SELECT COUNT(*) FROM t")).isEqualTo(4L);
+      // Faster than the group believes the client's complaints.
+      for (int master = 0; master < 4; master++) {
+        cluster.lie(master, OutvotedMasterTest::otherRows);
+        run(session, "INSERT INTO t SELECT id + " + (10 << master) + " FROM t");
+        session.commit();
+        cluster.lie(master, answer -> answer);
+      }
+      assertThat(value(session, "SELECT COUNT(*) FROM t")).isEqualTo(32L);
     }
   }
 
