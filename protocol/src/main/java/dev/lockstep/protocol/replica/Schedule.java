@@ -64,6 +64,7 @@ final class Schedule {
     parts.proposer.watchFillers();
     parts.instanceWatch.onTime();
     parts.leaderWatch.onTime();
+    parts.admission.forwardBacklog();
     parts.retirement.onTime();
   }
 }

@@ -340,6 +340,11 @@ public final class Admission implements BodyIntake {
     }
   }
 
+  /** A trial of the leader may have opened (RULES 43). */
+  public void forwardBacklog() {
+    trial.takeBacklog(clock.now()).forEach(request -> carrier.vouchToAll(List.of(request)));
+  }
+
   private void becameAuthentic(Request request) {
     if (trial.forwards(request, clock.now())) {
       carrier.vouchToAll(List.of(request));

@@ -3,8 +3,10 @@ package dev.lockstep.protocol.replica.requests;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.rules.ProgressRule;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -41,6 +43,7 @@ public final class LeaderTrial {
   private int periods;
 
   private int allowance;
+  private boolean hasBacklog;
 
   public LeaderTrial(RequestPool pool, ProgressRule rule) {
     this.pool = pool;
@@ -63,6 +66,7 @@ public final class LeaderTrial {
     proven.clear();
     periods = isOpen ? periods % PERIODS + 1 : 0;
     allowance = isOpen ? PER_PERIOD : 0;
+    hasBacklog = periods == 1;
     if (periods <= 1) {
       forwarded.clear();
       knownSince.clear();
@@ -78,6 +82,24 @@ public final class LeaderTrial {
     allowance--;
     onVouch(request, now);
     return true;
+  }
+
+  /**
+   * What to forward of the requests that were pending when the trial opened. Later ones may wait
+   * behind them for longer than the trial lasts (trace F63).
+   */
+  public List<Request> takeBacklog(long now) {
+    if (!hasBacklog) {
+      return List.of();
+    }
+    hasBacklog = false;
+    List<Request> backlog = new ArrayList<>();
+    for (Request request : pool.pending.firstOfEach(PER_PERIOD / 2)) {
+      if (forwards(request, now)) {
+        backlog.add(request);
+      }
+    }
+    return backlog;
   }
 
   /** Another member has vouched for the request. */

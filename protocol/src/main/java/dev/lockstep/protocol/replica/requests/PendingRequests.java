@@ -96,6 +96,16 @@ final class PendingRequests {
     return queues.get(client);
   }
 
+  /** The first requests of each client, in equal shares; so many in all. */
+  List<Request> firstOfEach(int most) {
+    int share = Math.max(1, most / Math.max(1, queues.size()));
+    return queues.values().stream()
+        .flatMap(queue -> queue.all().stream().limit(share))
+        .limit(most)
+        .map(entry -> entry.request)
+        .toList();
+  }
+
   /** Whether half of the client's budget is taken. */
   boolean isHalfFull(ClientId client) {
     ClientQueue queue = queues.get(client);
