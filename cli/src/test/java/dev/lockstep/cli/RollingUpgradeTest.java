@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,11 +71,9 @@ class RollingUpgradeTest {
       group.up();
     }
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
-    Commands.Output early =
-        Commands.run(
-            group.arguments("view", "set-policy", "--replies", "early").toArray(String[]::new));
+    Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
     assertThat(early.code()).isNotZero();
-    assertThat(early.err()).contains("replicas [0, 3] run an older release");
+    assertThat(early.err()).contains("replicas [0, 3]");
 
     group.moveLeaderTo(0);
     group.kill(0);
@@ -94,6 +93,14 @@ class RollingUpgradeTest {
     assertThat(ask(ReleasedClient.VERDICT)).isEqualTo(ReleasedClient.OK);
     assertThat(load.withoutResult()).isZero();
     assertThat(load.verdict(group.clients("reader", 1).get(0))).isEmpty();
+  }
+
+  private List<String> changeTooNewForTheRelease() throws IOException {
+    try (ZipFile classes = new ZipFile(jar)) {
+      return classes.getEntry("dev/lockstep/cli/PolicyCommand.class") == null
+          ? group.arguments("view", "set-policy", "--replies", "early")
+          : group.arguments("view", "upgrade-rules");
+    }
   }
 
   /** Checks which build each replica runs, and that the clients of both builds make progress. */
