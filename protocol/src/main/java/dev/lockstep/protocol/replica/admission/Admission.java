@@ -340,9 +340,11 @@ public final class Admission implements BodyIntake {
     }
   }
 
-  /** A trial of the leader may have opened (RULES 43). */
+  /** A trial of the leader may have opened. In crash mode a backlog is overload (RULES 43). */
   public void forwardBacklog() {
-    trial.takeBacklog(clock.now()).forEach(request -> carrier.vouchToAll(List.of(request)));
+    if (regency.view().byzantine()) {
+      trial.takeBacklog(clock.now()).forEach(request -> carrier.vouchToAll(List.of(request)));
+    }
   }
 
   private void becameAuthentic(Request request) {

@@ -32,10 +32,12 @@ class AdmissionTest {
       Views.with(VOUCHED, Views.limits(View.RequestAuthentication.SIGNED));
 
   private PartFixture facts;
+  private LeaderTrial trial;
   private Admission admission = at(VOUCHED);
 
   private Admission at(View view) {
     facts = PartFixture.voting(1, view);
+    trial = new LeaderTrial(facts.pool, ProgressRule.STANDARD);
     ReplyCache held = new ReplyCache(view.limits());
     Replies replies = new Replies(1, facts.views, facts.log, facts.voice, held, facts);
     admission =
@@ -51,7 +53,7 @@ class AdmissionTest {
             new RequestCarrier(facts.out, facts.costs),
             facts.timeouts,
             facts.pool,
-            new LeaderTrial(facts.pool, ProgressRule.STANDARD),
+            trial,
             facts.sessions,
             replies,
             facts.suspicions::add,
@@ -88,6 +90,18 @@ class AdmissionTest {
 
   private void sends(ClientId client, Request request) {
     admission.onClientRequest(client, new Message.ClientRequest(request, -1));
+  }
+
+  @Test
+  void aTrialBeginsWithTheBacklogOnlyInByzantineMode() {
+    for (View view : List.of(VOUCHED, Views.crash(3, 1, 4))) {
+      at(view);
+      sends(ALICE, open(ALICE));
+      facts.sent.clear();
+      trial.nextPeriod(true);
+      admission.forwardBacklog();
+      assertThat(facts.sent).hasSize(view.byzantine() ? 1 : 0);
+    }
   }
 
   @Test
