@@ -57,12 +57,12 @@
     <module>apps/etcd/proto</module>
     <module>apps/etcd/server</module>
     <module>apps/etcd/cli</module>
-    <module>apps/fabric</module>
-    <module>apps/fabric-cli</module>
-    <module>apps/ledger</module>
-    <module>apps/ledger-cli</module>
-    <module>apps/shards</module>
-    <module>apps/shards-cli</module>
+    <module>apps/fabric/core</module>
+    <module>apps/fabric/cli</module>
+    <module>apps/ledger/core</module>
+    <module>apps/ledger/cli</module>
+    <module>apps/shards/core</module>
+    <module>apps/shards/cli</module>
     <module>apps/sql/messages</module>
     <module>apps/sql/client</module>
     <module>apps/sql/server</module>

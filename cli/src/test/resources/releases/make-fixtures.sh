@@ -7,7 +7,7 @@ jar=$(realpath "$1")
 mkdir -p "$2"
 out=$(realpath "$2")
 port=${3:-25600}
-fabric=$(realpath "$(dirname "$0")/../../../../../apps/fabric/src/test/resources/fabric")
+fabric=$(realpath "$(dirname "$0")/../../../../../apps/fabric/core/src/test/resources/fabric")
 work=$(mktemp -d)
 cd "$work"
 

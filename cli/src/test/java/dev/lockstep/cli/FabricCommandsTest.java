@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the commands of the ordering service make and say, without processes. */
 class FabricCommandsTest {
   private static final Path DATA =
-      Path.of("../apps/fabric/src/test/resources/fabric").toAbsolutePath().normalize();
+      Path.of("../apps/fabric/core/src/test/resources/fabric").toAbsolutePath().normalize();
   private static final String ORDERERS =
       DATA.resolve("crypto/ordererOrganizations/ord.example.com/orderers").toString();
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands with which organizations exchange files. No node runs. */
 class FabricConsortiumCommandsTest {
   private static final Path DATA =
-      Path.of("../apps/fabric/src/test/resources/fabric").toAbsolutePath().normalize();
+      Path.of("../apps/fabric/core/src/test/resources/fabric").toAbsolutePath().normalize();
   private static final String CARDS =
       "@o0/node-0.yaml,@o1/node-1.yaml,@o2/node-2.yaml,@o3/node-3.yaml";
 

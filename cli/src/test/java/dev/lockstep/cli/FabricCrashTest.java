@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class FabricCrashTest {
   private static final Path DATA =
-      Path.of("../apps/fabric/src/test/resources/fabric").toAbsolutePath().normalize();
+      Path.of("../apps/fabric/core/src/test/resources/fabric").toAbsolutePath().normalize();
   private static final String CHANNEL = "raftsig10";
 
   /** Added while the service runs. */

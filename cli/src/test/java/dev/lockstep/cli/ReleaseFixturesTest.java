@@ -38,7 +38,7 @@ class ReleaseFixturesTest {
       Pattern.compile("(?m)(port: |127\\.0\\.0\\.1:)25[67](\\d\\d)\\b");
 
   private static final String FABRIC =
-      Path.of("../apps/fabric/src/test/resources/fabric").toAbsolutePath().toString();
+      Path.of("../apps/fabric/core/src/test/resources/fabric").toAbsolutePath().toString();
 
   @TempDir private Path folder;
   private TestGroup group;

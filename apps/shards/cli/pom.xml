@@ -8,7 +8,7 @@
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
     <version>0.4.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>lockstep-shards-cli</artifactId>

@@ -8,21 +8,22 @@
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
     <version>0.4.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lockstep-ledger-cli</artifactId>
-  <name>Lockstep Ledger Commands</name>
-  <description>The lockstep ledger and lockstep notary commands</description>
+  <artifactId>lockstep-ledger</artifactId>
+  <name>Lockstep Ledger</name>
+  <description>A ledger with receipts around any service, and a notary</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-commands</artifactId>
+      <artifactId>lockstep-client</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-ledger</artifactId>
+      <artifactId>lockstep-testkit</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -8,22 +8,21 @@
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
     <version>0.4.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lockstep-ledger</artifactId>
-  <name>Lockstep Ledger</name>
-  <description>A ledger with receipts around any service, and a notary</description>
+  <artifactId>lockstep-fabric-cli</artifactId>
+  <name>Lockstep Fabric Commands</name>
+  <description>The lockstep fabric command</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-client</artifactId>
+      <artifactId>lockstep-commands</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-testkit</artifactId>
-      <scope>test</scope>
+      <artifactId>lockstep-fabric</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -8,12 +8,12 @@
     <groupId>dev.lockstep</groupId>
     <artifactId>lockstep-parent</artifactId>
     <version>0.4.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lockstep-fabric-cli</artifactId>
-  <name>Lockstep Fabric Commands</name>
-  <description>The lockstep fabric command</description>
+  <artifactId>lockstep-ledger-cli</artifactId>
+  <name>Lockstep Ledger Commands</name>
+  <description>The lockstep ledger and lockstep notary commands</description>
 
   <dependencies>
     <dependency>
@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-fabric</artifactId>
+      <artifactId>lockstep-ledger</artifactId>
     </dependency>
   </dependencies>
 </project>
