@@ -1,5 +1,5 @@
 /*
- * Byzantine mode, f = 1: view change, leader change and restart (docs/model.md).
+ * Byzantine mode, f = 1: view change, leader change and restart (docs/internals/model.md).
  *
  * FAULTY is the set of Byzantine replicas, at most one in each view. They WRITE and ACCEPT every
  * value and sign any entry. Every leader is treated as Byzantine too: it proposes both values and

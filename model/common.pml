@@ -1,5 +1,5 @@
 /*
- * Views, quorums and the checked property, shared by both models (docs/model.md).
+ * Views, quorums and the checked property, shared by both models (docs/internals/model.md).
  *
  * Instance CHANGE decides the change from view 0 to view 1. One instance, the target, is
  * contested by the values V and W. Every instance below it counts as decided.

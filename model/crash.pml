@@ -1,5 +1,5 @@
 /*
- * Crash mode: view change, leader change and restart (docs/model.md).
+ * Crash mode: view change, leader change and restart (docs/internals/model.md).
  *
  * Regencies run one after the other. Each has a synchronization phase and a voting phase.
  * A replica may install the regency and deliver instances below the target at any time, so the

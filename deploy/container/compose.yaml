@@ -1,5 +1,5 @@
 # Four replicas of the key-value store on one host, for trying Lockstep out. They share one volume
-# that holds all keys, so they do not fail independently. See docs/deployment.md.
+# that holds all keys, so they do not fail independently. See docs/operate/deployment.md.
 name: lockstep
 
 x-lockstep: &lockstep

@@ -1,4 +1,4 @@
-# Four replicas of the key-value store, one for each node. docs/deployment.md has the steps.
+# Four replicas of the key-value store, one for each node. docs/operate/deployment.md has the steps.
 apiVersion: v1
 kind: Service
 metadata:

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /**
  * Writes a history, one JSON object per line, in the order in which things happened: see
- * docs/benchmarks.md. Safe for any number of threads.
+ * docs/operate/benchmarks.md. Safe for any number of threads.
  */
 final class HistoryWriter implements Closeable {
   private final BufferedWriter out;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The second part of docs/cli.md is the commands' own help. {@code -Dreference.write} writes it
+ * The second part of docs/reference/cli.md is the commands' own help. {@code -Dreference.write} writes it
  * again.
  */
 class CommandReferenceTest {
@@ -23,7 +23,7 @@ class CommandReferenceTest {
 
   @Test
   void thePageHasEveryCommandAndOption() throws IOException {
-    String page = ManualPage.read("cli.md").text();
+    String page = ManualPage.read("reference/cli.md").text();
     assertThat(page).contains(MARK);
     StringBuilder generated = new StringBuilder(page.substring(0, page.indexOf(MARK)) + MARK);
     CommandLine main = Main.commandLine();
@@ -36,10 +36,10 @@ class CommandReferenceTest {
     subcommands(main.getCommandSpec()).forEach(command -> describe(command, "##", generated));
 
     if (Boolean.getBoolean("reference.write")) {
-      Files.writeString(ManualPage.DOCS.resolve("cli.md"), generated);
+      Files.writeString(ManualPage.DOCS.resolve("reference/cli.md"), generated);
     }
-    assertThat(ManualPage.read("cli.md").text().lines().toList())
-        .as("docs/cli.md; its first paragraph has the command that writes it again")
+    assertThat(ManualPage.read("reference/cli.md").text().lines().toList())
+        .as("docs/reference/cli.md; its first paragraph has the command that writes it again")
         .isEqualTo(generated.toString().lines().toList());
   }
 
@@ -48,7 +48,7 @@ class CommandReferenceTest {
     // The JVM exits with 3 under -XX:+ExitOnOutOfMemoryError.
     List<Integer> codes =
         List.of(0, Main.FAILED, Main.BAD_INPUT, 3, ReplicaCommand.RETIRED, Main.INTERNAL_ERROR);
-    assertThat(ManualPage.read("cli.md").chapter("Exit codes").names())
+    assertThat(ManualPage.read("reference/cli.md").chapter("Exit codes").names())
         .isEqualTo(codes.stream().map(String::valueOf).toList());
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** docs/configuration.md has every key that a parser accepts, and the values that init writes. */
+/** docs/reference/configuration.md has every key that a parser accepts, and the values that init writes. */
 class ConfigurationReferenceTest {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
@@ -128,6 +128,6 @@ class ConfigurationReferenceTest {
   }
 
   private static ManualPage chapter(String file) throws IOException {
-    return ManualPage.read("configuration.md").chapter(file);
+    return ManualPage.read("reference/configuration.md").chapter(file);
   }
 }

@@ -51,7 +51,7 @@ class EtcdProgramsTest {
 
   @Test
   void theRecipesOfTheManualWork() throws Exception {
-    String page = ManualPage.read("etcd.md").text();
+    String page = ManualPage.read("applications/etcd.md").text();
     List<String> recipes =
         Pattern.compile("(?s)```sh\n(.*?)```")
             .matcher(page.substring(page.indexOf("## Recipes"), page.indexOf("## How it works")))

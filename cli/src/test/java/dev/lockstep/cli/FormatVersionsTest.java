@@ -40,7 +40,7 @@ class FormatVersionsTest {
 
   @Test
   void theGreetingHasTheDocumentedWireVersion() throws IOException {
-    String greeting = ManualPage.read("wire.md").chapter("Greeting").text();
+    String greeting = ManualPage.read("internals/wire.md").chapter("Greeting").text();
     assertThat(Pattern.compile("\\| version\\D+(\\d+)").matcher(greeting).results())
         .singleElement()
         .satisfies(found -> assertThat(found.group(1)).isEqualTo(String.valueOf(Greeting.VERSION)));

@@ -24,7 +24,7 @@ class ManualLinksTest {
     List<String> dead = new ArrayList<>();
     int checked = 0;
     for (Path page :
-        Stream.concat(pages(ROOT).stream(), pages(ManualPage.DOCS).stream()).toList()) {
+        Stream.concat(pages(ROOT, 1).stream(), pages(ManualPage.DOCS, 2).stream()).toList()) {
       for (MatchResult link : LINK.matcher(prose(page)).results().toList()) {
         Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
         checked++;
@@ -41,13 +41,13 @@ class ManualLinksTest {
   void theReadmeLinksToEveryPage() throws IOException {
     assertThat(Files.readString(ROOT.resolve("README.md")))
         .contains(
-            pages(ManualPage.DOCS).stream()
-                .map(page -> "(docs/" + page.getFileName() + ")")
+            pages(ManualPage.DOCS, 2).stream()
+                .map(page -> "(docs/" + ManualPage.DOCS.relativize(page) + ")")
                 .toList());
   }
 
-  private static List<Path> pages(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static List<Path> pages(Path folder, int depth) throws IOException {
+    try (Stream<Path> files = Files.walk(folder, depth)) {
       return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
     }
   }

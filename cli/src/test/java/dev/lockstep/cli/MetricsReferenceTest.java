@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** docs/metrics.md lists exactly what a running replica and a client publish. */
+/** docs/reference/metrics.md lists exactly what a running replica and a client publish. */
 @Timeout(120)
 class MetricsReferenceTest {
   @TempDir private Path folder;
 
   @Test
   void thePageListsEveryMetricAndEvent() throws Exception {
-    ManualPage page = ManualPage.read("metrics.md");
+    ManualPage page = ManualPage.read("reference/metrics.md");
     try (TestGroup group = new TestGroup(folder)) {
       group.init("--replicas 1");
       group.ok("up @g --service kv");

@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
 class OperatingGuideTest {
-  private static final Path GUIDE = Path.of("..", "docs", "operating.md");
-  private static final Path BACKUP = Path.of("..", "docs", "backup.md");
-  private static final Path SECURITY = Path.of("..", "docs", "security.md");
+  private static final Path GUIDE = Path.of("..", "docs", "operate/operating.md");
+  private static final Path BACKUP = Path.of("..", "docs", "operate/backup.md");
+  private static final Path SECURITY = Path.of("..", "docs", "operate/security.md");
   private static final Path TUTORIAL = Path.of("..", "docs", "tutorial.md");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
   private static final Path README = Path.of("..", "README.md");
@@ -63,7 +63,7 @@ class OperatingGuideTest {
     assertThat(walkThrough).isNotEmpty().allMatch(text -> BLOCK.matcher(text).find());
     List<String> consortium = new ArrayList<>();
     for (String page :
-        List.of("attestations.md", "membership.md", "ledger.md", "notary.md", "shards.md")) {
+        List.of("applications/attestations.md", "operate/membership.md", "applications/ledger.md", "applications/notary.md", "applications/shards.md")) {
       split(GUIDE.resolveSibling(page)).map(text -> page + ": " + text).forEach(consortium::add);
     }
     return Stream.of(
@@ -100,7 +100,7 @@ class OperatingGuideTest {
 
   @Test
   void theDiversityWalkThroughReplacesAReplica() throws Exception {
-    assertThat(run("", ManualPage.read("diversity.md").chapter("Walk-through").text()))
+    assertThat(run("", ManualPage.read("operate/diversity.md").chapter("Walk-through").text()))
         .contains("is 9.80", "Replica 4 (suse) has replaced replica", "\nhello\n");
   }
 

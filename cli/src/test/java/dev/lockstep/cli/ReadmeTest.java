@@ -20,7 +20,7 @@ class ReadmeTest {
   private static final Pattern COMMAND = Pattern.compile("\\./lockstep\\s+([^#`;&|>\\n]+)");
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/operating.md", "docs/security.md"})
+  @ValueSource(strings = {"README.md", "docs/operate/operating.md", "docs/operate/security.md"})
   void commandsAndOptionsExist(String page) throws IOException {
     List<String> lines =
         COMMAND

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes a group while it runs (docs/reconfiguration.md), through a proxy of the caller's. For one
+ * Changes a group while it runs (docs/internals/reconfiguration.md), through a proxy of the caller's. For one
  * thread.
  *
  * <pre>{@code

@@ -238,7 +238,7 @@ class TidyTest {
   /** Documents for those who work on Lockstep; others name classes of services and of the JDK. */
   private static final Pattern ABOUT_THE_CODE =
       Pattern.compile(
-          "[A-Z]+\\.md|docs/(?:protocol|request-path|divergence|model|simulation|storage)\\.md");
+          "[A-Z]+\\.md|docs/(?:protocol|internals/(?:request-path|divergence|model|simulation|storage))\\.md");
 
   /** `folder/Type.member`, `package.Type` or `Type`. */
   private static final Pattern NAMED =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the small searches of the Spin models (docs/model.md). */
+/** Runs the small searches of the Spin models (docs/internals/model.md). */
 class ModelCheckTest {
   private static final Path MODELS = Path.of("..", "model").toAbsolutePath();
 

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The vote file and decision log of one replica: an append-only sequence of records in segments of
- * a directory (RULES 25-27). The format is described in {@code docs/storage.md}.
+ * a directory (RULES 25-27). The format is described in {@code docs/internals/storage.md}.
  *
  * <pre>
  *   log = ReplicaLog.open(directory, config, listener);

@@ -1,6 +1,6 @@
 /**
  * The files of a replica: its votes and decisions (RULES 25-27) and its checkpoints. The format,
- * and what a start makes of damage, is on one page: {@code docs/storage.md}.
+ * and what a start makes of damage, is on one page: {@code docs/internals/storage.md}.
  *
  * <pre>
  * ReplicaLog          the log of a running replica; the one class that a replica needs first

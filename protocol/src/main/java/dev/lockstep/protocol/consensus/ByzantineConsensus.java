@@ -8,7 +8,7 @@ import dev.lockstep.protocol.rules.VotingRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 
 /**
- * PROPOSE, WRITE, ACCEPT (thesis Algorithm 6; where it differs: docs/divergence.md).
+ * PROPOSE, WRITE, ACCEPT (thesis Algorithm 6; where it differs: docs/internals/divergence.md).
  *
  * <pre>
  *   vote(value) -> record durable -> WRITE to all

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs the code of docs/service-authors-guide.md, and sees to it that the guide shows that code.
+ * Runs the code of docs/program/service-authors-guide.md, and sees to it that the guide shows that code.
  */
 @Timeout(60)
 class GuideTest {
-  private static final Path GUIDE = Path.of("..", "docs", "service-authors-guide.md");
-  private static final Path CLIENT = Path.of("..", "docs", "client.md");
+  private static final Path GUIDE = Path.of("..", "docs", "program/service-authors-guide.md");
+  private static final Path CLIENT = Path.of("..", "docs", "program/client.md");
   private static final Path SOURCES =
       Path.of("src", "test", "java", "dev", "lockstep", "testkit", "guide");
   private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);

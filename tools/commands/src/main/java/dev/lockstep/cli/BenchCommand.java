@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Measure a cluster on this machine: throughput, latency, CPU time, memory.",
       "Starts the replicas in a temporary directory, on the loopback interface only, loads them,"
-          + " and removes them. docs/benchmarks.md says what each figure means."
+          + " and removes them. docs/operate/benchmarks.md says what each figure means."
     },
     sortOptions = false,
     showDefaultValues = true,

@@ -1,5 +1,5 @@
 /**
- * How the group changes while it runs (RULES 32 to 35; docs/reconfiguration.md).
+ * How the group changes while it runs (RULES 32 to 35; docs/internals/reconfiguration.md).
  *
  * <pre>
  *   RECONFIGURE         ordered, at t      Membership      judged; the new view orders from t + W on

@@ -189,7 +189,7 @@ public record FabricInit(
               + config.channelId()
               + ": its policy BlockValidation lets peers believe as few as "
               + faults
-              + " node(s), so a faulty one could forge blocks; see docs/fabric.md");
+              + " node(s), so a faulty one could forge blocks; see docs/applications/fabric.md");
     }
     return warnings;
   }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Run the transactions of TPC-C: throughput, latency of each kind, retries, CPU time.",
       "--load recreates its tables. The figures are not those of TPC-C itself:"
-          + " docs/sql-benchmarks.md says where the workload differs."
+          + " docs/applications/sql-benchmarks.md says where the workload differs."
     },
     sortOptions = false,
     showDefaultValues = true,

@@ -4,6 +4,6 @@
  *
  * <p>Opening a connection and preparing a statement send nothing. Results are complete when a
  * statement returns, so they can be scrolled, and stay readable after a commit. All else is in
- * {@code docs/sql-driver.md}.
+ * {@code docs/applications/sql-driver.md}.
  */
 package dev.lockstep.sql.jdbc;
