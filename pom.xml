@@ -53,7 +53,11 @@
     <module>testkit</module>
     <module>benchmarks</module>
     <module>tools/commands</module>
-    <module>apps/diversity</module>
+    <module>tools/fixtures</module>
+    <module>tools/lab</module>
+    <module>apps/kv/cli</module>
+    <module>apps/diversity/core</module>
+    <module>apps/diversity/cli</module>
     <module>apps/etcd/proto</module>
     <module>apps/etcd/server</module>
     <module>apps/etcd/cli</module>
@@ -209,6 +213,26 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-diversity-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-kv-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-lab</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

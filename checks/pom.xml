@@ -36,6 +36,10 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-sql-testkit</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-fixtures</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -22,7 +22,15 @@
     <!-- Each application adds its subcommand by being on the class path. -->
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-diversity</artifactId>
+      <artifactId>lockstep-lab</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-kv-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-diversity-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
@@ -52,6 +60,11 @@
     <dependency>
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-sql-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

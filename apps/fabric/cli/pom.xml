@@ -24,5 +24,10 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-fabric</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -24,5 +24,19 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-ledger</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-kv-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * Writes the lists of files that the checks read, and validates {@code exempt-files.txt}.
  *
  * <p>An entry of that file is a path below a module's {@code src} folder, so a file stays exempt
- * when it moves to another module.
+ * when it moves to another module. When it moves to another package, its entry is changed.
  */
 @NullMarked
 public final class SelectInputs {
@@ -106,8 +105,15 @@ public final class SelectInputs {
     if (git.waitFor() != 0) {
       return Set.of();
     }
-    Set<String> added = new HashSet<>(exempt);
-    listing.lines().forEach(path -> added.remove(path.replaceFirst("^.*?/src/", "")));
+    List<String> old = listing.lines().map(path -> path.replaceFirst("^.*?/src/", "")).toList();
+    Set<String> added = new TreeSet<>(exempt);
+    old.forEach(added::remove);
+    for (String gone : old.stream().filter(entry -> !exempt.contains(entry)).toList()) {
+      added.stream()
+          .filter(entry -> Path.of(entry).endsWith(Path.of(gone).getFileName()))
+          .findFirst()
+          .ifPresent(added::remove);
+    }
     return added;
   }
 

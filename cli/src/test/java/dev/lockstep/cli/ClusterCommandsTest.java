@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.lockstep.cli.fixtures.TestGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -11,7 +12,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +23,6 @@ import picocli.CommandLine;
 /** Real processes: up, status, down. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class ClusterCommandsTest {
-  private static final int PORTS = 100;
 
   @TempDir private Path folder;
 
@@ -53,33 +52,11 @@ class ClusterCommandsTest {
   }
 
   private int init() throws IOException {
-    int base = freePorts();
+    int base = TestGroup.freePorts();
     Result made =
         run("init", dir(), "--base-port", Integer.toString(base), "--durability", "memory");
     assertThat(made.err).isEmpty();
     return base;
-  }
-
-  /** Below those that systems take for outgoing connections. */
-  static int freePorts() throws IOException {
-    for (int tries = 0; tries < 100; tries++) {
-      int base = ThreadLocalRandom.current().nextInt(15_000, 30_000);
-      if (areFree(base)) {
-        return base;
-      }
-    }
-    throw new IOException("no free ports");
-  }
-
-  private static boolean areFree(int base) {
-    for (int port = base; port < base + PORTS; port++) {
-      try (ServerSocket socket = listen(port)) {
-        assertThat(socket.isBound()).isTrue();
-      } catch (IOException e) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private static ServerSocket listen(int port) throws IOException {

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import java.io.IOException;
@@ -26,7 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** docs/reference/configuration.md has every key that a parser accepts, and the values that init writes. */
+/**
+ * docs/reference/configuration.md has every key that a parser accepts, and the values that init
+ * writes.
+ */
 class ConfigurationReferenceTest {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 

@@ -3,6 +3,8 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.crypto.ManagerKey;
 import java.io.IOException;
 import java.nio.file.Files;

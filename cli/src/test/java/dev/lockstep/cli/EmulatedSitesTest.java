@@ -2,6 +2,9 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.RunningGroup;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.network.EmulatedWan;
@@ -87,7 +90,7 @@ class EmulatedSitesTest {
 
   private void start(RunningGroup group, String... options) throws IOException {
     List<String> init = new ArrayList<>(List.of(options));
-    init.addAll(List.of("--base-port", "" + ClusterCommandsTest.freePorts()));
+    init.addAll(List.of("--base-port", "" + TestGroup.freePorts()));
     group.run("init", init.toArray(String[]::new));
     String sites =
         init.contains("--crash-only")

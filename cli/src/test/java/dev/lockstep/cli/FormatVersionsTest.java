@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.network.wire.Greeting;
 import java.io.IOException;
 import java.lang.reflect.Field;

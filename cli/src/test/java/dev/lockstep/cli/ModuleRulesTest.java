@@ -10,8 +10,15 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The rules between the library, the tools and the applications. */
@@ -20,9 +27,16 @@ class ModuleRulesTest {
   private static final Pattern APPLICATION =
       Pattern.compile("dev\\.lockstep\\.(?:(?:apps|cli)\\.(\\w+)|(sql|fabric))(?:\\..*)?");
 
+  private static final Path KIT = Path.of("../tools/commands/src/main/java/dev/lockstep/cli");
+  private static final int FILES_IN_A_PACKAGE = 30;
+
   /** The protocol and the simulator are half of the code, and their poms allow none of this. */
   private static final Pattern SKIPPED =
-      Pattern.compile(".*/(?:test-classes|test|dev/lockstep/(?:protocol|simulator))/.*");
+      Pattern.compile(
+          ".*/(?:test-classes|test|dev/lockstep/(?:protocol|simulator|cli/fixtures))/.*");
+
+  private static final List<String> KIT_PACKAGES =
+      folders(KIT).stream().map(ModuleRulesTest::name).toList();
 
   private static final JavaClasses CLASSES =
       ArchConfiguration.withThreadLocalScope(
@@ -40,7 +54,69 @@ class ModuleRulesTest {
   /** Empty for a class outside the applications. */
   private static String applicationOf(JavaClass type) {
     Matcher name = APPLICATION.matcher(type.getPackageName());
-    return !name.matches() ? "" : name.group(1) != null ? name.group(1) : name.group(2);
+    String found = !name.matches() ? "" : name.group(1) != null ? name.group(1) : name.group(2);
+    return KIT_PACKAGES.contains(found) ? "" : found;
+  }
+
+  private static List<Path> list(Path folder) {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static List<Path> folders(Path folder) {
+    return list(folder).stream().filter(Files::isDirectory).toList();
+  }
+
+  private static String name(Path path) {
+    return path.getFileName().toString();
+  }
+
+  /** The lines that match in the main sources of a module, each after its file's name. */
+  private static List<String> find(Path module, String regex) throws IOException {
+    Pattern wanted = Pattern.compile(regex);
+    List<String> found = new ArrayList<>();
+    if (Files.isDirectory(module.resolve("src/main/java"))) {
+      try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          wanted
+              .matcher(Files.readString(file))
+              .results()
+              .forEach(match -> found.add(name(file) + ": " + match.group()));
+        }
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void theKitNeedsNoExperimentAndHasSmallPackages() throws IOException {
+    Path module = Path.of("../tools/commands");
+    assertThat(find(module, "dev\\.lockstep\\.(simulator|testkit|benchmarks)\\.")).isEmpty();
+    assertThat(Files.readString(module.resolve("pom.xml")))
+        .doesNotContain("lockstep-simulator", "lockstep-testkit", "lockstep-benchmarks");
+    for (Path folder : Stream.concat(Stream.of(KIT), folders(KIT).stream()).toList()) {
+      assertThat(list(folder).stream().filter(Files::isRegularFile))
+          .as(name(folder))
+          .hasSizeLessThanOrEqualTo(FILES_IN_A_PACKAGE);
+    }
+  }
+
+  @Test
+  void everyApplicationHasCommandsAndOnlyTheyUsePicocli() throws IOException {
+    List<Path> applications = folders(Path.of("../apps"));
+    assertThat(applications).isNotEmpty();
+    for (Path application : applications) {
+      assertThat(application.resolve("pom.xml")).doesNotExist();
+      assertThat(application.resolve("cli/src/test/java")).isDirectory();
+      for (Path module : folders(application)) {
+        if (!name(module).equals("cli")) {
+          assertThat(find(module, "import picocli.*")).as("%s", module).isEmpty();
+        }
+      }
+    }
   }
 
   @Test

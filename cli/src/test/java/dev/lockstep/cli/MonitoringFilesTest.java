@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.lockstep.cli.fixtures.TestGroup;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,9 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.ManualPage;
+import dev.lockstep.cli.fixtures.TestGroup;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -63,7 +66,12 @@ class OperatingGuideTest {
     assertThat(walkThrough).isNotEmpty().allMatch(text -> BLOCK.matcher(text).find());
     List<String> consortium = new ArrayList<>();
     for (String page :
-        List.of("applications/attestations.md", "operate/membership.md", "applications/ledger.md", "applications/notary.md", "applications/shards.md")) {
+        List.of(
+            "applications/attestations.md",
+            "operate/membership.md",
+            "applications/ledger.md",
+            "applications/notary.md",
+            "applications/shards.md")) {
       split(GUIDE.resolveSibling(page)).map(text -> page + ": " + text).forEach(consortium::add);
     }
     return Stream.of(
@@ -134,7 +142,7 @@ class OperatingGuideTest {
   }
 
   private String run(String prelude, String chapter) throws Exception {
-    int basePort = ClusterCommandsTest.freePorts();
+    int basePort = TestGroup.freePorts();
     install(basePort);
     Path output = folder.resolve("output");
     Process shell =

@@ -2,6 +2,8 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.options.Quantities;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

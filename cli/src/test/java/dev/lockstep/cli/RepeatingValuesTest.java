@@ -2,6 +2,8 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.RunningGroup;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.testkit.workload.MapWorkload;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +25,7 @@ class RepeatingValuesTest {
   @Test
   void inByzantineMode() throws Exception {
     try (RunningGroup group = new RunningGroup(folder.resolve("cluster"))) {
-      group.run("init", "--base-port", "" + ClusterCommandsTest.freePorts());
+      group.run("init", "--base-port", "" + TestGroup.freePorts());
       disturbUnderLoad(group, 4);
     }
   }
@@ -31,7 +33,7 @@ class RepeatingValuesTest {
   @Test
   void inCrashMode() throws Exception {
     try (RunningGroup group = new RunningGroup(folder.resolve("cluster"))) {
-      String port = "" + ClusterCommandsTest.freePorts();
+      String port = "" + TestGroup.freePorts();
       group.run("init", "--base-port", port, "--crash-only", "--replicas", "3");
       disturbUnderLoad(group, 3);
     }
@@ -40,7 +42,7 @@ class RepeatingValuesTest {
   @Test
   void withTentativeExecution() throws Exception {
     try (RunningGroup group = new RunningGroup(folder.resolve("cluster"))) {
-      group.run("init", "--base-port", "" + ClusterCommandsTest.freePorts());
+      group.run("init", "--base-port", "" + TestGroup.freePorts());
       group.up();
       group.run("view", "set-policy", "--replies", "tentative");
       disturbUnderLoad(group, 4);

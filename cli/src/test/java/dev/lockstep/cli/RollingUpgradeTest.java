@@ -3,6 +3,9 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.RunningGroup;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.testkit.workload.MapWorkload;
 import java.io.BufferedReader;
 import java.io.File;
@@ -60,7 +63,7 @@ class RollingUpgradeTest {
 
   @Test
   void noAcknowledgedWriteIsLost() throws Exception {
-    runReleased("init", "--base-port", "" + ClusterCommandsTest.freePorts());
+    runReleased("init", "--base-port", "" + TestGroup.freePorts());
     upReleased();
     startReleasedClient();
     load = new MapWorkload("current", group.clients("current", 2)).start();

@@ -6,6 +6,8 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.StateSize;
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.replica.ServiceReplica;

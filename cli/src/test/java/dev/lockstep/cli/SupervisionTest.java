@@ -2,6 +2,8 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import java.io.IOException;
@@ -32,7 +34,7 @@ class SupervisionTest {
   @Test
   @Tag("slow")
   void aReplicaThatStoppedIsBroughtBack() throws Exception {
-    int base = ClusterCommandsTest.freePorts();
+    int base = TestGroup.freePorts();
     Commands.run("init", cluster(), "--base-port", "" + base, "--durability", "memory");
     Path yaml = folder.resolve("cluster/cluster.yaml");
     Files.writeString(yaml, Files.readString(yaml).replace("period: 10000", "period: 20"));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClientSettings;
@@ -61,7 +63,7 @@ class ViewCommandTest {
 
   @BeforeEach
   void start() throws Exception {
-    int base = ClusterCommandsTest.freePorts();
+    int base = TestGroup.freePorts();
     does("init", cluster(), "--base-port", "" + base, "--durability", "memory");
     does("up", cluster(), "--timeout", "150");
   }
@@ -223,7 +225,7 @@ class ViewCommandTest {
   @Tag("slow")
   void aReplicaMoves() throws Exception {
     ServiceProxy asleep = client("asleep");
-    int port = ClusterCommandsTest.freePorts();
+    int port = TestGroup.freePorts();
     does("down", cluster(), "--replica", "0");
     assertThat(does("view", cluster(), "set-address", "0", "--base-port", "" + port))
         .contains("View 1 ");

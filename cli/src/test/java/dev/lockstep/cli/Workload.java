@@ -11,6 +11,8 @@ import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.notary.NotaryClient;
 import dev.lockstep.apps.ledger.notary.StateRef;
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.map.BftMapList;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ManagerKey;

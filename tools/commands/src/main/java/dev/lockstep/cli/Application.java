@@ -1,9 +1,12 @@
 package dev.lockstep.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +37,24 @@ public interface Application {
 
   /** The picocli class of the subcommand. Called only when the subcommand is needed. */
   Class<?> command();
+
+  /** The names of all its subcommands. Override it and {@link #command(String)} to add several. */
+  default List<String> names() {
+    return List.of(name());
+  }
+
+  /** The picocli class of one of {@link #names}. */
+  default Class<?> command(String name) {
+    return command();
+  }
+
+  /** Called when {@code lockstep up} has started a folder's replicas, whatever their service. */
+  default void afterUp(ClusterDirectory directory, PrintWriter out)
+      throws IOException, InterruptedException {}
+
+  /** May add remarks below the table of {@code lockstep status}, which has these rows. */
+  default void afterStatus(
+      ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {}
 
   /** Whether this is a cluster folder of the application, or a replica or client folder in one. */
   default boolean owns(Path folder) throws IOException {

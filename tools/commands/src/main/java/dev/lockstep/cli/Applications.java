@@ -26,12 +26,12 @@ public final class Applications {
   private Applications() {}
 
   /** Sorted by name. */
-  static List<Application> all() {
+  public static List<Application> all() {
     return ALL;
   }
 
   /** Lets the application that owns a folder, if any, refuse a core command. */
-  static void checkUse(Application.CoreCommand command, Path folder) throws IOException {
+  public static void checkUse(Application.CoreCommand command, Path folder) throws IOException {
     for (Application application : ALL) {
       if (application.owns(folder)) {
         application.checkUse(command, folder);
@@ -40,8 +40,8 @@ public final class Applications {
   }
 
   /** See {@link Application#replicaCommand}; empty if no application owns the folder. */
-  static Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand(Path folder)
-      throws IOException {
+  public static Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand(
+      Path folder) throws IOException {
     for (Application application : ALL) {
       if (application.owns(folder)) {
         return application.replicaCommand();
@@ -59,7 +59,7 @@ public final class Applications {
     }
   }
 
-  static GroupExtension extension(Map<String, String> all) {
+  public static GroupExtension extension(Map<String, String> all) {
     Map<String, String> parameters = ReservedParameters.forService(all);
     List<Application> asked =
         ALL.stream().filter(each -> each.extension(parameters).isPresent()).toList();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class BackgroundProcesses {
   /** Tests replace it to run many groups in one JVM. */
-  static volatile Launcher launcher = new JvmLauncher(Main.class);
+  public static volatile Launcher launcher = new JvmLauncher(Main.class);
 
   private BackgroundProcesses() {}
 
@@ -50,7 +50,7 @@ public final class BackgroundProcesses {
     return launcher.find(process);
   }
 
-  static LocalProcesses printingTo(PrintWriter out) {
+  public static LocalProcesses printingTo(PrintWriter out) {
     return printingTo(out, "lockstep up");
   }
 

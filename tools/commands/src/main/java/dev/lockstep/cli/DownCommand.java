@@ -1,5 +1,7 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.time.Duration;

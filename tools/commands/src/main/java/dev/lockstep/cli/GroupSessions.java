@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.cluster.DialWarnings;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -18,13 +19,13 @@ public final class GroupSessions {
     return open(directory, out, timeoutSeconds, Applications.extension(directory.cluster()));
   }
 
-  static GroupSession open(
+  public static GroupSession open(
       ClusterDirectory directory, PrintWriter out, int timeoutSeconds, GroupExtension extension)
       throws IOException, InterruptedException {
     return new GroupSession(directory, listener(out, extension), timeoutSeconds);
   }
 
-  static GroupSession.Listener listener(PrintWriter out, GroupExtension extension) {
+  public static GroupSession.Listener listener(PrintWriter out, GroupExtension extension) {
     DialWarnings dialWarnings = new DialWarnings();
     return new GroupSession.Listener() {
       @Override

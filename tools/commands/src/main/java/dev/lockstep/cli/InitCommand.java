@@ -1,5 +1,8 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.managers.QuotaOptions;
+import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
+import dev.lockstep.cli.view.WeightsCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
@@ -43,10 +46,10 @@ import picocli.CommandLine.Spec;
     versionProvider = Main.Version.class)
 public class InitCommand implements Callable<Integer> {
   /** A state quota is this part of the heap. */
-  protected static final int HEAP_PER_QUOTA = 4;
+  public static final int HEAP_PER_QUOTA = 4;
 
   /** No replica runs in less. */
-  static final long LEAST_HEAP_BYTES = 64 << 20;
+  public static final long LEAST_HEAP_BYTES = 64 << 20;
 
   private static final int DEFAULT_FAULTS = 1;
   private static final int MAX_REPLICAS = 64;

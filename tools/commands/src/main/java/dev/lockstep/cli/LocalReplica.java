@@ -18,7 +18,7 @@ public final class LocalReplica {
   private final ReplicaDirectory directory;
   private final ReplicaSettings settings;
 
-  LocalReplica(ReplicaDirectory directory) {
+  public LocalReplica(ReplicaDirectory directory) {
     this.directory = directory;
     settings = directory.settings();
   }
@@ -28,17 +28,17 @@ public final class LocalReplica {
     return new LocalReplica(ReplicaDirectory.openWithoutKeys(folder));
   }
 
-  ReplicaDirectory directory() {
+  public ReplicaDirectory directory() {
     return directory;
   }
 
   /** Whether it was removed from the group and has stopped for good, or is about to. */
-  boolean isRetired() {
+  public boolean isRetired() {
     return directory.isRetired();
   }
 
   /** The service that is recorded with its data, else the one that it is running now. */
-  Optional<ServiceRecord> service() throws IOException {
+  public Optional<ServiceRecord> service() throws IOException {
     Optional<ServiceRecord> recorded =
         settings.data().isEmpty() ? Optional.empty() : ServiceRecord.read(settings.data().get());
     if (recorded.isPresent()) {
@@ -51,7 +51,7 @@ public final class LocalReplica {
   }
 
   /** Whether it is one of the first members, and as {@code init} made it. Lost data is not new. */
-  boolean isNew() throws IOException {
+  public boolean isNew() throws IOException {
     View first = directory.cluster().view();
     if (!first.contains(id()) || !directory.views().chain().isEmpty()) {
       return false;
@@ -76,12 +76,12 @@ public final class LocalReplica {
   }
 
   /** The running process that was started from here. */
-  Optional<ProcessHandle> process() throws IOException {
+  public Optional<ProcessHandle> process() throws IOException {
     return BackgroundProcesses.find(spec());
   }
 
   /** Whether some process works on its data, whoever started that. */
-  boolean isInUse() throws IOException {
+  public boolean isInUse() throws IOException {
     return ReplicaProcesses.isInUse(directory);
   }
 
@@ -91,7 +91,7 @@ public final class LocalReplica {
   }
 
   /** Asks its admin endpoint. */
-  AdminClient.Answer ask() throws IOException {
+  public AdminClient.Answer ask() throws IOException {
     return AdminClient.status(directory);
   }
 }

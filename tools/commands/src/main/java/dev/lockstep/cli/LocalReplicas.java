@@ -20,17 +20,17 @@ public final class LocalReplicas {
   }
 
   /** At least one. */
-  static List<LocalReplica> of(ClusterDirectory cluster) throws IOException {
+  public static List<LocalReplica> of(ClusterDirectory cluster) throws IOException {
     return ReplicaProcesses.directories(cluster).stream().map(LocalReplica::new).toList();
   }
 
   /** The replicas of the group that are here, which may be none. */
-  static List<LocalReplica> ifAny(ClusterDirectory cluster) throws IOException {
+  public static List<LocalReplica> ifAny(ClusterDirectory cluster) throws IOException {
     return cluster.replicas().isEmpty() ? List.of() : of(cluster);
   }
 
   /** The other replicas of the group whose folders are beside this one's and can be read. */
-  static List<LocalReplica> beside(LocalReplica replica) throws IOException {
+  public static List<LocalReplica> beside(LocalReplica replica) throws IOException {
     ReplicaDirectory own = replica.directory();
     Path above = own.clusterFile().toAbsolutePath().getParent();
     List<LocalReplica> others = new ArrayList<>();

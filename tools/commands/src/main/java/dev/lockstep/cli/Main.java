@@ -2,6 +2,25 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationTimeoutException;
+import dev.lockstep.cli.backup.BackupCommand;
+import dev.lockstep.cli.backup.LogCommand;
+import dev.lockstep.cli.backup.RestoreCommand;
+import dev.lockstep.cli.cluster.LeaderCommand;
+import dev.lockstep.cli.cluster.ReplicaCommand;
+import dev.lockstep.cli.cluster.RollCommand;
+import dev.lockstep.cli.cluster.UpCommand;
+import dev.lockstep.cli.keys.ClientAuthorityCommand;
+import dev.lockstep.cli.keys.ClientCertCommand;
+import dev.lockstep.cli.keys.ClientRevokeCommand;
+import dev.lockstep.cli.keys.ManagerKeygenCommand;
+import dev.lockstep.cli.keys.PassphraseCommand;
+import dev.lockstep.cli.keys.ReplicaKeygenCommand;
+import dev.lockstep.cli.keys.ReplicaTlsKeyCommand;
+import dev.lockstep.cli.keys.TrustCommand;
+import dev.lockstep.cli.options.Synopses;
+import dev.lockstep.cli.setup.CompletionCommand;
+import dev.lockstep.cli.setup.NewCommand;
+import dev.lockstep.cli.view.ViewCommand;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.replica.BuildInfo;
@@ -14,6 +33,10 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -30,10 +53,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = Main.Version.class,
     synopsisSubcommandLabel = "COMMAND")
 public final class Main implements Runnable {
-  /** The core commands, in the order of the help. Applications come before the last one. */
+  /** The core commands. Applications add theirs. */
   private static final List<Class<?>> COMMANDS =
       List.of(
-          DemoCommand.class,
           NewCommand.class,
           InitCommand.class,
           ReplicaKeygenCommand.class,
@@ -51,29 +73,25 @@ public final class Main implements Runnable {
           DownCommand.class,
           RollCommand.class,
           ReplicaCommand.class,
-          KvCommand.class,
-          MapCommand.class,
           LogCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
-          BenchCommand.class,
-          CompareCommand.class,
-          TimelineCommand.class,
-          TortureCommand.class,
-          SoakCommand.class,
-          SimCommand.class,
-          PlanCommand.class,
-          LabCommand.class,
           CompletionCommand.class);
 
+  /** The order of the help. Other commands follow by name, and {@code completion} is last. */
+  private static final String ORDER =
+      "demo new init replica-keygen replica-tls-key manager-keygen passphrase client-cert"
+          + " client-revoke client-authority up status view leader trust down roll replica kv map"
+          + " log backup restore bench compare timeline torture soak sim plan lab";
+
   /** The exit code for a command that was understood but did not succeed. */
-  static final int FAILED = 1;
+  public static final int FAILED = 1;
 
   /** The exit code for input that the command cannot work with. */
-  static final int BAD_INPUT = 2;
+  public static final int BAD_INPUT = 2;
 
   /** The exit code for a defect in Lockstep itself. */
-  static final int INTERNAL_ERROR = 70;
+  public static final int INTERNAL_ERROR = 70;
 
   @Spec private CommandSpec spec;
 
@@ -115,16 +133,17 @@ public final class Main implements Runnable {
    * arguments can mean. Where the first is the name of one, that is the only one: to read the
    * annotations of all takes longer than most of them run.
    */
-  static CommandLine commandLine(String... args) {
+  public static CommandLine commandLine(String... args) {
     CommandLine main = new CommandLine(new Main());
     subcommands(args.length == 0 ? "" : args[0]).forEach(main::addSubcommand);
     withErrorsReported(main);
-    for (String service : List.of("kv", "map", "view")) {
-      if (main.getSubcommands().containsKey(service)) {
-        ServiceCommand.describe(
-            main.getSubcommands().get(service), "lockstep " + service + " DIR ");
-      }
-    }
+    main.getSubcommands()
+        .forEach(
+            (name, command) -> {
+              if (!command.getCommandSpec().positionalParameters().isEmpty()) {
+                Synopses.describe(command, "lockstep " + name + " DIR ");
+              }
+            });
     return main;
   }
 
@@ -136,14 +155,20 @@ public final class Main implements Runnable {
       }
     }
     for (Application application : Applications.all()) {
-      if (name.equals(application.name())) {
-        return List.of(application.command());
+      if (application.names().contains(name)) {
+        return List.of(application.command(name));
       }
     }
-    List<Class<?>> all = new ArrayList<>(COMMANDS);
+    Map<String, Class<?>> byName = new TreeMap<>();
+    COMMANDS.forEach(command -> byName.put(nameOf(command), command));
     for (Application application : Applications.all()) {
-      all.add(all.size() - 1, application.command());
+      application.names().forEach(each -> byName.put(each, application.command(each)));
     }
+    Class<?> last = byName.remove("completion");
+    List<Class<?>> all = new ArrayList<>();
+    Stream.of(ORDER.split(" ")).map(byName::remove).filter(Objects::nonNull).forEach(all::add);
+    all.addAll(byName.values());
+    all.add(last);
     return all;
   }
 
@@ -157,7 +182,7 @@ public final class Main implements Runnable {
   }
 
   /** Makes one sentence out of every error. */
-  static CommandLine withErrorsReported(CommandLine command) {
+  public static CommandLine withErrorsReported(CommandLine command) {
     return command
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Main::reportBadInput)

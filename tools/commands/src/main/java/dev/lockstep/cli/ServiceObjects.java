@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.cli.cluster.ChosenService;
 import dev.lockstep.config.ServiceRecord;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;

@@ -3,6 +3,9 @@ package dev.lockstep.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.cli.cluster.ReplicaVersions;
+import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.AdminClient;
@@ -231,7 +234,7 @@ public final class StatusCommand implements Callable<Integer> {
         directory.view().managers().needed() > 0
             ? ViewUpgradeRulesCommand.describe(rules)
             : "rules version " + rules);
-    DefaultQuota.remindIfNone(directory, rows, out);
+    Applications.all().forEach(application -> application.afterStatus(directory, rows, out));
     out.flush();
   }
 

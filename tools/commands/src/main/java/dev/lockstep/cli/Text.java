@@ -28,7 +28,7 @@ public final class Text {
   }
 
   /** Without what a terminal would obey, but with its lines and columns. */
-  static String harmless(String text) {
+  public static String harmless(String text) {
     StringBuilder out = new StringBuilder(text.length());
     text.chars()
         .forEach(

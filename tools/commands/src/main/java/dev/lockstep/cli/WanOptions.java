@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.input.MatrixFile;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.network.EmulatedWan;
 import dev.lockstep.protocol.view.SiteMatrix;
@@ -38,7 +39,7 @@ public final class WanOptions {
       throws IOException {
     if (file != null) {
       SiteMatrix matrix = MatrixFile.read(command, file, sites, sites);
-      List<Integer> positions = SiteOptions.positions(command, matrix, sites);
+      List<Integer> positions = MatrixFile.positions(command, matrix, sites);
       for (ProcessSpec process : processes) {
         if (BackgroundProcesses.find(process).isPresent()) {
           throw new CommandFailure(

@@ -1,7 +1,7 @@
 package dev.lockstep.cli.etcd;
 
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.report.MarkdownTable;
 import dev.lockstep.report.Spread;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.lockstep.cli.etcd;
 
 import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.apps.etcd.proto.Policy;
-import dev.lockstep.cli.ApprovalsFileOptions;
+import dev.lockstep.cli.managers.ApprovalsFileOptions;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.util.Optional;

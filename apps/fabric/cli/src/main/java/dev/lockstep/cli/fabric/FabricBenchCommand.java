@@ -2,7 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.msp.MspFolder;

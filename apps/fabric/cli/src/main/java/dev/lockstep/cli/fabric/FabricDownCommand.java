@@ -2,7 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

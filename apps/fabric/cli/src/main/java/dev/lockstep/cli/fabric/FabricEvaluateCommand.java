@@ -1,7 +1,7 @@
 package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

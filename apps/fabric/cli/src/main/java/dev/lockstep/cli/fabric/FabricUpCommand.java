@@ -2,8 +2,8 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.Quantities;
 import dev.lockstep.cli.WanOptions;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
 import java.io.IOException;

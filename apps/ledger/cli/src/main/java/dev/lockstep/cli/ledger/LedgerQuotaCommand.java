@@ -1,9 +1,9 @@
 package dev.lockstep.cli.ledger;
 
 import dev.lockstep.apps.ledger.LedgerQuota;
-import dev.lockstep.cli.ApprovalsFileOptions;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.managers.ApprovalsFileOptions;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.Units;

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.shards;
 
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

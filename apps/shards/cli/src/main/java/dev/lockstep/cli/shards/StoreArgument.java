@@ -2,7 +2,7 @@ package dev.lockstep.cli.shards;
 
 import dev.lockstep.apps.shards.Groups;
 import dev.lockstep.apps.shards.StoreFolder;
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ManagerKey;
 import java.io.IOException;

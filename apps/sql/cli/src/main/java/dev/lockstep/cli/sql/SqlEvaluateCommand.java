@@ -1,6 +1,6 @@
 package dev.lockstep.cli.sql;
 
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.sql.tpcc.Options;
 import dev.lockstep.sql.tpcc.Scale;
 import java.io.IOException;

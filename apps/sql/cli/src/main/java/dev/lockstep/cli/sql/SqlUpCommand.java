@@ -1,8 +1,8 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.BackgroundProcesses;
-import dev.lockstep.cli.Quantities;
 import dev.lockstep.cli.WanOptions;
+import dev.lockstep.cli.options.Quantities;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

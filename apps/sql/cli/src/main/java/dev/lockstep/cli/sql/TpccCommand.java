@@ -1,7 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.Quantities;
+import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.tpcc.Loader;
 import dev.lockstep.sql.tpcc.Options;

@@ -1,0 +1,174 @@
+package dev.lockstep.cli.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.TestGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of {@code lockstep etcd}, and the core commands on a store. */
+@Timeout(600)
+class EtcdCommandsTest {
+  private TestGroup group;
+  private EtcdShell shell;
+  private int port;
+
+  @BeforeEach
+  void begin(@TempDir Path folder) throws IOException {
+    group = new TestGroup(folder);
+    port = group.basePort() + 190;
+    shell = new EtcdShell(folder, port);
+  }
+
+  @AfterEach
+  void end() {
+    shell.close();
+    group.close();
+  }
+
+  private void init(String options) {
+    group.ok("etcd init @g --base-port " + group.basePort() + " " + options);
+  }
+
+  private void up() {
+    assertThat(group.ok("etcd up @g --listen 127.0.0.1:" + port))
+        .contains("gateway: ready at http://127.0.0.1:" + port);
+  }
+
+  @Test
+  void mistakesGetOneLineBeforeAnythingStarts() throws IOException {
+    assertThat(group.refused("etcd init @g --parameter etcd.quota=lots")).contains("512MiB");
+    assertThat(group.refused("etcd init @g --parameter etcd.qouta=1GiB")).contains("etcd.qouta");
+    assertThat(group.refused("etcd init @g --ledger")).contains("ledger");
+    init("--replicas 1");
+    String up = "etcd up @g --listen 127.0.0.1:" + port;
+    assertThat(group.refused("etcd up @g --listen 0.0.0.0:" + port)).contains("client CA");
+    assertThat(group.refused("etcd up @g --listen " + port)).contains("--listen");
+    assertThat(group.refused(up + " --cert @c")).contains("together");
+    assertThat(group.refused(up + " --cert @c --key @k --client-ca @a")).contains("No such file");
+    Files.writeString(group.path("c"), "hello");
+    assertThat(group.refused(up + " --cert @c --key @c --client-ca @c")).contains("no PEM");
+    assertThat(group.refused("etcd grant @g client reed")).contains("'reed'");
+    assertThat(group.refused("etcd grant @g nobody read")).contains("nobody");
+    assertThat(group.refused("etcd quota @g 0")).contains("SIZE");
+    assertThat(group.refused("kv @g get a")).contains("lockstep etcd");
+    assertThat(group.path("g/replica-0/replica.log")).doesNotExist();
+    group.ok("init @plain --replicas 1 --base-port " + group.basePort());
+    assertThat(group.refused("etcd status @plain")).contains("lockstep etcd init");
+  }
+
+  @Test
+  @Tag("slow")
+  void grantsAndTheQuotaTakeEffect() throws Exception {
+    EtcdShell.assumeInstalled("etcdctl");
+    init("--replicas 1");
+    up();
+    assertThat(group.ok("etcd grant @g client read,write --prefix /shop/")).contains("WARNING");
+    assertThat(group.ok("etcd grant @g everyone none")).doesNotContain("WARNING", "everyone");
+    assertThat(group.refused("etcd grant @g everyone none")).contains("no rule");
+    assertThat(shell.run("etcdctl put /shop/a 1; ! etcdctl put /bank/a 1"))
+        .contains("etcdserver: permission denied");
+    group.ok("etcd quota @g 1KiB");
+    assertThat(shell.run("! etcdctl put /shop/a " + "v".repeat(1000)))
+        .contains("database space exceeded");
+    assertThat(group.json("etcd status @g").at("/rules/0/prefix").asText()).isEqualTo("/shop/");
+    assertThat(group.ok("etcd status @g/client")).contains("Revision 2", "quota of 1 KiB");
+    assertThat(group.ok("etcd down @g")).contains("gateway: ended", "replica 0: ended");
+  }
+
+  @Test
+  @Tag("slow")
+  void aStoreSurvivesARollAReplacementAndARestore() throws Exception {
+    EtcdShell.assumeInstalled("etcdctl");
+    init("");
+    up();
+    shell.start("watch", "exec etcdctl watch k --rev 1");
+    shell.run("etcdctl put k first; etcdctl lease grant 600");
+    group.ok("roll @g");
+    shell.run("etcdctl put k second");
+    group.ok("view @g replace 0");
+    shell.run("etcdctl put k third");
+    TestGroup.await("the events", () -> shell.log("watch").contains("third"));
+    assertThat(shell.log("watch")).isEqualTo("PUT\nk\nfirst\nPUT\nk\nsecond\nPUT\nk\nthird\n");
+    group.ok("etcd down @g");
+    group.ok("backup @g/replica-4 @b");
+    up();
+    shell.run("etcdctl put k forgotten");
+    group.ok("etcd down @g");
+    for (int id = 1; id <= 4; id++) {
+      Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
+    }
+    assertThat(group.ok("restore @b @g --forget-later-decisions")).contains("revision goes back");
+    up();
+    assertThat(shell.run("etcdctl get k; etcdctl get k --rev 2; etcdctl lease list"))
+        .startsWith("k\nthird\nk\nfirst\nfound 1 leases");
+  }
+
+  @Test
+  @Tag("slow")
+  void anImportKeepsRevisionsAndLeases() throws Exception {
+    EtcdShell.assumeInstalled("etcd", "etcdctl");
+    init("--replicas 1 --parameter etcd.quota=2MiB");
+    up();
+    String source = "127.0.0.1:" + (port + 2);
+    assertThat(group.refused("etcd import @g " + source)).contains(source, "refused");
+    shell.with("SOURCE", source).startEtcd(port + 2);
+    shell.run(
+        """
+        export ETCDCTL_ENDPOINTS=$SOURCE
+        for i in $(seq 30); do { echo; seq -f "put k$i/%g v" 100; echo; echo; } | etcdctl txn; done
+        for i in 1 2 3; do head -c 1400000 /dev/urandom | etcdctl put large$i; done
+        etcdctl put session up --lease $(etcdctl lease grant 600 | cut -d ' ' -f 2)
+        etcdctl put k1/1 again; etcdctl del k2/ --prefix
+        """);
+    assertThat(group.refused("etcd import @g " + source)).contains("quota");
+    assertThat(group.ok("etcd status @g")).contains("serves nothing");
+    group.ok("etcd quota @g 64MiB");
+    assertThat(group.ok("etcd import @g " + source)).contains("Imported 2904 keys and 1 leases");
+    assertThat(group.refused("etcd import @g " + source)).contains("written to");
+    shell.run(
+        """
+        dump() { etcdctl get '' --prefix -w json | sed 's/.*"kvs"//'; etcdctl lease list; }
+        dump > copy; ETCDCTL_ENDPOINTS=$SOURCE dump > original
+        test $(wc -c < copy) -gt 5000000
+        cmp copy original
+        """);
+  }
+
+  @Test
+  @Tag("slow")
+  void aGatewayWithTlsAdmitsOnlyCertifiedClients() throws Exception {
+    EtcdShell.assumeInstalled("etcdctl", "openssl");
+    init("--replicas 1");
+    shell.run(
+        """
+        openssl ecparam -name prime256v1 -genkey -out ca.key
+        openssl req -x509 -key ca.key -subj /CN=ca -out ca.crt
+        issue() { openssl req -x509 -key $1.key -subj /CN=$1 -out $1.crt -addext subjectAltName=IP:127.0.0.1 "${@:2}"; }
+        openssl genrsa -traditional -out server.key 2048; issue server -CA ca.crt -CAkey ca.key
+        openssl ecparam -name prime256v1 -genkey -out app.key; issue app -CA ca.crt -CAkey ca.key
+        openssl genrsa -out stranger.key 2048; issue stranger
+        """);
+    String up = "etcd up @g --listen 127.0.0.1:" + port + " --client-ca @ca.crt --cert @server.crt";
+    assertThat(group.refused(up + " --key @stranger.key")).contains("is not the key");
+    assertThat(group.ok(up + " --key @server.key")).contains("https://");
+    shell.run(
+        """
+        export ETCDCTL_CACERT=ca.crt ETCDCTL_ENDPOINTS=https://$ENDPOINT
+        etcdctl --cert app.crt --key app.key put a 1
+        export ETCDCTL_COMMAND_TIMEOUT=2s ETCDCTL_DIAL_TIMEOUT=2s
+        if etcdctl get a || etcdctl --cert stranger.crt --key stranger.key get a; then exit 1; fi
+        """);
+    String bench = "etcd bench 127.0.0.1:" + port + " --warmup 0 --rounds 1 --seconds 1";
+    assertThat(group.ok(bench + " --cacert @ca.crt --cert @app.crt --key @app.key"))
+        .contains("| put, one client (ms) |");
+    assertThat(group.json("etcd status @g").path("keys").asInt()).isEqualTo(1);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.lockstep.cli.kv;
+
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.report.ProgressBar;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/**
+ * Writes the records of a file to a service: many at a time, so that it is quick, but never more
+ * than a fixed number, so that neither side is overrun. The calls go through one session, so the
+ * service executes them in the order of the file.
+ */
+final class BulkLoad {
+  private static final int IN_FLIGHT_MAX = 256;
+
+  private BulkLoad() {}
+
+  /** Where records go. */
+  @FunctionalInterface
+  interface Target<T> {
+    /** The calls that write one record. */
+    List<Supplier<CompletableFuture<?>>> calls(T record);
+  }
+
+  /**
+   * What has been done.
+   *
+   * @param loaded calls that succeeded
+   */
+  record Result(long loaded, double seconds) {
+    double perSecond() {
+      return seconds > 0 ? loaded / seconds : 0;
+    }
+  }
+
+  /** The first thing that went wrong. */
+  private record Failure(long line, Throwable cause) {
+    /** Replies may arrive in another order than the lines were sent. */
+    static Failure first(Failure knownOrNull, Failure next) {
+      return knownOrNull == null || next.line < knownOrNull.line ? next : knownOrNull;
+    }
+  }
+
+  /**
+   * Loads a file, and stops at the first record that fails.
+   *
+   * @param bar where to draw a progress bar; null for none
+   * @throws IOException if the file cannot be read
+   * @throws CommandFailure if the service did not take a record
+   */
+  static <T> Result run(
+      RecordFile file, RecordFile.Checked<T> checked, Target<T> target, PrintWriter bar)
+      throws IOException, InterruptedException {
+    long begin = System.nanoTime();
+    AtomicReference<Failure> failure = new AtomicReference<>();
+    Semaphore room = new Semaphore(IN_FLIGHT_MAX);
+    AtomicLong loaded = new AtomicLong();
+    AtomicLong records = new AtomicLong();
+    ProgressBar progress = bar == null ? null : new ProgressBar(bar, checked.records());
+    try {
+      file.read(
+          checked,
+          (line, record) -> {
+            for (Supplier<CompletableFuture<?>> call : target.calls(record)) {
+              room.acquire();
+              call.get()
+                  .whenComplete(
+                      (reply, problem) -> {
+                        if (problem == null) {
+                          loaded.incrementAndGet();
+                        } else {
+                          failure.accumulateAndGet(new Failure(line, problem), Failure::first);
+                        }
+                        room.release();
+                      });
+            }
+            records.incrementAndGet();
+            if (progress != null) {
+              progress.update(records.get(), loaded.get());
+            }
+            return failure.get() == null;
+          });
+    } finally {
+      // Also when the file is at fault: nothing stays under way.
+      room.acquire(IN_FLIGHT_MAX);
+      if (progress != null) {
+        progress.end(records.get(), loaded.get());
+      }
+    }
+    if (failure.get() != null) {
+      throw failed(file.name(), failure.get(), loaded.get());
+    }
+    return new Result(loaded.get(), (System.nanoTime() - begin) / 1e9);
+  }
+
+  private static CommandFailure failed(Path file, Failure failure, long loaded) {
+    Throwable cause =
+        failure.cause instanceof CompletionException ? failure.cause.getCause() : failure.cause;
+    String known = cause instanceof InvocationException ? "" : " The record was not written.";
+    CommandFailure described =
+        new CommandFailure(
+            file
+                + ", line "
+                + failure.line
+                + ": "
+                + cause.getMessage()
+                + (cause.getMessage().endsWith(".") ? "" : ".")
+                + known
+                + " Loading stopped; "
+                + loaded
+                + " entries were written, perhaps some of later lines too.");
+    described.initCause(cause);
+    return described;
+  }
+}

@@ -1,0 +1,237 @@
+package dev.lockstep.cli.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.sql.bench.Database;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Four replicas of a replicated database as processes, to do harm to. */
+final class SqlProcesses implements AutoCloseable {
+  static final int REPLICAS = 4;
+
+  /** With those that join. */
+  private static final int REPLICAS_MAX = REPLICAS + 6;
+
+  private static final int PORTS = 10 * REPLICAS_MAX;
+
+  private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Path folder;
+  private final Path directory;
+  private final Process[] replicas = new Process[REPLICAS_MAX];
+
+  /** Makes the folder of a cluster; nothing runs yet. */
+  SqlProcesses(Path folder, String engine) {
+    this.folder = folder;
+    directory = folder.resolve("shop");
+    Commands.Output made =
+        Commands.run(
+            "sql",
+            "init",
+            directory.toString(),
+            "--engine=" + engine,
+            "--base-port=" + freePorts());
+    assertThat(made.code()).as(made.err()).isZero();
+  }
+
+  /** The first of as many ports in a row as a cluster takes, all of them free. */
+  private static int freePorts() {
+    Random random = new Random();
+    while (true) {
+      int base = 20_000 + random.nextInt(1_000) * 10;
+      List<ServerSocket> held = new ArrayList<>();
+      try {
+        for (int port = base; port < base + PORTS; port++) {
+          held.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+        }
+        return base;
+      } catch (IOException e) {
+        continue; // Another one has it; elsewhere then.
+      } finally {
+        held.forEach(SqlProcesses::close);
+      }
+    }
+  }
+
+  private static void close(ServerSocket socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** The folder of a replica. */
+  Path replica(int id) {
+    return directory.resolve("replica-" + id);
+  }
+
+  /** The process of a replica. */
+  Process process(int id) {
+    return replicas[id];
+  }
+
+  /** Starts a replica. */
+  void start(int id) throws IOException {
+    List<String> command =
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx300m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            "dev.lockstep.cli.Main",
+            "sql",
+            "replica",
+            replica(id).toString());
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
+    replicas[id] = builder.start();
+  }
+
+  private Path log(int id) {
+    return folder.resolve("replica-" + id + ".log");
+  }
+
+  /** Waits until a replica has said something. */
+  void awaitInLog(int id, String text) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (!Files.readString(log(id)).contains(text)) {
+      assertThat(System.nanoTime()).as("replica %s does not say %s", id, text).isLessThan(deadline);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+  }
+
+  /** Starts all that do not run. */
+  void startAll() throws IOException {
+    for (int id = 0; id < REPLICAS; id++) {
+      if (replicas[id] == null || !replicas[id].isAlive()) {
+        start(id);
+      }
+    }
+  }
+
+  /** Kills a replica, as {@code kill -9} does. */
+  void kill(int id) {
+    if (replicas[id] != null) {
+      replicas[id].destroyForcibly().onExit().join();
+    }
+  }
+
+  /** Waits until all replicas take part, or there is no reason any more to wait. */
+  void awaitHealth(BooleanSupplier noMatter) {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+    while (!noMatter.getAsBoolean()
+        && Commands.run("sql", "status", directory.toString()).code() != 0) {
+      assertThat(System.nanoTime()).as("replicas are not healthy").isLessThan(deadline);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+  }
+
+  /**
+   * Waits until the databases serve. Replicas take part before they have done again what their logs
+   * hold; who kills them then keeps them from ever getting further.
+   */
+  private void awaitService(BooleanSupplier noMatter) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
+    SQLException last = null;
+    while (!noMatter.getAsBoolean()) {
+      assertThat(System.nanoTime()).as("no transaction is done: %s", last).isLessThan(deadline);
+      try (Connection connection = database().connect();
+          Statement statement = connection.createStatement()) {
+        statement.execute("SELECT 1");
+        connection.commit();
+        return;
+      } catch (SQLException e) {
+        last = e;
+      }
+    }
+  }
+
+  /** Does harm. */
+  interface Harm {
+    /**
+     * Does it once more.
+     *
+     * @param round from 0
+     */
+    void round(int round) throws Exception;
+  }
+
+  /** Does harm again and again while a workload runs, which gets some healthy time in between. */
+  <T> T during(Callable<T> workload, Harm harm) throws Exception {
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    try {
+      Future<T> result = thread.submit(workload);
+      for (int round = 0; !result.isDone(); round++) {
+        harm.round(round);
+        awaitHealth(result::isDone);
+        awaitService(result::isDone);
+        LockSupport.parkNanos(HEALTHY_NANOS);
+      }
+      return result.get();
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
+  Database database() {
+    return Database.of("jdbc:lockstep:" + directory + "?timeoutMillis=20000");
+  }
+
+  void assertDatabasesAreEqual() {
+    awaitHealth(() -> false);
+    Commands.Output verified = Commands.run("sql", "verify", directory.toString());
+    // A replica is healthy when it has the order; its database may still be doing the commands
+    // again.
+    for (int i = 0; i < 6 && verified.out().contains("did not answer"); i++) {
+      verified = Commands.run("sql", "verify", directory.toString());
+    }
+    assertThat(verified.code()).as(verified.out() + verified.err()).isZero();
+  }
+
+  @Override
+  public void close() {
+    if (Files.exists(replica(REPLICAS))) {
+      Commands.run("sql", "down", directory.toString()); // those that 'view' has started
+    }
+    for (int id = 0; id < REPLICAS_MAX; id++) {
+      kill(id);
+      endDatabase(id);
+    }
+  }
+
+  /** A database outlives a replica that was killed, for the next one to take up. */
+  private void endDatabase(int id) {
+    try {
+      PostgresServer.process(replica(id).resolve("database"))
+          .ifPresent(
+              server -> {
+                server.destroy();
+                server.onExit().orTimeout(20, TimeUnit.SECONDS).join();
+              });
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

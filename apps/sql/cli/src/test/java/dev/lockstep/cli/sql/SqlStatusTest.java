@@ -1,0 +1,86 @@
+package dev.lockstep.cli.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.sql.server.DatabaseFile;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * {@code sql status} and {@code sql verify} show what would otherwise be found at the next start.
+ */
+@Tag("slow")
+@Timeout(600)
+class SqlStatusTest {
+  @TempDir Path folder;
+
+  private final List<PostgresServer> servers = new ArrayList<>();
+
+  @AfterEach
+  void stopServers() {
+    servers.forEach(PostgresServer::close);
+  }
+
+  /** With four different results, the client cannot have any replica repaired. */
+  @Test
+  void databasesThatAllDifferAreShown() throws Exception {
+    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    String shop = folder.resolve("shop").toString();
+    try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
+      for (int id = 0; id < 3; id++) {
+        servers.add(PostgresServer.start(folder.resolve("own-" + id), 0));
+        new DatabaseFile(servers.get(id).address().replace("user=postgres", "user=lockstep"))
+            .write(processes.replica(id));
+      }
+      processes.startAll();
+      processes.awaitHealth(() -> false);
+      Commands.run(
+          "sql",
+          "shell",
+          shop,
+          "-e",
+          "create table t (id int primary key, n int); insert into t values (1, 0)");
+      assertThat(Commands.run("sql", "verify", shop).out())
+          .contains("checkpoints of replicas [0, 1, 2, 3] load");
+      assertThat(Commands.run("sql", "status", shop).out()).doesNotContain("DIFFERS");
+      for (int id = 0; id < 3; id++) {
+        execute(servers.get(id).address(), "update t set n = " + (id + 1));
+      }
+      assertThatThrownBy(
+              () ->
+                  execute(
+                      "jdbc:lockstep:" + shop + "?timeoutMillis=5000", "update t set n = n + 1"))
+          .isInstanceOf(SQLException.class);
+
+      Commands.Output status = Commands.run("sql", "status", shop);
+      for (int i = 0; i < 200 && !status.out().contains("Replica 3: its database DIFFERS"); i++) {
+        Thread.sleep(300);
+        status = Commands.run("sql", "status", shop);
+      }
+      assertThat(status.out()).contains("Replica 3: its database DIFFERS");
+      assertThat(status.code()).isOne();
+      assertThat(Commands.run("sql", "verify", shop).out()).contains("NO AGREEMENT");
+    }
+  }
+
+  private static void execute(String url, String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+}

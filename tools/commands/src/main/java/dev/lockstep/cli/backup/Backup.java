@@ -1,0 +1,107 @@
+package dev.lockstep.cli.backup;
+
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ViewProofs;
+import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.LogVerifier;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A backup folder that passed its audit.
+ *
+ * @param cluster the configuration when the backup was made
+ * @param views the chain of views in the backup
+ * @param instance the last instance of its state
+ * @param manifest empty in a backup of an earlier release
+ */
+@NullMarked
+record Backup(
+    Path path,
+    ClusterConfig cluster,
+    ProvenViews views,
+    long instance,
+    Optional<BackupManifest> manifest) {
+  /** The data folder inside a backup. */
+  static final String STATE = "state";
+
+  /** The service's own folder, in a backup and in a data folder. */
+  static final String SERVICE = "service";
+
+  /** Works on the service's part of a checkpoint. */
+  interface SnapshotUse {
+    void accept(GroupExtension extension, InputStream snapshot) throws IOException;
+  }
+
+  /** Does nothing for a backup without a checkpoint, whose log rewrites the service's files. */
+  static void withSnapshot(Path backup, ClusterConfig cluster, SnapshotUse use) throws IOException {
+    GroupExtension extension = Applications.extension(cluster);
+    if (extension != GroupExtension.NONE) {
+      try (CheckpointReader newest =
+          CheckpointStore.readNewest(backup.resolve(STATE), cluster.clusterDigest())) {
+        if (newest != null) {
+          use.accept(extension, newest.content());
+        }
+      }
+    }
+  }
+
+  /** Reads and audits a backup; changes nothing. */
+  static Backup open(Path path) throws IOException {
+    if (!Files.isDirectory(path.resolve(STATE)) || !Files.exists(path.resolve("cluster.yaml"))) {
+      throw new IOException(
+          path + " is not a complete backup: it needs cluster.yaml and the folder " + STATE);
+    }
+    Optional<BackupManifest> manifest = BackupManifest.verify(path);
+    ClusterConfig cluster = ClusterDirectory.open(path).cluster();
+    ProvenViews views = ViewProofs.of(cluster);
+    LogVerifier.Report report =
+        LogVerifier.verify(path.resolve(STATE), cluster.storageDigest(), views);
+    if (!report.isInOrder()) {
+      throw new IOException(path + " failed verification: " + report.summary());
+    }
+    long checkpoint = report.checkpoints().stream().mapToLong(Long::longValue).max().orElse(0);
+    long instance = Math.max(checkpoint, report.lastDecision());
+    if (manifest.isPresent() && manifest.get().instance() != instance) {
+      throw BackupManifest.incomplete(
+          path,
+          "it was made at instance "
+              + manifest.get().instance()
+              + " and holds instance "
+              + instance);
+    } else if (instance == 0) {
+      throw new IOException(path + " holds no checkpoint and no decision");
+    }
+    withSnapshot(path, cluster, (extension, in) -> extension.checkFiles(in, path.resolve(SERVICE)));
+    return new Backup(path, cluster, views, instance, manifest);
+  }
+
+  /** Whether the folder looks like a backup, and not like a replica's. */
+  static boolean isIn(Path path) {
+    return !Files.exists(path.resolve("replica.yaml"))
+        && Stream.of(STATE, BackupManifest.FILE).map(path::resolve).anyMatch(Files::exists);
+  }
+
+  /** What it holds, and whether that is known to be all. */
+  String describe() {
+    return manifest
+        .map(
+            each ->
+                "%s is complete: it holds the state after instance %d, and was made at %s."
+                    .formatted(path, instance, each.made()))
+        .orElse(
+            ("%s holds the state after instance %d. An earlier release made it without a list of its files,"
+                    + " so it cannot be checked whether its end is missing.")
+                .formatted(path, instance));
+  }
+}

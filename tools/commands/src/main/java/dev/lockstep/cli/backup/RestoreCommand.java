@@ -1,0 +1,293 @@
+package dev.lockstep.cli.backup;
+
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.view.ViewDifference;
+import dev.lockstep.cli.view.ViewSetManagersCommand;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Durability;
+import dev.lockstep.config.Owner;
+import dev.lockstep.config.ReleaseMark;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.storage.StateCopy;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep restore} command. */
+@Command(
+    name = "restore",
+    description = {
+      "Restore a stopped group from a backup.",
+      "THIS DISCARDS everything decided after the backup, including acknowledged"
+          + " writes. Stop all replicas and restore the same backup on each before you"
+          + " start any: a replica with its old data can split the group. A group that"
+          + " lost at most f disks needs no restore, only a restart.",
+      "The restore adds a new generation to cluster.yaml, in which the discarded"
+          + " history's signatures are invalid. Copy the new file to every machine and"
+          + " client, and restore there with the --join option that this command prints. The backup's certificates are verified, but its checkpoint"
+          + " cannot be, so use a backup from a replica that you trust.",
+      "The group continues with the members, managers, limits and revocations of the newest view in"
+          + " DIR/views, also when the backup is older than that view.",
+      "Data folders must be new or absent: move old ones away first, and keep them."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+public final class RestoreCommand implements Callable<Integer> {
+  @Parameters(
+      index = "0",
+      paramLabel = "OUT",
+      description = "The folder that 'lockstep backup' wrote.")
+  private Path backup;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "DIR",
+      description = "The folder of the cluster; all replicas whose folders are in it are restored.")
+  private Path directory;
+
+  @Option(
+      names = "--forget-later-decisions",
+      description = "Perform the restore. Without this option the command is a dry run.")
+  private boolean confirmed;
+
+  @Mixin private RestoreOptions changes;
+
+  @Option(
+      names = "--join",
+      paramLabel = "CODE",
+      description = "Join the restore that another machine has begun, and that printed this code.")
+  private String joinCode;
+
+  @Option(
+      names = "--new-generation",
+      description = "Begin a new restore, although cluster.yaml names one that could be joined.")
+  private boolean newGeneration;
+
+  @Option(
+      names = "--accept-loss",
+      description =
+          "Restore a notary under rules version 1, although states can then be spent twice.")
+  private boolean acceptsLoss;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  RestoreCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    Backup saved = Backup.open(backup);
+    ClusterDirectory target = ClusterDirectory.open(directory);
+    if (joinCode != null && newGeneration) {
+      throw new IOException("--join cannot be combined with --new-generation");
+    }
+    RestorePlan plan = new RestorePlan(saved, target, changes, joinCode);
+    List<Integer> lost = changes.leaving();
+    View today = plan.today();
+    List<ReplicaDirectory> here = replicasHere(target, today);
+    if (here.isEmpty() && lost.isEmpty()) {
+      throw new IOException(
+          directory
+              + " holds no folder of replicas "
+              + today.everybody().map(View.Member::replica).toList()
+              + "; put them there, or use --replace for those that are lost with their keys");
+    }
+    if (joinCode == null
+        && !newGeneration
+        && plan.couldJoin()
+        && here.size() + lost.size() < today.everybody().count()) {
+      throw new IOException(
+          target.clusterFile()
+              + " already names a restore of this backup. To join it, add the --join option"
+              + " that its first machine printed; to begin another one, add --new-generation");
+    }
+    plan.requireNothingUndone();
+    GroupExtension extension = Applications.extension(target.cluster());
+    if (joinCode == null && plan.group().rulesVersion() == RulesVersion.FIRST) {
+      warnOrRefuse(out, extension);
+    }
+    out.println(saved.describe());
+    out.printf(
+        "The restore cannot know what was decided after that. The newest view known here is %d:"
+            + " any later change of members, managers or revocations is undone.%n",
+        today.id());
+    if (joinCode == null && !plan.unknownReplicas().isEmpty()) {
+      out.printf(
+          "Replicas %s of cluster.yaml are in no view that is known here, and are left out. If they"
+              + " belong to the group, the file 'views' here is out of date.%n",
+          plan.unknownReplicas());
+    }
+    extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
+    if (!confirmed) {
+      out.printf(
+          "Would give replicas %s%s the state in %s, in a group of %s%s. Everything"
+              + " decided after it would be discarded, including acknowledged writes. Add"
+              + " --forget-later-decisions to restore.%n",
+          here.stream().map(each -> each.settings().id()).toList(),
+          lost.isEmpty() ? "" : " and the successors in this folder",
+          backup,
+          describe(plan.group()),
+          lost.isEmpty() ? "" : ", with successors for " + lost);
+      sayManagers(out, plan.group().managers().needed(), plan.plannedManagers());
+      out.flush();
+      return Main.BAD_INPUT;
+    }
+    // First: what follows is for a group that forgets, and signs under another name.
+    target = plan.begin(here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability());
+    here = replicasHere(target, target.view());
+    for (ReplicaDirectory replica : here) {
+      if (target.view().rulesVersion() > RulesVersion.FIRST) {
+        ReleaseMark.addTo(replica.path());
+      }
+      restore(out, replica);
+    }
+    for (ReplicaDirectory replica : here) {
+      plan.finish(replica.path());
+    }
+    sayWhatIsLeft(out, plan, target);
+    out.flush();
+    return 0;
+  }
+
+  private void warnOrRefuse(PrintWriter out, GroupExtension extension) throws IOException {
+    String danger = extension.dangerUnderFirstRules().orElse(null);
+    if (danger != null && !acceptsLoss) {
+      throw new IOException(
+          "under rules version 1 "
+              + danger
+              + "; add --upgrade-rules to prevent that, or --accept-loss");
+    } else if (danger != null) {
+      out.println("WARNING: " + danger + ".");
+    }
+  }
+
+  private static void sayManagers(PrintWriter out, int needed, List<String> managers) {
+    if (needed == 0) {
+      out.println("The group has no managers; --managers gives it some.");
+      return;
+    }
+    out.printf(
+        "A change needs %d of these managers; --managers replaces keys that are lost:%n", needed);
+    managers.forEach(line -> out.println("  " + line));
+  }
+
+  /** The replicas of the view whose folders are here; all must be stopped and without data. */
+  private List<ReplicaDirectory> replicasHere(ClusterDirectory target, View view)
+      throws IOException {
+    List<ReplicaDirectory> here = new ArrayList<>();
+    for (int id : view.everybody().map(View.Member::replica).toList()) {
+      if (changes.leaving().contains(id) || !Files.isDirectory(target.replica(id))) {
+        continue;
+      }
+      ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));
+      LocalReplica local = new LocalReplica(replica);
+      if (local.process().isPresent() || local.isInUse()) {
+        throw new IOException(
+            "replica " + id + " is running; stop all replicas of the group first");
+      }
+      if (!StateCopy.isUnused(data(replica))) {
+        throw new IOException(
+            data(replica) + " holds data of replica " + id + "; move it away first, and keep it");
+      }
+      here.add(replica);
+    }
+    return here;
+  }
+
+  private static Path data(ReplicaDirectory replica) throws IOException {
+    return replica
+        .settings()
+        .data()
+        .orElseThrow(() -> new IOException(replica.path() + " keeps nothing on disk"));
+  }
+
+  private void restore(PrintWriter out, ReplicaDirectory replica) throws IOException {
+    Path data = data(replica);
+    if (!Files.exists(data)) {
+      ClusterDirectory.createPrivate(data);
+    }
+    int id = replica.settings().id();
+    StateCopy.Result made =
+        new StateCopy(
+                backup.resolve(Backup.STATE),
+                replica.cluster().storageDigest(),
+                LogCommand.views(replica))
+            .to(data, id);
+    Backup.withSnapshot(
+        backup,
+        replica.cluster(),
+        (extension, in) ->
+            extension.copyFiles(in, backup.resolve(Backup.SERVICE), data.resolve(Backup.SERVICE)));
+    BackupCommand.print(out, false, made, "Restored replica " + id);
+  }
+
+  private static String describe(ViewChange view) {
+    return "replicas "
+        + GroupSession.ids(view.members())
+        + (view.learners().isEmpty() ? "" : " and learners " + GroupSession.ids(view.learners()))
+        + (view.revokedIdentities().isEmpty()
+            ? ""
+            : " (revocations: " + view.revokedIdentities().size() + ")")
+        + ", under rules version "
+        + view.rulesVersion();
+  }
+
+  private void sayWhatIsLeft(PrintWriter out, RestorePlan plan, ClusterDirectory target) {
+    View view = target.view();
+    out.printf(
+        "The group continues in view %d with %s.%n", view.id(), describe(ViewChange.of(view)));
+    sayManagers(out, view.managers().needed(), ViewDifference.managers(ViewChange.of(view)));
+    if (!changes.managers.isEmpty() && view.rulesVersion() == RulesVersion.FIRST) {
+      out.println("WARNING: " + ViewSetManagersCommand.FOUNDERS_KEEP_RIGHTS);
+    }
+    if (joinCode != null) {
+      out.printf("This machine joined the restore that %s names.%n", target.clusterFile());
+    } else {
+      out.printf(
+          "%s names a new generation of the group, in which the discarded history is"
+              + " invalid: give it%s to every client.%n",
+          target.clusterFile(), view.id() == 0 ? "" : ", and the file 'views' beside it,");
+    }
+    List<Integer> elsewhere = new ArrayList<>();
+    for (ClusterConfig.Member member : target.group()) {
+      if (!Files.isDirectory(target.replica(member.id()))) {
+        elsewhere.add(member.id());
+      } else if (joinCode == null && plan.today().anyOrNull(member.id()) == null) {
+        if (Files.exists(Owner.folder(target.path(), member.id()))) {
+          out.printf(
+              "%s is the manager key of the owner of replica %d.%n",
+              Owner.folder(target.path(), member.id()), member.id());
+        }
+        out.printf(
+            "Replica %d is new: %s belongs on %s, beside cluster.yaml and views.%n",
+            member.id(), target.replica(member.id()), member.host());
+      }
+    }
+    if (!elsewhere.isEmpty() && joinCode == null) {
+      out.printf(
+          "Replicas %s are elsewhere: put this cluster.yaml there, and restore this same backup"
+              + " with --join %s, before any replica is started.%n",
+          elsewhere, plan.joinCode());
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package dev.lockstep.cli.backup;
+
+import dev.lockstep.cli.view.ViewDifference;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Durability;
+import dev.lockstep.config.Generations;
+import dev.lockstep.config.KnownViews;
+import dev.lockstep.config.ViewProofs;
+import dev.lockstep.crypto.SigningPublicKey;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which generation and which view a restore continues in, and writes that down. */
+@NullMarked
+final class RestorePlan {
+  /** An empty file in a replica's folder, whose name says which restore it has been through. */
+  private static final String DONE = "restored-";
+
+  private static final int CODE_DIGITS = 12;
+
+  private final Backup backup;
+  private final RestoreOptions options;
+  private final ProvenViews known;
+  private final RestoredGroup group;
+  private final boolean joins;
+  private ClusterDirectory target;
+
+  /**
+   * Checks that the backup fits the cluster; changes nothing.
+   *
+   * @param joinCode to join the restore that {@code cluster.yaml} names; null to begin a generation
+   */
+  RestorePlan(
+      Backup backup, ClusterDirectory target, RestoreOptions options, @Nullable String joinCode)
+      throws IOException {
+    this.backup = backup;
+    this.target = target;
+    this.options = options;
+    joins = joinCode != null;
+    ClusterConfig cluster = target.cluster();
+    ClusterConfig saved = backup.cluster();
+    if (!cluster
+        .withRestored(saved.restored())
+        .configurationDigest()
+        .equals(saved.configurationDigest())) {
+      throw new IOException(
+          String.format(
+              "%s is a backup of cluster %s with the configuration %s, and %s has %s: certificates"
+                  + " of one are not valid in the other",
+              backup.path(),
+              saved.name(),
+              saved.configurationDigest(),
+              target.path(),
+              cluster.configurationDigest()));
+    }
+    known = ViewProofs.of(cluster).extend(target.views().chain());
+    if (joinCode != null) {
+      requireJoinable(joinCode);
+    }
+    if (isOfBackupsGeneration() || followsBackup()) {
+      known.extend(backup.views().chain());
+    }
+    if (known.chain().isEmpty() && !unknownReplicas().isEmpty()) {
+      throw new IOException(
+          String.format(
+              "%s says that replicas %s joined, but %s holds no views: copy the file 'views' from"
+                  + " the folder in which the group was last changed. If they never joined, remove"
+                  + " them from 'joined'",
+              target.clusterFile(), unknownReplicas(), target.path()));
+    }
+    group = new RestoredGroup(target, known, options);
+  }
+
+  private boolean isOfBackupsGeneration() {
+    return target.cluster().restored().equals(backup.cluster().restored());
+  }
+
+  /** Whether the last restore in cluster.yaml is one of this backup. */
+  private boolean followsBackup() {
+    List<Domains.Restored> restored = target.cluster().restored();
+    int before = backup.cluster().restored().size();
+    return restored.size() == before + 1
+        && restored.subList(0, before).equals(backup.cluster().restored())
+        && last().after() == backup.instance();
+  }
+
+  /**
+   * Whether cluster.yaml names a restore of this backup, and nothing here shows that it is over.
+   */
+  boolean couldJoin() {
+    return followsBackup()
+        && known.newest().firstInstance() <= last().after() + 1
+        && target
+            .cluster()
+            .everybody()
+            .noneMatch(each -> Files.exists(target.replica(each.id()).resolve(DONE + last().id())));
+  }
+
+  private void requireJoinable(String code) throws IOException {
+    if (options.changeAnything()) {
+      throw new IOException(
+          "--join takes the group from cluster.yaml; leave out the options that change it");
+    } else if (target.cluster().restored().isEmpty()
+        || !code.strip().equalsIgnoreCase(joinCode())) {
+      throw new IOException(
+          target.clusterFile()
+              + " names no restore with that code; copy it from the machine that printed the code");
+    } else if (!followsBackup()) {
+      throw new IOException(
+          "%s was restored to instance %d, and %s holds instance %d: use the same backup on all machines"
+              .formatted(target.path(), last().after(), backup.path(), backup.instance()));
+    } else if (!couldJoin()) {
+      throw new IOException(
+          "that restore is over here, and joining it again would give two histories one name; leave --join out to begin another one");
+    }
+  }
+
+  /** Shows that the operator has just begun this restore. An old command line has another code. */
+  String joinCode() {
+    Digest hash = new Encoder().label("LOCKSTEP-RESTORE-CODE").digest(last().id()).hash();
+    return HexFormat.of().toHexDigits(hash.a(), CODE_DIGITS);
+  }
+
+  /** Refuses to continue in a group that takes back a safeguard of which this machine knows. */
+  void requireNothingUndone() throws IOException {
+    List<View> seen = new ArrayList<>(List.of(target.cluster().view()));
+    KnownViews.unchecked(target.path()).forEach(each -> seen.add(each.view()));
+    View newest = seen.get(seen.size() - 1);
+    ViewChange next = group.group();
+    List<String> remedies = new ArrayList<>();
+    newest.revokedIdentities().stream()
+        .filter(each -> !next.revoked().contains(each))
+        .forEach(each -> remedies.add("--revoke " + ViewDifference.identity(each)));
+    if (newest.rulesVersion() > next.rulesVersion()) {
+      remedies.add("--upgrade-rules");
+    }
+    if (options.managers.isEmpty()
+        && next.managers().keys().stream()
+            .anyMatch(
+                key ->
+                    !newest.managers().keys().contains(key)
+                        && seen.stream().anyMatch(each -> each.managers().keys().contains(key)))) {
+      remedies.add(
+          "--managers "
+              + newest.managers().keys().stream()
+                  .map(key -> new SigningPublicKey(key).toString())
+                  .collect(Collectors.joining(","))
+              + " --needed "
+              + newest.managers().needed());
+    }
+    if (!remedies.isEmpty()) {
+      throw new IOException(
+          "the restore would undo revocations, rules or managers that %s records. Begin it again with these options, or move that file away: %s"
+              .formatted(target.path().resolve("views"), String.join(" ", remedies)));
+    }
+  }
+
+  private Domains.Restored last() {
+    List<Domains.Restored> restored = target.cluster().restored();
+    return restored.get(restored.size() - 1);
+  }
+
+  /** The newest view that is known here. */
+  View today() {
+    return known.newest();
+  }
+
+  /** Replicas that {@code cluster.yaml} names and no known view does. */
+  Set<Integer> unknownReplicas() {
+    Set<Integer> ids = new TreeSet<>();
+    target.cluster().joined().forEach(each -> ids.add(each.id()));
+    known.chain().stream()
+        .flatMap(each -> each.view().everybody())
+        .forEach(each -> ids.remove(each.replica()));
+    return ids;
+  }
+
+  /** The group in which the restore continues, without its successors. */
+  ViewChange group() {
+    return group.group();
+  }
+
+  /** A line for each manager that the group will have, with those of its successors. */
+  List<String> plannedManagers() {
+    return group.plannedManagers();
+  }
+
+  /**
+   * Writes the generation to {@code cluster.yaml} and its chain to {@code views}.
+   *
+   * @param durability of the successors that are made here
+   * @return the cluster folder as it is then
+   */
+  ClusterDirectory begin(Durability durability) throws IOException {
+    if (!joins) {
+      Digest id = Generations.newId(target.cluster().domains().now());
+      target = group.makeSuccessors(target, durability);
+      // After a switch, only the restore's own view tells replicas under which rules it happened.
+      boolean same =
+          !options.changeAnything()
+              && today().equals(backup.views().newest())
+              && today().firstInstance() <= backup.instance() + 1
+              && today().rulesVersion() == target.cluster().view().rulesVersion();
+      List<Domains.Restored> all = new ArrayList<>(backup.cluster().restored());
+      all.add(new Domains.Restored(backup.instance(), id, same ? null : group.view(backup)));
+      target = target.with(target.cluster().withRestored(all));
+    }
+    target = ClusterDirectory.open(target.path());
+    target.views().replace(ViewProofs.of(target.cluster()).extend(backup.views().chain()).chain());
+    return target;
+  }
+
+  /** Notes that a replica has this restore, so that it cannot join it again. */
+  void finish(Path replica) throws IOException {
+    try (DirectoryStream<Path> earlier = Files.newDirectoryStream(replica, DONE + "????????")) {
+      for (Path file : earlier) {
+        Files.delete(file);
+      }
+    }
+    Files.createFile(replica.resolve(DONE + last().id()));
+  }
+}

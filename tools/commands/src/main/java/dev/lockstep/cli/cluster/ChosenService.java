@@ -1,0 +1,188 @@
+package dev.lockstep.cli.cluster;
+
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.Recoverable;
+import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.StateSize;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.replica.ServiceClass;
+import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.services.Services;
+import dev.lockstep.services.command.QuotaService;
+import java.io.File;
+import java.io.IOException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The service that one replica is to run, as {@link ServiceOptions} chose it.
+ *
+ * @param isChange whether the operator allowed it to differ from the recorded one
+ */
+@NullMarked
+public record ChosenService(ServiceRecord named, boolean isChange) {
+  /** The entries of a class path. */
+  static List<Path> places(String classpath) {
+    return Pattern.compile(Pattern.quote(File.pathSeparator))
+        .splitAsStream(classpath)
+        .filter(place -> !place.isEmpty())
+        .map(Path::of)
+        .toList();
+  }
+
+  /** The class of a service, as a replica names it in its status. */
+  static String className(String service) {
+    return isBuiltIn(service) ? Services.create(service).getClass().getName() : service;
+  }
+
+  static boolean isBuiltIn(String service) {
+    return Services.names().contains(service);
+  }
+
+  /** The {@code lockstep} command that runs the replica with this service. */
+  public ReplicaProcesses.Command command(ReplicaDirectory replica) {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("replica", replica.path().toString(), "--service", named.service()));
+    if (!isBuiltIn(named.service())) {
+      arguments.addAll(List.of("--classpath", named.classpath()));
+    }
+    if (isChange) {
+      arguments.add("--change-service");
+    }
+    return new ReplicaProcesses.Command(arguments, className(named.service()));
+  }
+
+  /**
+   * Checks that the class is there and is a service, without running any of its code.
+   *
+   * @throws IOException with one sentence if it is not
+   */
+  public void requireLoadable() throws IOException {
+    if (!isBuiltIn(named.service())) {
+      try (URLClassLoader loader = loader()) {
+        load(loader);
+      } catch (IllegalArgumentException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+  }
+
+  /**
+   * A replica of a new instance of the service.
+   *
+   * @throws IllegalArgumentException with one sentence if there is no such service, or if this
+   *     replica must not run it
+   */
+  ServiceReplica.Builder replica(ReplicaDirectory directory) throws IOException {
+    boolean isFounding =
+        directory.cluster().view().rulesVersion() > RulesVersion.FIRST
+            && new LocalReplica(directory).isNew();
+    GroupExtension extension = Applications.extension(directory.cluster().parameters());
+    extension.checkReplica(directory);
+    return builder(
+        directory,
+        host -> {
+          Executable service = create(host);
+          if (isFounding) {
+            requireRoom(firstQuota(service, directory.cluster(), extension));
+          }
+          return (Executable & Recoverable) extension.wrap(host, service);
+        });
+  }
+
+  /** The quota that {@code init} chose, or 0. A user's service may have one that it did not. */
+  private static long firstQuota(
+      Executable service, ClusterConfig cluster, GroupExtension extension) {
+    if (service instanceof QuotaService) {
+      return ReservedParameters.quota(cluster.parameters()).orElse(0);
+    }
+    return extension.service().isPresent() && service instanceof StateSize sized
+        ? sized.quotaBytes().orElse(0)
+        : 0;
+  }
+
+  /** Once the group has data, a replica only warns, because it may be needed to lower the quota. */
+  private static void requireRoom(long quota) {
+    long heap = Runtime.getRuntime().maxMemory();
+    if (quota > heap / 2) {
+      throw new IllegalArgumentException(
+          "clients could fill this heap of %d MiB, because the new group's quota is %d MiB; raise -Xmx to four times that, or make the group again with 'init --heap'"
+              .formatted(heap >> 20, quota >> 20));
+    }
+  }
+
+  public Executable create(ServiceHost host) {
+    return isBuiltIn(named.service()) ? Services.create(named.service()) : loadAnew().create(host);
+  }
+
+  /** The command retires the folder itself, to report a failure. */
+  private static <S extends Executable & Recoverable> ServiceReplica.Builder builder(
+      ReplicaDirectory directory, Function<ServiceHost, S> factory) {
+    return ServiceReplica.hosting(
+            directory.cluster(), directory.settings(), directory.credentials(), factory)
+        .keepingViews(directory.views());
+  }
+
+  /** Each instance gets its own loader, which stays open: it may load classes at any time. */
+  private ServiceClass loadAnew() {
+    ClassLoader loader = loader();
+    // The replica's threads inherit it: libraries of the service look for their parts there.
+    Thread.currentThread().setContextClassLoader(loader);
+    return load(loader);
+  }
+
+  private ServiceClass load(ClassLoader loader) {
+    String service = named.service();
+    try {
+      return ServiceClass.of(Class.forName(service, false, loader));
+    } catch (ClassNotFoundException e) {
+      throw new IllegalArgumentException(
+          "there is no service or class '"
+              + service
+              + "'; services are "
+              + String.join(", ", Services.names())
+              + ", and your own class needs --classpath",
+          e);
+    } catch (LinkageError e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      throw new IllegalArgumentException(
+          "class " + service + " cannot be instantiated: " + cause, e);
+    }
+  }
+
+  private URLClassLoader loader() {
+    List<URL> urls = new ArrayList<>();
+    for (Path place : places(named.classpath())) {
+      if (!Files.exists(place)) {
+        throw new IllegalArgumentException(
+            "--classpath names "
+                + place
+                + ", which does not exist (without that option, the recorded class path is used)");
+      }
+      try {
+        urls.add(place.toUri().toURL());
+      } catch (MalformedURLException e) {
+        throw new IllegalArgumentException(
+            "--classpath names " + place + ", which is not a valid path", e);
+      }
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ChosenService.class.getClassLoader());
+  }
+}

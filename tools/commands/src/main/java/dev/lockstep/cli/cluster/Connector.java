@@ -1,0 +1,60 @@
+package dev.lockstep.cli.cluster;
+
+import dev.lockstep.api.Invoker;
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.ClientFolders;
+import dev.lockstep.cli.RoutingClient;
+import dev.lockstep.client.ServiceProxy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** How commands reach the service of a cluster. */
+@FunctionalInterface
+public interface Connector {
+  /**
+   * Makes a client.
+   *
+   * @param directory of the cluster, whose first client it will be, or of a client
+   * @param patience for each call
+   * @throws IOException with one sentence if there is no usable configuration
+   */
+  Connection connect(Path directory, Duration patience) throws IOException;
+
+  /** A client. */
+  interface Connection extends AutoCloseable {
+    Invoker invoker();
+
+    @Override
+    void close();
+  }
+
+  /** Over the network, with the keys that are in the folder. */
+  static Connection overNetwork(Path directory, Duration patience) throws IOException {
+    for (Application application : Applications.all()) {
+      RoutingClient routing = application.connect(directory, patience).orElse(null);
+      if (routing != null) {
+        return of(routing, routing.closer());
+      }
+    }
+    Applications.checkUse(Application.CoreCommand.CLIENT, directory);
+    ServiceProxy proxy = ClientFolders.connect(ClientFolders.open(directory), patience);
+    return of(proxy, proxy::close);
+  }
+
+  /** A connection to something that is there already. */
+  static Connection of(Invoker invoker, Runnable close) {
+    return new Connection() {
+      @Override
+      public Invoker invoker() {
+        return invoker;
+      }
+
+      @Override
+      public void close() {
+        close.run();
+      }
+    };
+  }
+}

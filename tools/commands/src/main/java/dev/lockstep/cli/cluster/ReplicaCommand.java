@@ -1,0 +1,181 @@
+package dev.lockstep.cli.cluster;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Shutdown;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.replica.ServiceReplica;
+import dev.lockstep.storage.ReplicaLog;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep replica} command. */
+@Command(
+    name = "replica",
+    description = {
+      "Run one replica of a cluster, until it is stopped (Ctrl-C, SIGTERM).",
+      "The replicas of a cluster may be started in any order. The exit code is 1"
+          + " if the replica stopped by itself, 2 for bad input, and 3 if the JVM ran"
+          + " out of memory. A replica that is removed from the group erases its"
+          + " signing key and exits with 0; started again, it exits with 4."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+public final class ReplicaCommand implements Callable<Integer> {
+  private static final int STOPPED_BY_ITSELF = 1;
+
+  /** A code of its own, so that a supervisor can be told not to try again. */
+  public static final int RETIRED = 4;
+
+  /** How long a removed replica tells clients where the group is now. */
+  private static final int GRACE_SECONDS = 10;
+
+  @Parameters(
+      paramLabel = "DIR",
+      description = "The folder of the replica, as 'lockstep init' made it, like demo/replica-0.")
+  private Path directory;
+
+  @Mixin private ServiceOptions service;
+
+  @Option(
+      names = "--print-config",
+      description = "Print the configuration in force, including defaults, and exit.")
+  private boolean printConfig;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  ReplicaCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    ReplicaDirectory found = ReplicaDirectory.openWithoutKeys(directory);
+    if (found.isRetired() && !printConfig) {
+      retire(found); // it may have been stopped before the key was erased
+      report(found.retirementNotice() + ".");
+      return RETIRED;
+    }
+    ReplicaDirectory opened = found.isRetired() ? found : ReplicaDirectory.open(directory);
+    Applications.checkUse(Application.CoreCommand.REPLICA, directory);
+    if (printConfig) {
+      PrintWriter out = spec.commandLine().getOut();
+      out.print(opened.effective());
+      out.flush();
+      return 0;
+    }
+    if (System.getenv("LOCKSTEP_LOG") == null) {
+      ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);
+    }
+    return run(opened, service.choose(new LocalReplica(opened)));
+  }
+
+  /** Records the service before it can write anything, and takes that back if it does not start. */
+  private ServiceReplica start(ReplicaDirectory opened, ChosenService chosen) throws IOException {
+    ServiceReplica.Builder builder;
+    try {
+      builder = chosen.replica(opened);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage());
+    }
+    Path data = opened.settings().data().orElseThrow(); // replica.yaml always names one
+    Optional<ServiceRecord> before = ServiceRecord.read(data);
+    if (before.equals(Optional.of(chosen.named())) || ReplicaLog.isInUse(data)) {
+      return builder.start();
+    }
+    chosen.named().write(data);
+    try {
+      return builder.start();
+    } catch (IOException | RuntimeException e) {
+      if (before.isPresent()) {
+        before.get().write(data);
+      } else {
+        Files.deleteIfExists(data.resolve(ServiceRecord.FILE));
+      }
+      throw e;
+    }
+  }
+
+  private void retire(ReplicaDirectory opened) {
+    try {
+      opened.retire();
+    } catch (IOException e) {
+      report(
+          "%s cannot be retired (%s); destroy its signing-key.pem by hand."
+              .formatted(opened.path(), e));
+    }
+  }
+
+  private void report(String sentence) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("lockstep: " + sentence);
+    err.flush();
+  }
+
+  private int run(ReplicaDirectory opened, ChosenService chosen) throws IOException {
+    int id;
+    String reason;
+    boolean retired;
+    try (ServiceReplica replica = start(opened, chosen)) {
+      id = replica.id();
+      Thread closing = new Thread(() -> end(replica), "lockstep-shutdown");
+      Runtime.getRuntime().addShutdownHook(closing);
+      replica
+          .whenRetired()
+          .thenRun(() -> retire(opened))
+          .thenRunAsync(
+              replica::close, CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS));
+      reason = awaitStop(replica);
+      retired = replica.whenRetired().isDone();
+      if (Shutdown.hasBegun(closing)) {
+        return 0;
+      }
+    }
+    if (retired) {
+      spec.commandLine().getOut().println("replica " + id + " has left the group");
+      spec.commandLine().getOut().flush();
+      return 0;
+    }
+    // Last, so that it is what 'lockstep up' shows of the log.
+    report("replica " + id + " stopped: " + reason);
+    return STOPPED_BY_ITSELF;
+  }
+
+  /** Returns why the replica stopped. An interrupt stops it, as a signal does. */
+  private static String awaitStop(ServiceReplica replica) {
+    try {
+      return replica.whenStopped().get();
+    } catch (InterruptedException e) {
+      end(replica);
+      Thread.currentThread().interrupt();
+      return "it was interrupted";
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a replica always stops with a reason", e);
+    }
+  }
+
+  private static void end(ServiceReplica replica) {
+    replica.handOver();
+    replica.close();
+  }
+}

@@ -1,0 +1,52 @@
+package dev.lockstep.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.Text;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Which releases the replicas run that answered {@code status}. */
+@NullMarked
+public final class ReplicaVersions {
+  private final Map<String, List<String>> replicasByRelease = new LinkedHashMap<>();
+
+  public ReplicaVersions(List<? extends JsonNode> rows) {
+    for (JsonNode row : rows) {
+      if (row.has("regency")) {
+        replicasByRelease
+            .computeIfAbsent(release(row), any -> new ArrayList<>())
+            .add(row.path("replica").asText());
+      }
+    }
+  }
+
+  private static String release(JsonNode row) {
+    return row.has("version")
+        ? "%s (commit %s)".formatted(row.path("version").asText(), row.path("commit").asText())
+        : "0.3 or earlier";
+  }
+
+  public boolean isMixed() {
+    return replicasByRelease.size() > 1;
+  }
+
+  /** One line for a uniform group, one more for each release of a mixed one, or none. */
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    if (isMixed()) {
+      lines.add("The group is MIXED; 'lockstep roll' finishes an upgrade.");
+    }
+    replicasByRelease.forEach(
+        (release, replicas) ->
+            lines.add(
+                "Lockstep %s runs on replica%s %s."
+                    .formatted(
+                        Text.printable(release),
+                        replicas.size() == 1 ? "" : "s",
+                        Text.printable(String.join(", ", replicas)))));
+    return lines;
+  }
+}

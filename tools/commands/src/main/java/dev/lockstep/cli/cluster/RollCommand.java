@@ -1,0 +1,174 @@
+package dev.lockstep.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.LocalProcesses;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep roll} command. */
+@Command(
+    name = "roll",
+    description = {
+      "Restart this folder's replicas one at a time, with this version of Lockstep.",
+      "Clients keep working: each replica is ready again before the next one"
+          + " stops, and the leader hands over first. A replica is stopped only while"
+          + " the others, on all machines, form a quorum without it. Stops at the"
+          + " first replica that does not come back."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+public final class RollCommand implements Callable<Integer> {
+  private static final int POLL_MILLIS = 100;
+  private static final int SETTLE_SECONDS = 15;
+
+  @Mixin private ClusterArgument folder;
+
+  @Mixin private ServiceOptions service;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "60",
+      description = "How long to wait for each replica (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  RollCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    ClusterDirectory directory = folder.open();
+    Applications.checkUse(Application.CoreCommand.ROLL, directory.path());
+    Map<Integer, ChosenService> chosen = new HashMap<>();
+    List<LocalReplica> replicas = new ArrayList<>();
+    // All mistakes are found before anything is stopped.
+    for (LocalReplica replica : LocalReplicas.of(directory)) {
+      if (replica.isRetired()) {
+        say("replica %d: has left the group", replica.id());
+      } else if (replica.process().isPresent()) {
+        ReplicaDirectory.open(replica.folder()); // checks its keys
+        chosen.put(replica.id(), service.choose(replica));
+        chosen.get(replica.id()).requireLoadable();
+        replicas.add(replica);
+      } else if (replica.isInUse()) {
+        throw new CommandFailure(
+            "replica "
+                + replica.id()
+                + " was not started by 'lockstep up': restart it where it was started");
+      } else {
+        say("replica %d: does not run and is skipped; 'lockstep up' starts it", replica.id());
+      }
+    }
+    if (replicas.isEmpty()) {
+      throw new CommandFailure("no replica is running here; use 'lockstep up'");
+    }
+    for (LocalReplica replica : replicas) {
+      awaitRedundancy(replica, directory);
+    }
+    // Who leads goes last: the next one then leads for good.
+    JsonNode status = replicas.get(0).ask().statusOrNull();
+    int leader = status == null ? -1 : status.path("leader").asInt();
+    replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
+    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
+    for (LocalReplica replica : replicas) {
+      Redundancy before = awaitRedundancy(replica, directory);
+      if (before.isEssential()) {
+        say("replica %d: every quorum needs it, so clients wait while it restarts", replica.id());
+      }
+      ProcessSpec process =
+          ReplicaProcesses.of(
+              replica.directory(), chosen.get(replica.id()).command(replica.directory()));
+      if (!processes.stop(process, Duration.ofSeconds(timeout))) {
+        throw new CommandFailure("replica " + replica.id() + " does not stop");
+      }
+      if (!processes.up(List.of(process), Duration.ofSeconds(timeout))) {
+        throw new CommandFailure(
+            "replica " + replica.id() + " did not become ready again; the others were left alone");
+      }
+      if (!hasCaughtUp(replica, before)) {
+        throw new CommandFailure(
+            ("replica %d restarted, but after %d s it still lags or is not connected to all of"
+                    + " replicas %s; see its replica.log. The others were left alone")
+                .formatted(replica.id(), timeout, before.available()));
+      }
+    }
+    return 0;
+  }
+
+  /** Waits until the replica may be stopped: others may be just coming back. */
+  private Redundancy awaitRedundancy(LocalReplica replica, ClusterDirectory directory)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(timeout, SETTLE_SECONDS));
+    while (true) {
+      AdminClient.Answer answer = replica.ask();
+      Redundancy now = answer.isHealthy() ? Redundancy.of(answer.statusOrNull(), directory) : null;
+      if (now != null && now.mayStop()) {
+        return now;
+      }
+      if (System.nanoTime() > deadline) {
+        throw new CommandFailure(
+            now == null
+                ? "replica " + replica.id() + " is running but not ready. See 'lockstep status'"
+                : ("replica %d is not restarted: replicas %s are down or behind, and the rest"
+                        + " would not form a quorum")
+                    .formatted(replica.id(), now.unavailable()));
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private void say(String format, Object... values) {
+    spec.commandLine().getOut().println(String.format(format, values));
+    spec.commandLine().getOut().flush();
+  }
+
+  /**
+   * Whether it is soon so close to the others that it can vote with them, and reaches as many as
+   * before: when the next one is ended, the group may need each that is left.
+   */
+  private boolean hasCaughtUp(LocalReplica replica, Redundancy before)
+      throws IOException, InterruptedException {
+    List<Integer> members = before.available().stream().filter(before.view()::contains).toList();
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
+    while (System.nanoTime() < deadline) {
+      AdminClient.Answer answer = replica.ask();
+      if (answer.isHealthy()
+          && Redundancy.ids(answer.statusOrNull().path("connected")).containsAll(members)
+          && answer.statusOrNull().path("lag").asLong() == 0) {
+        return true;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    return false;
+  }
+}

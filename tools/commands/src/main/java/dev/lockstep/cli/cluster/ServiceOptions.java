@@ -1,0 +1,149 @@
+package dev.lockstep.cli.cluster;
+
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.cli.Text;
+import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.services.Services;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** The options that say what is replicated, and what applies when they are left out. */
+public final class ServiceOptions {
+  private static final String FOR_NEW_GROUPS = "map";
+
+  @Option(
+      names = "--service",
+      paramLabel = "NAME|CLASS",
+      description =
+          "The service: map, kv, counter, echo, or the name of a class (default: the"
+              + " one recorded with the data; map in a new group).")
+  private String service;
+
+  @Option(
+      names = "--classpath",
+      paramLabel = "PATH",
+      description = "The class path of that class (default: the one recorded with the data).")
+  private String classpath;
+
+  @Option(
+      names = "--change-service",
+      description =
+          "Run --service although the data belongs to another one, for instance after its class was"
+              + " renamed. It must read the old checkpoints and commands, or the data is lost.")
+  private boolean change;
+
+  /** Made by picocli. */
+  ServiceOptions() {}
+
+  /**
+   * The service for a replica: the one that it has run, else that of the replicas beside it.
+   *
+   * @throws IOException with one sentence if the options name another one, or none is known
+   */
+  ChosenService choose(LocalReplica replica) throws IOException {
+    Optional<String> fixed = Applications.extension(replica.directory().cluster()).service();
+    if (fixed.isPresent()) {
+      if (service != null && !service.equals(fixed.get())) {
+        throw new IOException("this group runs " + fixed.get() + "; leave --service out");
+      }
+      return chosen(fixed.get(), "");
+    }
+    Optional<ServiceRecord> own = replica.service();
+    if (own.isPresent()) {
+      return choose(List.of(own.get()), "the data of replica " + replica.id() + " belongs to");
+    }
+    List<LocalReplica> others = LocalReplicas.beside(replica);
+    Optional<ChosenService> chosen = chooseLike(others);
+    if (chosen.isPresent()) {
+      return chosen.get();
+    }
+    boolean isNewGroup = replica.isNew();
+    for (LocalReplica other : others) {
+      isNewGroup &= other.isNew();
+    }
+    if (!isNewGroup && !anyHoldsMap(replica, others)) {
+      throw new IOException(
+          replica.folder()
+              + " has no record of the group's service, and a wrong one would damage the"
+              + " data; give --service once, and it is recorded");
+    }
+    return chosen(FOR_NEW_GROUPS, "");
+  }
+
+  private static boolean anyHoldsMap(LocalReplica replica, List<LocalReplica> others)
+      throws IOException {
+    boolean found = UnrecordedService.isMap(replica.directory());
+    for (LocalReplica other : others) {
+      found = found || UnrecordedService.isMap(other.directory());
+    }
+    return found;
+  }
+
+  /**
+   * The service for a replica that has no data yet.
+   *
+   * @return empty if neither the options nor the other replicas name one
+   * @throws IOException with one sentence if they name different ones
+   */
+  public Optional<ChosenService> chooseLike(List<LocalReplica> others) throws IOException {
+    List<ServiceRecord> known = new ArrayList<>();
+    for (LocalReplica other : others) {
+      other.service().ifPresent(known::add);
+    }
+    if (known.isEmpty()) {
+      return Optional.ofNullable(service).map(name -> chosen(shortName(name), ""));
+    }
+    return Optional.of(choose(known, "the group runs"));
+  }
+
+  private ChosenService choose(List<ServiceRecord> known, String subject) throws IOException {
+    List<String> names = known.stream().map(each -> shortName(each.service())).distinct().toList();
+    String all = Text.printable(String.join(" and ", names));
+    if (service == null && names.size() > 1) {
+      throw new IOException(subject + " " + all + "; choose one with --service");
+    }
+    String name = service == null ? names.get(0) : shortName(service);
+    if (!names.contains(name) && !change) {
+      throw new IOException(
+          "%s the service %s, not %s; leave --service out, or add --change-service if %s can take over that data"
+              .formatted(subject, all, name, name));
+    }
+    String recorded =
+        known.stream()
+            .filter(each -> each.service().equals(name) && !each.classpath().isEmpty())
+            .map(ServiceRecord::classpath)
+            .findFirst()
+            .orElse("");
+    return chosen(name, recorded);
+  }
+
+  private ChosenService chosen(String name, String recordedClasspath) {
+    String places =
+        classpath == null
+            ? recordedClasspath
+            : ChosenService.places(classpath).stream()
+                .map(Path::toAbsolutePath)
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+    return new ChosenService(
+        new ServiceRecord(name, ChosenService.isBuiltIn(name) ? "" : places), change);
+  }
+
+  /** A built-in service has one name, also when it is given by its class. */
+  private static String shortName(String service) {
+    return ChosenService.isBuiltIn(service)
+        ? service
+        : Services.names().stream()
+            .filter(name -> ChosenService.className(name).equals(service))
+            .findFirst()
+            .orElse(service);
+  }
+}

@@ -1,0 +1,84 @@
+package dev.lockstep.cli.cluster;
+
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.WanOptions;
+import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep up} command. */
+@Command(
+    name = "up",
+    description = {
+      "Start this folder's replicas as background processes.",
+      "Waits until all of them are ready. Running replicas are left alone. Each"
+          + " logs to replica.log in its folder. 'lockstep down DIR' stops them."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+public final class UpCommand implements Callable<Integer> {
+  private static final int NOT_ALL = 1;
+
+  @Mixin private ClusterArgument folder;
+
+  @Mixin private ServiceOptions service;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "60",
+      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
+  @Mixin private WanOptions wan;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  UpCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Applications.checkUse(Application.CoreCommand.UP, folder.open().path());
+    List<LocalReplica> replicas = LocalReplicas.of(folder.open());
+    // All mistakes are found before anything starts.
+    Map<Integer, ChosenService> chosen = new HashMap<>();
+    for (LocalReplica replica : replicas) {
+      if (!replica.isRetired()) {
+        chosen.put(replica.id(), service.choose(replica));
+        if (replica.process().isEmpty()) {
+          chosen.get(replica.id()).requireLoadable();
+        }
+      }
+    }
+    List<ProcessSpec> processes =
+        ReplicaProcesses.of(
+            folder.open(), replica -> chosen.get(replica.settings().id()).command(replica));
+    wan.apply(spec, folder.open().path(), processes);
+    boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
+    if (all) {
+      for (Application application : Applications.all()) {
+        application.afterUp(folder.open(), spec.commandLine().getOut());
+      }
+    }
+    return all ? 0 : NOT_ALL;
+  }
+}

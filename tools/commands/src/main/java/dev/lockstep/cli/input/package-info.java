@@ -1,0 +1,2 @@
+/** Reads files as people save them. */
+package dev.lockstep.cli.input;

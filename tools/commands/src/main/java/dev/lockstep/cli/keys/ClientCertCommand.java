@@ -1,0 +1,119 @@
+package dev.lockstep.cli.keys;
+
+import dev.lockstep.cli.Json;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.config.Clients;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientCertificate;
+import dev.lockstep.protocol.message.ClientId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep client-cert} command. */
+@Command(
+    name = "client-cert",
+    description = {
+      "Create a client's key and certificate in DIR/client-NAME.",
+      "Needs the key of the client authority, which 'lockstep init' put into"
+          + " DIR/authority. The replicas need no change. With --csr the client"
+          + " generates its own key."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+public final class ClientCertCommand implements Callable<Integer> {
+  private static final int MOST_DAYS = 36_500;
+
+  @Mixin private ClusterArgument folder;
+
+  @Parameters(index = "1", paramLabel = "NAME", description = "A name for the client.")
+  private String name;
+
+  @Option(
+      names = "--csr",
+      paramLabel = "FILE",
+      description =
+          "A certificate signing request for a P-256 key, in PEM. The client adds"
+              + " its key to the new folder as key.pem.")
+  private Path request;
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      converter = Quantities.Days.class,
+      description =
+          "Days until the certificate expires (default: 7300; for --renew, as many as before).")
+  private Integer days;
+
+  @Option(
+      names = "--renew",
+      description =
+          "Give an existing client a new certificate. Its key and identity stay. The name 'client'"
+              + " means the first client.")
+  private boolean renew;
+
+  @Option(names = "--json", description = "Print the result as one JSON object.")
+  private boolean json;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  ClientCertCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    if (days != null && (days < 1 || days > MOST_DAYS)) {
+      throw new ParameterException(
+          spec.commandLine(), "--days is " + days + " but must be 1 to " + MOST_DAYS);
+    }
+    ClusterDirectory cluster = folder.open();
+    Duration life = days == null ? ClientAuthority.LONG : Duration.ofDays(days);
+    ClientCertificate issued;
+    if (renew && request != null) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--renew keeps the client's key, so it cannot be combined with --csr");
+    } else if (renew) {
+      issued = Clients.renew(cluster, name, days == null ? null : life);
+    } else if (request == null) {
+      issued = cluster.issueClient(name, life).credentials().certified();
+    } else {
+      issued = cluster.certifyClient(name, life, request);
+    }
+    ClientId id = issued.id();
+    Instant end = issued.certificate().getNotAfter().toInstant();
+    Path made = Clients.folder(cluster, name);
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      Map<String, Object> summary = new LinkedHashMap<>();
+      summary.put("name", name);
+      summary.put("id", id.toString());
+      summary.put("directory", made.toString());
+      summary.put("expires", end.toString());
+      Json.print(out, summary);
+    } else {
+      out.printf(
+          "Client %s (%s) is in %s/%s.%n",
+          name, id, made, request == null ? "" : "; its owner must add key.pem");
+      out.printf("Its certificate expires at %s.%n", end);
+      out.flush();
+    }
+    return 0;
+  }
+}

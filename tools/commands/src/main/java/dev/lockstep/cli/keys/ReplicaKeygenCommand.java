@@ -1,0 +1,121 @@
+package dev.lockstep.cli.keys;
+
+import dev.lockstep.cli.HostConverter;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.RulesOption;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.Durability;
+import dev.lockstep.config.Owner;
+import dev.lockstep.config.ReleaseMark;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.storage.ReplicaLog;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep replica-keygen} command. */
+@Command(
+    name = "replica-keygen",
+    description = {
+      "Create one replica for a future cluster, with keys that never leave this machine.",
+      "The replica is written to DIR/replica-ID. Send its public.yaml to the"
+          + " person who runs 'lockstep init --join', and put the resulting"
+          + " cluster.yaml into DIR. The owner's manager key is written to DIR/manager-ID."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+public final class ReplicaKeygenCommand implements Callable<Integer> {
+  private static final int MOST_PORT = 65_533;
+
+  @Parameters(index = "0", paramLabel = "DIR", description = "The folder of the future cluster.")
+  private Path directory;
+
+  @Parameters(index = "1", paramLabel = "ID", description = "The replica's unique id, from 0.")
+  private int id;
+
+  @Option(
+      names = "--host",
+      required = true,
+      paramLabel = "HOST",
+      converter = HostConverter.class,
+      description = "Name or address at which the other replicas and clients reach it.")
+  private String host;
+
+  @Option(
+      names = "--base-port",
+      paramLabel = "PORT",
+      defaultValue = "7000",
+      description =
+          "The port for peers, the next for clients, the next for the admin endpoint (default:"
+              + " ${DEFAULT-VALUE}).")
+  private int basePort;
+
+  @Option(
+      names = "--durability",
+      paramLabel = "durable|memory|async",
+      defaultValue = "durable",
+      description = "As for 'lockstep init' (default: ${DEFAULT-VALUE}).")
+  private Durability durability;
+
+  @Option(
+      names = "--no-manager-key",
+      description = "Make no manager key, for a group that its owners do not manage.")
+  private boolean withoutManagerKey;
+
+  @Mixin private RulesOption rules;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  ReplicaKeygenCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    if (basePort < 1 || basePort > MOST_PORT) {
+      throw new ParameterException(
+          spec.commandLine(), "--base-port is " + basePort + " but must be 1 to " + MOST_PORT);
+    }
+    Path managerFolder = Owner.folder(directory, id);
+    if (!withoutManagerKey && Files.exists(managerFolder)) {
+      throw new IOException(managerFolder + " exists already, and keys are never overwritten");
+    }
+    int rulesVersion = rules.version(List.of());
+    Path made;
+    try {
+      made =
+          ClusterDirectory.generateReplica(
+              directory, id, host, basePort, durability, ReplicaLog::create);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage());
+    }
+    if (!withoutManagerKey) {
+      Owner.generateKey(directory, id, made);
+    }
+    if (rulesVersion > RulesVersion.FIRST) {
+      ReleaseMark.addTo(made.getParent());
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf(
+        "Replica %d is in %s/. Give %s to whoever runs 'lockstep init --join', and put the"
+            + " cluster.yaml that comes back into %s/.%n",
+        id, made.getParent(), made, directory);
+    if (!withoutManagerKey) {
+      out.printf(
+          "Your manager key is in %s/. It counts in a group made with '--managers members'.%n",
+          managerFolder);
+    }
+    out.flush();
+    return 0;
+  }
+}

@@ -1,0 +1,2 @@
+/** Arguments and converters that many commands share. */
+package dev.lockstep.cli.options;

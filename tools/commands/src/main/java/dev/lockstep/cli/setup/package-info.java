@@ -1,0 +1,2 @@
+/** The commands that set up a project or a shell. */
+package dev.lockstep.cli.setup;

@@ -1,0 +1,2 @@
+/** The subcommands of {@code lockstep view}, which change a group. */
+package dev.lockstep.cli.view;

@@ -1,0 +1,2 @@
+/** The commands that demonstrate, simulate and measure groups. */
+package dev.lockstep.cli.lab;
