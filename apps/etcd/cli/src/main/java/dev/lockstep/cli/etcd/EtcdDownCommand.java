@@ -1,17 +1,9 @@
 package dev.lockstep.cli.etcd;
 
-import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.options.Quantities;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
+import dev.lockstep.cli.cluster.ApplicationDownCommand;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep etcd down} command. */
 @Command(
@@ -20,26 +12,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 @NullMarked
-final class EtcdDownCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DIR", description = "The folder that 'lockstep etcd init' made.")
-  private Path directory;
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      converter = Quantities.Seconds.class,
-      defaultValue = "10",
-      description = "How long to wait before a process is killed (default: ${DEFAULT-VALUE}).")
-  private int timeout;
-
-  @Spec private CommandSpec spec;
-
+final class EtcdDownCommand extends ApplicationDownCommand {
   /** Made by picocli. */
-  EtcdDownCommand() {}
-
-  @Override
-  public Integer call() throws IOException, InterruptedException {
-    return BackgroundProcesses.down(
-        new EtcdApplication(), directory, timeout, spec.commandLine().getOut());
+  EtcdDownCommand() {
+    super(new EtcdApplication(), 10);
   }
 }

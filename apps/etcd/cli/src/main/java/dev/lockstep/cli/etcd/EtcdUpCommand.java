@@ -1,20 +1,15 @@
 package dev.lockstep.cli.etcd;
 
-import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.cluster.ApplicationUpCommand;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep etcd up} command. */
 @Command(
@@ -28,30 +23,18 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
 @NullMarked
-final class EtcdUpCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DIR", description = "The folder that 'lockstep etcd init' made.")
-  private Path directory;
-
+final class EtcdUpCommand extends ApplicationUpCommand {
   @Mixin private GatewayOptions gateway;
 
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      converter = Quantities.Seconds.class,
-      defaultValue = "60",
-      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
-  private int timeout;
-
-  @Spec private CommandSpec spec;
-
   /** Made by picocli. */
-  EtcdUpCommand() {}
+  EtcdUpCommand() {
+    super(60);
+  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected List<ProcessSpec> prepare(CommandSpec spec, Path directory) throws IOException {
     StoreProcesses processes = new StoreProcesses(directory).withReplicasToStart();
     gateway.resolve(); // finds mistakes before anything starts
-    List<ProcessSpec> all = processes.withGateway(gateway.arguments()).list();
-    return BackgroundProcesses.up(all, timeout, spec.commandLine().getOut()) ? 0 : 1;
+    return processes.withGateway(gateway.arguments()).list();
   }
 }

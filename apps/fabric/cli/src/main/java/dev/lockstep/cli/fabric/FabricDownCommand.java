@@ -1,16 +1,8 @@
 package dev.lockstep.cli.fabric;
 
-import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
-import dev.lockstep.cli.options.Quantities;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
+import dev.lockstep.cli.cluster.ApplicationDownCommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep fabric down} command. */
 @Command(
@@ -24,26 +16,9 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
-final class FabricDownCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DIR", description = "The folder of the ordering service.")
-  private Path directory;
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      converter = Quantities.Seconds.class,
-      defaultValue = "15",
-      description = "How long to wait before a process is killed (default: ${DEFAULT-VALUE}).")
-  private int timeout;
-
-  @Spec private CommandSpec spec;
-
+final class FabricDownCommand extends ApplicationDownCommand {
   /** Made by picocli. */
-  FabricDownCommand() {}
-
-  @Override
-  public Integer call() throws IOException, InterruptedException {
-    return BackgroundProcesses.down(
-        new FabricApplication(), directory, timeout, spec.commandLine().getOut());
+  FabricDownCommand() {
+    super(new FabricApplication(), 15);
   }
 }

@@ -1,22 +1,19 @@
 package dev.lockstep.cli.fabric;
 
-import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.WanOptions;
-import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.cluster.ApplicationUpCommand;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
+import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep fabric up} command. */
 @Command(
@@ -29,27 +26,16 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class)
-final class FabricUpCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DIR", description = "The folder of the ordering service.")
-  private Path directory;
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      converter = Quantities.Seconds.class,
-      defaultValue = "120",
-      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
-  private int timeout;
-
+final class FabricUpCommand extends ApplicationUpCommand {
   @Mixin private WanOptions wan;
 
-  @Spec private CommandSpec spec;
-
   /** Made by picocli. */
-  FabricUpCommand() {}
+  FabricUpCommand() {
+    super(120);
+  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected List<ProcessSpec> prepare(CommandSpec spec, Path directory) throws IOException {
     Set<String> variables = new OrdererEnvironment(System.getenv()).understood();
     FabricFolder folder = FabricFolder.open(directory);
     if (!variables.isEmpty() && FabricProcesses.of(folder).size() > 1) {
@@ -61,8 +47,8 @@ final class FabricUpCommand implements Callable<Integer> {
               + directory
               + "; unset them, or start each with 'lockstep fabric node' or 'frontend'");
     }
-    FabricApplication application = new FabricApplication();
-    wan.apply(spec, directory, application.processes(directory));
-    return BackgroundProcesses.up(application, directory, timeout, spec.commandLine().getOut());
+    List<ProcessSpec> processes = new FabricApplication().processes(directory);
+    wan.apply(spec, directory, processes);
+    return processes;
   }
 }

@@ -1,17 +1,14 @@
 package dev.lockstep.cli.sql;
 
-import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.WanOptions;
-import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.cluster.ApplicationUpCommand;
+import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep sql up} command. */
 @Command(
@@ -23,29 +20,18 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
-public final class SqlUpCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "DIR", description = "The folder of 'lockstep sql init'.")
-  private Path directory;
-
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      converter = Quantities.Seconds.class,
-      defaultValue = "600",
-      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
-  private int timeout;
-
+public final class SqlUpCommand extends ApplicationUpCommand {
   @Mixin private WanOptions wan;
 
-  @Spec private CommandSpec spec;
-
   /** Made by picocli. */
-  SqlUpCommand() {}
+  SqlUpCommand() {
+    super(600);
+  }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    SqlApplication application = new SqlApplication();
-    wan.apply(spec, directory, application.processes(directory));
-    return BackgroundProcesses.up(application, directory, timeout, spec.commandLine().getOut());
+  protected List<ProcessSpec> prepare(CommandSpec spec, Path directory) throws IOException {
+    List<ProcessSpec> processes = new SqlApplication().processes(directory);
+    wan.apply(spec, directory, processes);
+    return processes;
   }
 }
