@@ -46,20 +46,26 @@
     <module>services</module>
     <module>replica</module>
     <module>client</module>
+    <module>rocksdb</module>
     <module>histories</module>
     <module>simulator</module>
     <module>tools/launch</module>
     <module>tools/report</module>
+    <module>tools/grpc</module>
+    <module>tools/http</module>
     <module>testkit</module>
     <module>benchmarks</module>
     <module>tools/commands</module>
     <module>tools/fixtures</module>
     <module>tools/lab</module>
     <module>apps/kv/cli</module>
+    <module>apps/gateway/core</module>
+    <module>apps/gateway/cli</module>
     <module>apps/diversity/core</module>
     <module>apps/diversity/cli</module>
     <module>apps/etcd/proto</module>
     <module>apps/etcd/server</module>
+    <module>apps/etcd/bench</module>
     <module>apps/etcd/cli</module>
     <module>apps/fabric/core</module>
     <module>apps/fabric/cli</module>
@@ -72,6 +78,7 @@
     <module>apps/sql/server</module>
     <module>apps/sql/testkit</module>
     <module>apps/sql/driver</module>
+    <module>apps/sql/wire</module>
     <module>apps/sql/bench</module>
     <module>apps/sql/cli</module>
     <module>cli</module>
@@ -129,7 +136,9 @@
     <!-- Without the pin Maven takes the 3.x of grpc-protobuf, which lacks what fabric-protos needs. -->
     <protobuf.version>4.33.0</protobuf.version>
     <postgresql.version>42.7.14</postgresql.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <vertx.version>5.2.3</vertx.version>
 
     <!--
       One formatter version for all Java versions: 1.28.0 is the last google-java-format that runs
@@ -213,6 +222,41 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-sql-wire</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-gateway-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-etcd-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-grpc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -358,6 +402,21 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>
