@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -148,6 +149,19 @@ class ModuleRulesTest {
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(ProcessBuilder.class)
+        .check(CLASSES);
+  }
+
+  /** A process's number and a simulation's progress need not survive a crash of the machine. */
+  @Test
+  void filesAreReplacedInOnePlace() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.lockstep.storage")
+        .and()
+        .haveNameNotMatching(".*\\.(DurableMove|launch\\.PidFile)")
+        .should()
+        .accessField(StandardCopyOption.class, "ATOMIC_MOVE")
         .check(CLASSES);
   }
 

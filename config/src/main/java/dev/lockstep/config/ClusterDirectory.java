@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,7 +164,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
         Digest.ZERO,
         votes);
     Path file = folder.resolve(MEMBER_FILE);
-    Files.writeString(file, ClusterFile.write(member));
+    DurableFile.write(file, ClusterFile.write(member));
     return file;
   }
 
@@ -213,7 +212,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
       throws IOException {
     Path folder = createPrivate(path);
     keys.write(folder);
-    Files.writeString(
+    DurableFile.write(
         folder.resolve(ReplicaDirectory.FILE), new ReplicaFile(SHARED, settings).write());
     // A replica without one has lost its votes (RULES 27), so only a new one may be given one.
     votes.create(folder.resolve(settings.data().orElse(DATA)), configuration, settings.id());
@@ -234,7 +233,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
             ? ClientCredentials.selfSigned(FIRST_CLIENT)
             : keys.authority().issue(cluster.clusterDigest(), FIRST_CLIENT));
     // Last: a folder without it is no cluster.
-    Files.writeString(clusterFile(), ClusterFile.write(cluster));
+    DurableFile.write(clusterFile(), ClusterFile.write(cluster));
   }
 
   private void refuseToOverwrite(boolean withReplicas) throws ConfigException {
@@ -273,13 +272,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
 
   /** Writes the public file anew, as a whole. */
   public ClusterDirectory with(ClusterConfig changed) throws IOException {
-    Path temporary = path.resolve(CLUSTER_FILE + ".tmp");
-    Files.writeString(temporary, ClusterFile.write(changed));
-    Files.move(
-        temporary,
-        clusterFile(),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.write(clusterFile(), ClusterFile.write(changed));
     return new ClusterDirectory(path, changed, views);
   }
 

@@ -1,14 +1,15 @@
 package dev.lockstep.config;
 
+import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.NullMarked;
 
 /** Writes small files so that a crash leaves either the old content or the new one. */
@@ -16,27 +17,23 @@ import org.jspecify.annotations.NullMarked;
 public final class DurableFile {
   private DurableFile() {}
 
-  /** Creates or replaces the file. */
+  /** Creates or replaces the file, with UTF-8 text. */
   public static void write(Path file, String text) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+    write(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Creates or replaces the file. Of several processes that do so at once, one wins. */
+  public static void write(Path file, byte[] content) throws IOException {
+    String own = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    Path temporary = file.resolveSibling(file.getFileName() + "-" + own + ".tmp");
     try {
-      Files.writeString(
-          temporary,
-          text,
-          StandardOpenOption.CREATE,
-          StandardOpenOption.TRUNCATE_EXISTING,
-          StandardOpenOption.SYNC);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      Files.write(temporary, content, StandardOpenOption.CREATE_NEW);
+      DurableMove.replace(temporary, file);
     } catch (FileSystemException e) {
+      throw inTermsOf(file, e);
+    } finally {
       if (Files.isRegularFile(temporary)) {
         Files.delete(temporary);
-      }
-      throw inTermsOf(file, e);
-    }
-    // Only POSIX systems can open a directory to sync the new name.
-    if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel folder = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
-        folder.force(true);
       }
     }
   }

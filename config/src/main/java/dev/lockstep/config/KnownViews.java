@@ -10,8 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -133,11 +131,6 @@ public final class KnownViews {
   private void write(List<CertifiedView> seen) throws IOException {
     Encoder out = new Encoder(4096).u8(VERSION).i32(seen.size());
     seen.forEach(view -> view.encodeTo(out));
-    String own = FILE + "-" + Long.toHexString(System.nanoTime()) + ".tmp";
-    Path temporary = fileOrNull.resolveSibling(own);
-    Files.write(
-        temporary, out.toByteArray(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-    Files.move(
-        temporary, fileOrNull, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.write(fileOrNull, out.toByteArray());
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.config;
 
+import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -114,7 +115,9 @@ public final class RevokedClients {
           file,
           client + "  # " + name + "\n",
           StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
+          StandardOpenOption.APPEND,
+          StandardOpenOption.SYNC);
+      DurableMove.syncFolder(file.toAbsolutePath().resolveSibling("."));
     }
   }
 }

@@ -24,6 +24,6 @@ class DurableFileTest {
     assertThatThrownBy(() -> DurableFile.write(file, "text"))
         .hasMessageContaining(file.toString())
         .hasMessageNotContaining(".tmp");
-    assertThat(folder.resolve("file.tmp")).doesNotExist();
+    assertThat(folder).isDirectoryNotContaining("glob:**.tmp");
   }
 }

@@ -5,7 +5,6 @@ import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +53,7 @@ public record ClientCertificate(X509Certificate certificate, Bytes endorsement) 
     write(fresh);
     for (String name : List.of(ENDORSEMENT, CERTIFICATE)) {
       if (Files.exists(fresh.resolve(name))) {
-        Files.move(fresh.resolve(name), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        DurableMove.replace(fresh.resolve(name), directory.resolve(name));
       }
     }
     Files.delete(fresh);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
@@ -116,7 +115,7 @@ public final class Passphrases {
     } else {
       Pem.writePrivate(fresh, ENCRYPTED_KEY, encrypt(file, key, passphrase));
     }
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableMove.replace(fresh, file);
   }
 
   private static byte[] encrypt(Path file, byte[] key, char[] passphrase) throws IOException {

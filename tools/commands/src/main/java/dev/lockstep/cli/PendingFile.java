@@ -1,12 +1,12 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.NullMarked;
 
 /** A text file that appears under its name only when it is complete. */
@@ -46,14 +46,10 @@ public final class PendingFile implements AutoCloseable {
   /** Syncs the file and gives it its name. */
   public void commit() throws IOException {
     out.close();
-    try (FileChannel written = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-      written.force(true);
+    if (!force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw new FileAlreadyExistsException(file.toString());
     }
-    if (force) {
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } else {
-      Files.move(temporary, file);
-    }
+    DurableMove.replace(temporary, file);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.KnownViews;
 import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCertificate;
+import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.crypto.Pem;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.Digest;
@@ -192,7 +193,7 @@ public final class PublicFiles {
       if (Files.exists(to.resolve(name)) && Files.mismatch(temporary, to.resolve(name)) >= 0) {
         kept.add(keep(to.resolve(name)));
       }
-      Files.move(temporary, to.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+      DurableMove.replace(temporary, to.resolve(name));
     }
     return kept;
   }

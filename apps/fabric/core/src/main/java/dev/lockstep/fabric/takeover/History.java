@@ -1,15 +1,13 @@
 package dev.lockstep.fabric.takeover;
 
+import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.follow.NodeSource;
 import dev.lockstep.fabric.ledger.Ledger;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -153,16 +151,8 @@ public record History(Path data) {
   }
 
   private static void move(Path from, Path to) throws IOException {
-    Path parent = Files.createDirectories(to.resolveSibling(""));
-    sync(from);
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    sync(parent);
-  }
-
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel entries = FileChannel.open(folder, StandardOpenOption.READ)) {
-      entries.force(true);
-    }
+    Files.createDirectories(to.resolveSibling(""));
+    DurableMove.replace(from, to);
   }
 
   private static void delete(Path folder) throws IOException {

@@ -1,8 +1,8 @@
 package dev.lockstep.apps.ledger;
 
+import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -108,20 +108,12 @@ final class Archive implements Store, AutoCloseable {
       // The archive's own folder, the service's, and the data folder hold names that may be new.
       Path place = folder.get().toAbsolutePath();
       for (int i = 0; i < 3 && place != null; i++, place = place.getParent()) {
-        syncFolder(place);
+        DurableMove.syncFolder(place);
       }
     }
   }
 
   /** Only POSIX systems can open a folder to sync the names in it. */
-  static void syncFolder(Path folder) throws IOException {
-    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel channel = FileChannel.open(folder)) {
-        channel.force(true);
-      }
-    }
-  }
-
   @Override
   public synchronized void close() throws IOException {
     for (RandomAccessFile file : files.values()) {

@@ -3,17 +3,16 @@ package dev.lockstep.apps.ledger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.config.Trust;
+import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.crypto.VerificationException;
 import java.io.ByteArrayOutputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -233,21 +232,18 @@ final class MirrorFolder implements Store, AutoCloseable {
         Files.createDirectories(above);
       }
     }
-    try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
-      out.write(bytes);
-      out.getFD().sync();
-    }
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    Files.write(temporary, bytes);
+    DurableMove.replaceOneOfMany(temporary, file);
   }
 
   /** Publishes a checkpoint once all that it covers is durable. */
   void commit(TreeHead head) throws IOException {
     commands.sync();
     for (Path place : changed) {
-      Archive.syncFolder(place);
+      DurableMove.syncFolder(place);
     }
     write(folder.resolve(CHECKPOINT), head.note().toString().getBytes(UTF_8));
-    Archive.syncFolder(folder);
+    DurableMove.syncFolder(folder);
   }
 
   /**

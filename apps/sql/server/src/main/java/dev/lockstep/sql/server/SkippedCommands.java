@@ -1,11 +1,10 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.config.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -50,14 +49,6 @@ public final class SkippedCommands {
   public static void add(Path replicaFolder, String name) throws IOException {
     Set<String> names = read(replicaFolder);
     names.add(name);
-    Path next = replicaFolder.resolve(FILE + ".new");
-    Files.write(
-        next,
-        names,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.WRITE,
-        StandardOpenOption.SYNC);
-    Files.move(next, replicaFolder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.write(replicaFolder.resolve(FILE), String.join("\n", names) + "\n");
   }
 }
