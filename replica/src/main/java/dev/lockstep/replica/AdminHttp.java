@@ -1,15 +1,10 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.network.ExchangeListener;
 import dev.lockstep.network.Transports;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.TooLongFrameException;
@@ -29,10 +24,9 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -75,13 +69,9 @@ final class AdminHttp implements AutoCloseable {
   private final Consumer<Throwable> onFailure;
   private final Set<String> hosts;
   private final Function<String, Answer> pages;
-  private final EventLoopGroup loops;
   private final ThreadPoolExecutor workers;
-  private final Channel server;
+  private final ExchangeListener listener;
   private final Map<Event, LongAdder> counts = new EnumMap<>(Event.class);
-
-  /** The oldest first. On the loop. */
-  private final Set<Channel> connections = new LinkedHashSet<>();
 
   /**
    * @param onFailure hears of an {@link Error} while a connection is served; what else ends one of
@@ -107,67 +97,29 @@ final class AdminHttp implements AutoCloseable {
     workers =
         new ThreadPoolExecutor(
             1, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING), threads);
-    loops = Transports.loops(1, threads, this::failed);
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loops)
-            .channel(Transports.serverChannels(loops))
-            .childHandler(
-                new ChannelInitializer<>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    admit(channel);
-                  }
-                })
-            .bind(address)
-            .awaitUninterruptibly();
-    server = bound.channel();
-    if (!bound.isSuccess()) {
-      close();
-      throw new IOException(
-          "cannot listen on " + address + ": " + bound.cause().getMessage(), bound.cause());
-    }
+    listener =
+        new ExchangeListener(
+            Transports.loops(1, threads, this::failed),
+            address,
+            CONNECTIONS,
+            Duration.ofSeconds(SECONDS),
+            exchange -> exchange.channel().pipeline().addLast(codec(), new Reader(exchange)));
   }
 
   InetSocketAddress address() {
-    return (InetSocketAddress) server.localAddress();
+    return listener.address();
   }
 
   long count(Event event) {
-    return counts.get(event).sum();
+    return switch (event) {
+      case TIMED_OUT -> listener.timedOut();
+      case EVICTED -> listener.evicted();
+      default -> counts.get(event).sum();
+    };
   }
 
   private static String lower(String text) {
     return text.toLowerCase(Locale.ROOT);
-  }
-
-  private void admit(Channel channel) {
-    if (connections.size() >= CONNECTIONS) {
-      Iterator<Channel> oldest = connections.iterator();
-      Channel evicted = oldest.next();
-      oldest.remove();
-      counts.get(Event.EVICTED).increment();
-      evicted.close();
-    }
-    connections.add(channel);
-    var deadline =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> {
-                  counts.get(Event.TIMED_OUT).increment();
-                  channel.close();
-                },
-                SECONDS,
-                TimeUnit.SECONDS);
-    channel
-        .closeFuture()
-        .addListener(
-            closed -> {
-              deadline.cancel(false);
-              connections.remove(channel);
-            });
-    channel.pipeline().addLast(codec(), new Reader());
   }
 
   private static HttpServerCodec codec() {
@@ -197,7 +149,12 @@ final class AdminHttp implements AutoCloseable {
 
   /** Answers the head of the first request; what comes after it is not looked at. */
   private final class Reader extends SimpleChannelInboundHandler<HttpObject> {
+    private final ExchangeListener.Exchange exchange;
     private boolean complete;
+
+    Reader(ExchangeListener.Exchange exchange) {
+      this.exchange = exchange;
+    }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
@@ -205,7 +162,7 @@ final class AdminHttp implements AutoCloseable {
       if (!complete && part instanceof HttpRequest request && context.channel().isActive()) {
         complete = true;
         context.pipeline().addFirst(new Discard());
-        handle(context.channel(), request);
+        handle(request);
       }
     }
 
@@ -232,49 +189,49 @@ final class AdminHttp implements AutoCloseable {
           : lower(host).replaceFirst(":\\d*$", "");
     }
 
-    private void handle(Channel channel, HttpRequest request) {
+    private void handle(HttpRequest request) {
       DecoderResult decoded = request.decoderResult();
       HttpVersion version = request.protocolVersion();
       if (decoded.cause() instanceof TooLongFrameException
           || (decoded instanceof HttpMessageDecoderResult head
               && head.totalSize() > REQUEST_BYTES)) {
-        bad(channel, 431, "not understood\n");
+        bad(431, "not understood\n");
       } else if (decoded.isFailure() || !version.text().startsWith("HTTP/1.")) {
-        bad(channel, 400, "not understood\n");
+        bad(400, "not understood\n");
       } else if (!isMeant(hostOrNull(request))) {
-        bad(channel, 403, "use an IP address, or the host name in cluster.yaml\n");
+        bad(403, "use an IP address, or the host name in cluster.yaml\n");
       } else if (!request.method().equals(HttpMethod.GET)) {
-        bad(channel, 405, "not understood\n");
+        bad(405, "not understood\n");
       } else {
-        enqueue(channel, new QueryStringDecoder(request.uri()).rawPath());
+        enqueue(new QueryStringDecoder(request.uri()).rawPath());
       }
     }
 
-    private void bad(Channel channel, int code, String why) {
+    private void bad(int code, String why) {
       counts.get(Event.BAD_REQUEST).increment();
-      send(channel, new Answer(code, "text/plain", why));
+      send(new Answer(code, "text/plain", why));
     }
 
-    private void enqueue(Channel channel, String path) {
+    private void enqueue(String path) {
       try {
-        workers.execute(() -> answer(channel, path));
+        workers.execute(() -> answer(path));
       } catch (RejectedExecutionException e) {
-        send(channel, new Answer(503, "text/plain", "too many concurrent requests\n"));
+        send(new Answer(503, "text/plain", "too many concurrent requests\n"));
       }
     }
 
-    private void answer(Channel channel, String path) {
+    private void answer(String path) {
       Answer answer = pages.apply(path);
       if (answer == null) {
         counts.get(Event.BAD_REQUEST).increment();
-        send(channel, new Answer(404, "text/plain", "there is no " + path + "\n"));
+        send(new Answer(404, "text/plain", "there is no " + path + "\n"));
       } else {
         counts.get(Event.ANSWERED).increment();
-        send(channel, answer);
+        send(answer);
       }
     }
 
-    private void send(Channel channel, Answer answer) {
+    private void send(Answer answer) {
       byte[] body = answer.body.getBytes(StandardCharsets.UTF_8);
       FullHttpResponse response =
           new DefaultFullHttpResponse(
@@ -286,14 +243,7 @@ final class AdminHttp implements AutoCloseable {
           .set("Content-Type", answer.type)
           .setInt("Content-Length", body.length)
           .set("Connection", "close");
-      try {
-        channel
-            .eventLoop()
-            .execute(
-                () -> channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE));
-      } catch (RejectedExecutionException e) {
-        response.release(); // the replica has shut down, and closed the channel
-      }
+      exchange.answer(response);
     }
 
     @Override
@@ -306,6 +256,6 @@ final class AdminHttp implements AutoCloseable {
   @Override
   public void close() {
     workers.shutdown();
-    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    listener.close();
   }
 }

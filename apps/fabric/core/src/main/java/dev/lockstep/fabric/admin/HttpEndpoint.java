@@ -1,16 +1,10 @@
 package dev.lockstep.fabric.admin;
 
-import io.netty.bootstrap.ServerBootstrap;
+import dev.lockstep.network.ExchangeListener;
+import dev.lockstep.network.Transports;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpObjectAggregator;
@@ -25,11 +19,9 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,10 +38,8 @@ public final class HttpEndpoint implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
   private static final int IO_SECONDS = 15;
 
-  private final EventLoopGroup loop;
   private final ExecutorService workers;
-  private final Semaphore connections = new Semaphore(MAX_CONNECTIONS);
-  private final Channel listener;
+  private final ExchangeListener listener;
 
   /** Answers requests. It may block. */
   public interface Handler {
@@ -87,36 +77,26 @@ public final class HttpEndpoint implements AutoCloseable {
       String name, InetSocketAddress address, @Nullable SslContext tls, Handler handler)
       throws IOException {
     DefaultThreadFactory threads = new DefaultThreadFactory("fabric-" + name, true);
-    loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
     workers = Executors.newCachedThreadPool(threads); // at most one for each connection
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(NioServerSocketChannel.class)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    accept(channel, tls, handler);
-                  }
-                })
-            .bind(address)
-            .awaitUninterruptibly();
-    listener = bound.channel();
-    if (!bound.isSuccess()) {
-      close();
+    try {
+      listener =
+          new ExchangeListener(
+              Transports.daemonLoops(1, "fabric-" + name + "-io"),
+              address,
+              MAX_CONNECTIONS,
+              Duration.ofSeconds(IO_SECONDS),
+              exchange -> accept(exchange, tls, handler));
+    } catch (IOException e) {
       throw new IOException(
           "the %s endpoint cannot listen at %s:%d: %s"
-              .formatted(name, address.getHostString(), address.getPort(), bound.cause()),
-          bound.cause());
+              .formatted(name, address.getHostString(), address.getPort(), e.getCause()),
+          e);
     }
   }
 
-  private void accept(Channel channel, @Nullable SslContext tls, Handler handler) {
-    if (!connections.tryAcquire()) {
-      channel.close();
-      return;
-    }
+  private void accept(
+      ExchangeListener.Exchange exchange, @Nullable SslContext tls, Handler handler) {
+    Channel channel = exchange.channel();
     if (tls != null) {
       channel.pipeline().addLast(tls.newHandler(channel.alloc()));
     }
@@ -125,52 +105,34 @@ public final class HttpEndpoint implements AutoCloseable {
         .addLast(
             new HttpServerCodec(),
             new HttpObjectAggregator(handler.maxBodyBytes(), true),
-            new Exchange(channel, handler));
+            new Reader(exchange, handler));
   }
 
-  /** One connection. It keeps its permit until it is closed and its handler has returned. */
-  private final class Exchange extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private final Channel channel;
+  /** Hands the first request of a connection to a worker. */
+  private final class Reader extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private final ExchangeListener.Exchange exchange;
     private final Handler handler;
-    private final Future<?> deadline;
     private boolean received;
 
-    Exchange(Channel channel, Handler handler) {
-      this.channel = channel;
+    Reader(ExchangeListener.Exchange exchange, Handler handler) {
+      this.exchange = exchange;
       this.handler = handler;
-      deadline = closeLater();
-      channel
-          .closeFuture()
-          .addListener(
-              closed -> {
-                if (!received) {
-                  connections.release();
-                }
-              });
-    }
-
-    private Future<?> closeLater() {
-      Future<?> closing = loop.schedule(() -> channel.close(), IO_SECONDS, TimeUnit.SECONDS);
-      channel.closeFuture().addListener(closed -> closing.cancel(false));
-      return closing;
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-      if (received || !channel.isOpen()) {
+      if (received || !context.channel().isOpen()) {
         return;
       }
       received = true;
-      deadline.cancel(false);
-      channel.config().setAutoRead(false);
+      exchange.hold();
+      context.channel().config().setAutoRead(false);
       request.retain();
       workers.execute(
           () -> {
             FullHttpResponse response = answer(request);
             HttpUtil.setKeepAlive(response, false);
-            closeLater();
-            channel.closeFuture().addListener(closed -> connections.release());
-            channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+            exchange.answer(response);
           });
     }
 
@@ -195,12 +157,12 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   public int port() {
-    return ((InetSocketAddress) listener.localAddress()).getPort();
+    return listener.address().getPort();
   }
 
   @Override
   public void close() {
-    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    listener.close();
     workers.shutdownNow();
   }
 }

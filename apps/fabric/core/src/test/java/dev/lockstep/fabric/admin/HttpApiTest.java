@@ -142,9 +142,10 @@ class HttpApiTest {
     for (int i = 0; i <= HttpEndpoint.MAX_CONNECTIONS; i++) {
       idle.add(new Socket("127.0.0.1", endpoint.port()));
     }
-    Socket last = idle.get(HttpEndpoint.MAX_CONNECTIONS);
-    last.setSoTimeout(10_000); // less than the time after which any idle connection is closed
-    assertThat(last.getInputStream().read()).isEqualTo(-1);
+    Socket oldest = idle.get(0);
+    oldest.setSoTimeout(10_000); // less than the time after which any idle connection is closed
+    assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+    assertThat(AdminClient.plain(endpoint.port()).get(CHANNELS)).startsWith("200");
     for (Socket socket : idle) {
       socket.close();
     }
