@@ -15,6 +15,7 @@ import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.replica.ViewApprovals;
+import dev.lockstep.report.ProgressLines;
 import dev.lockstep.testkit.TestHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -95,7 +96,7 @@ final class LedgerAuditCommand implements Callable<Integer> {
               trust,
               fresh,
               (view, instance) -> guard.enter(instance, view.withRulesVersion(founded)),
-              new Progress(spec.commandLine().getErr()));
+              ProgressLines.counting(spec.commandLine().getErr(), "entries"));
       spec.commandLine().getOut().printf("All %d entries are reproduced.%n", head.size()).flush();
     } catch (EarlierViewException e) {
       throw new IOException(

@@ -11,6 +11,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.report.ProgressLines;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -108,7 +109,9 @@ final class LedgerMirrorCommand implements Callable<Integer> {
 
   private long update(Mirror mirror) throws IOException {
     try {
-      return mirror.update(withCommands, new Progress(spec.commandLine().getErr())).size();
+      return mirror
+          .update(withCommands, ProgressLines.counting(spec.commandLine().getErr(), "entries"))
+          .size();
     } catch (ForkException e) {
       throw new CommandFailure(e.getMessage() + "; keep the files evidence-* in " + folder);
     }

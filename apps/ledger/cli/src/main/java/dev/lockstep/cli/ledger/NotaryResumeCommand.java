@@ -16,6 +16,7 @@ import dev.lockstep.config.Generations;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.report.ProgressLines;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -126,7 +127,11 @@ final class NotaryResumeCommand implements Callable<Integer> {
     TreeHead head;
     try {
       head =
-          MirrorReader.read(from, trust, commits::add, new Progress(spec.commandLine().getErr()));
+          MirrorReader.read(
+              from,
+              trust,
+              commits::add,
+              ProgressLines.counting(spec.commandLine().getErr(), "entries"));
     } catch (EarlierViewException e) {
       throw new IOException(TrustOptions.remedies(e, "Use a newer mirror"), e);
     } catch (VerificationException e) {

@@ -2,24 +2,26 @@ package dev.lockstep.cli.shards;
 
 import dev.lockstep.apps.shards.Move;
 import dev.lockstep.apps.shards.Mover;
+import dev.lockstep.report.ProgressLines;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /** Prints the start and end of each plan, and its progress every 2 s. */
 @NullMarked
 final class MoveProgress implements Mover.Listener {
-  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final Duration PERIOD = Duration.ofSeconds(2);
 
   private final PrintWriter out;
   private long startedAt;
-  private long printedAt;
+  private ProgressLines lines;
   private long sent;
   private int slices;
 
   MoveProgress(PrintWriter out) {
     this.out = out;
+    lines = new ProgressLines(out, PERIOD);
   }
 
   static String size(long bytes) {
@@ -37,7 +39,7 @@ final class MoveProgress implements Mover.Listener {
     switch (step) {
       case PLAN -> {
         startedAt = now;
-        printedAt = now;
+        lines = new ProgressLines(out, PERIOD);
         sent = 0;
         slices = 0;
         out.println("Moving " + move + (bytes == 0 ? "" : ": about " + size(bytes)) + ".");
@@ -45,10 +47,7 @@ final class MoveProgress implements Mover.Listener {
       case ADOPT -> {
         sent += bytes;
         slices++;
-        if (now - printedAt > PERIOD_NANOS) {
-          printedAt = now;
-          out.println("  " + done(now) + ", now at " + move.range());
-        }
+        lines.offer(() -> "  " + done(now) + ", now at " + move.range());
       }
       case RELEASE -> out.println("Moved " + done(now) + ".");
       default -> {}

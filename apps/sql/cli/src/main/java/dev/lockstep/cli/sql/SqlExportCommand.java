@@ -3,6 +3,7 @@ package dev.lockstep.cli.sql;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.PendingFile;
 import dev.lockstep.cli.sql.script.ScriptWriter;
+import dev.lockstep.report.ProgressLines;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Timer;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -71,8 +73,8 @@ public final class SqlExportCommand implements Callable<Integer> {
 
   private long export(Writer out) throws IOException {
     ScriptWriter writer = new ScriptWriter(out);
-    ProgressLines progress =
-        new ProgressLines(spec.commandLine().getErr(), () -> writer.rows() + " rows");
+    Timer progress =
+        ProgressLines.inBackground(spec.commandLine().getErr(), () -> writer.rows() + " rows");
     try (Connection connection = target.connect()) {
       connection.getMetaData().getDatabaseProductName(); // fails soon if no replica runs
       connection.setNetworkTimeout(Runnable::run, PAGE_TIMEOUT_MILLIS);
@@ -85,7 +87,7 @@ public final class SqlExportCommand implements Callable<Integer> {
               + e.getMessage()
               + (ended ? ". A snapshot ends with any DDL statement, and after five minutes" : ""));
     } finally {
-      progress.stop();
+      progress.cancel();
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.lockstep.cli.sql.script.ScriptInput;
 import dev.lockstep.cli.sql.script.ScriptReport;
 import dev.lockstep.cli.sql.script.ScriptRunner;
 import dev.lockstep.cli.sql.script.ScriptSurvey;
+import dev.lockstep.report.ProgressLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
+import java.util.Timer;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
@@ -63,15 +65,15 @@ public final class SqlImportCommand implements Callable<Integer> {
     long begin = System.nanoTime();
     PrintWriter err = spec.commandLine().getErr();
     ScriptReport report = new ScriptReport(err, true, options.continuesOnError());
-    ProgressLines progress =
-        new ProgressLines(err, () -> position + ", " + report.rows() + " rows");
+    Timer progress =
+        ProgressLines.inBackground(err, () -> position + ", " + report.rows() + " rows");
     long lines;
     try {
       lines = load(survey(), report);
     } catch (ScriptException | SQLException e) {
       throw new CommandFailure(String.valueOf(e.getMessage()));
     } finally {
-      progress.stop();
+      progress.cancel();
     }
     if (lines == 0) {
       throw new IOException("The script is empty; the program that wrote it may have failed");
