@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 /** The group that an application's command calls: its first argument, with a timeout. */
 @NullMarked
 public abstract class ApplicationArgument {
-  private static final int MAX_TIMEOUT_SECONDS = 3600;
 
   @Parameters(
       index = "0",
@@ -36,9 +35,7 @@ public abstract class ApplicationArgument {
 
   /** Opens the client of a group that has this parameter, which {@code init} names. */
   public ClientDirectory open(String parameter, String init) throws IOException {
-    if (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS) {
-      throw new IOException("--timeout is " + timeout + " but must be 1 to " + MAX_TIMEOUT_SECONDS);
-    }
+    Quantities.callTimeout(timeout); // a mistake in the command is reported first
     ClientDirectory client = ClientFolders.open(directory);
     requireParameter(directory, client.cluster().parameters(), parameter, init);
     return client;

@@ -2,6 +2,8 @@ package dev.lockstep.cli.options;
 
 import dev.lockstep.cli.Text;
 import dev.lockstep.config.Units;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.ITypeConverter;
@@ -13,7 +15,21 @@ import picocli.CommandLine.TypeConversionException;
  */
 @NullMarked
 public final class Quantities {
+  private static final int MAX_CALL_SECONDS = 3600;
+
   private Quantities() {}
+
+  /**
+   * The value of a {@code --timeout} for each call.
+   *
+   * @throws IOException if it is out of range
+   */
+  public static Duration callTimeout(int seconds) throws IOException {
+    if (seconds < 1 || seconds > MAX_CALL_SECONDS) {
+      throw new IOException("--timeout is " + seconds + " but must be 1 to " + MAX_CALL_SECONDS);
+    }
+    return Duration.ofSeconds(seconds);
+  }
 
   /** Converts to bytes. */
   public static final class Bytes implements ITypeConverter<Integer> {

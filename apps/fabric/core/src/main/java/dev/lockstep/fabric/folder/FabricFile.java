@@ -2,6 +2,7 @@ package dev.lockstep.fabric.folder;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.config.YamlRecords;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
@@ -73,7 +74,7 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
   }
 
   void write(Path folder) throws IOException {
-    YamlFile.write(folder.resolve(NAME), "What all nodes and frontends know. Not secret.", this);
+    YamlRecords.write(folder.resolve(NAME), "What all nodes and frontends know. Not secret.", this);
   }
 
   /** The certificates that this file names for a node, as PEM. */

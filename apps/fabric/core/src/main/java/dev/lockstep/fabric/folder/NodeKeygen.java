@@ -3,6 +3,7 @@ package dev.lockstep.fabric.folder;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.YamlRecords;
 import dev.lockstep.crypto.ClientAuthority;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.crypto.ClientCredentials;
@@ -66,7 +67,7 @@ public final class NodeKeygen {
             List.of(),
             InetSocketAddress.createUnresolved(host, basePort + NodeLayout.BLOCKS_PORT),
             member.signingKey().raw());
-    YamlFile.write(
+    YamlRecords.write(
         card,
         "One ordering node. Public: for 'lockstep fabric init --join' or 'add-node'.",
         new NodeCard(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.YamlRecords;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
@@ -75,7 +76,7 @@ public record NodeLayout(
     String key = identity.resolve("tls/server.key").toString();
     Path authority = identity.resolve("tls/ca.crt");
     String bind = settings(member, 0).bind();
-    YamlFile.write(
+    YamlRecords.write(
         service.resolve("replica-" + id).resolve(NodeFile.NAME),
         "What makes an ordering node of this replica. Paths are relative to this folder.",
         new NodeFile(
@@ -91,7 +92,7 @@ public record NodeLayout(
                     LOOPBACK + (base + ADMIN_PORT), certificate, key, List.of(authority.toString()))
                 : null,
             EndpointFile.plain(LOOPBACK + (base + OPERATIONS_PORT))));
-    YamlFile.write(
+    YamlRecords.write(
         Files.createDirectory(service.resolve("frontend-" + id)).resolve(FrontendFile.NAME),
         "A frontend: what peers and clients connect to. Paths are relative to this folder.",
         new FrontendFile(

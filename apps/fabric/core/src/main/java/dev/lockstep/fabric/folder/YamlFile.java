@@ -1,32 +1,13 @@
 package dev.lockstep.fabric.folder;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import dev.lockstep.config.YamlDocument;
+import dev.lockstep.config.YamlRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Collectors;
 
-/** Reads and writes records as YAML, with keys in small letters and dashes. */
+/** Reads the YAML files of an ordering service. */
 final class YamlFile {
-  private static final ObjectMapper YAML =
-      new ObjectMapper(
-              YAMLFactory.builder()
-                  .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-                  .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-                  .build())
-          .setPropertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
-          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-
   private YamlFile() {}
 
   /**
@@ -43,27 +24,6 @@ final class YamlFile {
     if (!Files.isRegularFile(file)) {
       throw new IOException("there is no file " + file + "; 'lockstep fabric init' makes one");
     }
-    try {
-      ObjectNode tree = YamlDocument.read(file, 1).without(YamlDocument.VERSION);
-      defaults.forEach((key, value) -> tree.putIfAbsent(key, YAML.valueToTree(value)));
-      return YAML.treeToValue(tree, type);
-    } catch (JsonProcessingException e) {
-      String key =
-          e instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()
-              ? ", key "
-                  + mapping.getPath().stream()
-                      .map(
-                          step ->
-                              step.getFieldName() == null
-                                  ? "" + step.getIndex()
-                                  : step.getFieldName())
-                      .collect(Collectors.joining("."))
-              : "";
-      throw new IOException(file + key + ": " + e.getOriginalMessage(), e);
-    }
-  }
-
-  static void write(Path file, String about, Object value) throws IOException {
-    Files.writeString(file, "# " + about + "\n" + YAML.writeValueAsString(value));
+    return YamlRecords.read(file, type, defaults);
   }
 }

@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /** The store that a command is about: its first argument. */
 @NullMarked
 final class StoreArgument {
-  private static final int MAX_TIMEOUT_SECONDS = 3600;
 
   @Parameters(index = "0", paramLabel = "STORE", description = "The folder of the store.")
   private Path folder;
@@ -41,10 +40,7 @@ final class StoreArgument {
   }
 
   Duration timeout() throws IOException {
-    if (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS) {
-      throw new IOException("--timeout is " + timeout + " but must be 1 to " + MAX_TIMEOUT_SECONDS);
-    }
-    return Duration.ofSeconds(timeout);
+    return Quantities.callTimeout(timeout);
   }
 
   Groups connect() throws IOException {

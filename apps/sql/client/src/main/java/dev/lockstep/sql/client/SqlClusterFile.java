@@ -1,12 +1,7 @@
 package dev.lockstep.sql.client;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.config.YamlDocument;
+import dev.lockstep.config.YamlRecords;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.sql.message.SessionMessage;
 import java.io.IOException;
@@ -14,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -30,36 +26,19 @@ public record SqlClusterFile(String engine, List<Session> sessions) {
   /** Where a replica listens to sessions. */
   public record Session(int replica, String host, int port) {}
 
-  private static ObjectMapper mapper() {
-    return JsonMapper.builder(new YAMLFactory())
-        .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-        .build();
-  }
-
   /**
    * Reads and checks the file.
    *
    * @throws IOException with one sentence that names the file and what is wrong
    */
   public static SqlClusterFile read(Path file, ClusterConfig cluster) throws IOException {
-    SqlClusterFile read;
     if (Files.notExists(file)) {
       throw new IOException(
           "there is no "
               + file
               + ": this is no cluster of databases; 'lockstep sql init' makes one");
     }
-    try {
-      read =
-          mapper()
-              .treeToValue(
-                  YamlDocument.read(file, 1).without(YamlDocument.VERSION), SqlClusterFile.class);
-    } catch (JacksonException e) {
-      throw new IOException(
-          file + " cannot be understood: " + e.getOriginalMessage().lines().findFirst().orElse(""),
-          e);
-    }
+    SqlClusterFile read = YamlRecords.read(file, SqlClusterFile.class, Map.of());
     read.check(file, cluster);
     return read;
   }
@@ -87,7 +66,7 @@ public record SqlClusterFile(String engine, List<Session> sessions) {
 
   /** Writes the file. */
   public void write(Path file) throws IOException {
-    Files.writeString(file, mapper().writeValueAsString(this));
+    YamlRecords.write(file, "The databases of the replicas. Not secret.", this);
   }
 
   /** Where sessions connect. */
