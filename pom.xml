@@ -51,6 +51,7 @@
     <module>simulator</module>
     <module>tools/launch</module>
     <module>tools/report</module>
+    <module>tools/load</module>
     <module>tools/grpc</module>
     <module>tools/http</module>
     <module>testkit</module>
@@ -68,10 +69,12 @@
     <module>apps/etcd/bench</module>
     <module>apps/etcd/cli</module>
     <module>apps/fabric/core</module>
+    <module>apps/fabric/bench</module>
     <module>apps/fabric/cli</module>
     <module>apps/ledger/core</module>
     <module>apps/ledger/cli</module>
     <module>apps/shards/core</module>
+    <module>apps/shards/bench</module>
     <module>apps/shards/cli</module>
     <module>apps/sql/messages</module>
     <module>apps/sql/client</module>
@@ -222,6 +225,21 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-fabric-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-shards-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-load</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

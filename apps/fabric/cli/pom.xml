@@ -29,5 +29,9 @@
       <artifactId>lockstep-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-fabric-bench</artifactId>
+    </dependency>
   </dependencies>
 </project>

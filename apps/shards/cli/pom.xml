@@ -26,10 +26,6 @@
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-testkit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
@@ -42,6 +38,10 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-ledger-cli</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-shards-bench</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -33,5 +33,16 @@
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only for SqlEvaluation, which the commands call. -->
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-commands</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-sql-server</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 </project>

@@ -4,6 +4,8 @@ import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.bench.Measurement;
+import dev.lockstep.fabric.bench.ThroughputPlot;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.msp.SigningIdentity;
@@ -140,7 +142,16 @@ final class FabricBenchCommand implements Callable<Integer> {
       throw bad(e.getMessage());
     }
     Measurement measurement =
-        new Measurement(folder, channel, client, streams, window, frontends, warmUp, seconds);
+        new Measurement(
+            new FabricApplication(),
+            folder,
+            channel,
+            client,
+            streams,
+            window,
+            frontends,
+            warmUp,
+            seconds);
     List<Map<String, Object>> rows = new ArrayList<>();
     for (int size : sizes) {
       for (int each : receivers) {

@@ -2,6 +2,7 @@ package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.fabric.bench.FabricEvaluation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -128,7 +129,16 @@ final class FabricEvaluateCommand implements Callable<Integer> {
           }
         };
     new FabricEvaluation(
-            directory, nodes, blocks, sizes, receivers, warmUp, seconds, basePort, control,
+            new FabricApplication(),
+            directory,
+            nodes,
+            blocks,
+            sizes,
+            receivers,
+            warmUp,
+            seconds,
+            basePort,
+            control,
             this::say)
         .run();
     return 0;

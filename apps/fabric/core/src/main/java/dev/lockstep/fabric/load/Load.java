@@ -2,6 +2,7 @@ package dev.lockstep.fabric.load;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.load.Latencies;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NegotiationType;
@@ -18,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.HdrHistogram.Histogram;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Status;
 import org.hyperledger.fabric.protos.orderer.AtomicBroadcastGrpc;
@@ -39,7 +41,7 @@ public final class Load {
   private final AtomicLong envelopes = new AtomicLong();
   private final AtomicLong blocks = new AtomicLong();
   private final AtomicReference<String> failure = new AtomicReference<>();
-  private final List<Long> latencies = new ArrayList<>();
+  private final Latencies latencies = new Latencies();
   private volatile boolean measuring;
   private volatile boolean over;
 
@@ -119,15 +121,12 @@ public final class Load {
       if (failure.get() != null) {
         throw new IOException(failure.get());
       }
-      long[] sorted;
-      synchronized (latencies) {
-        sorted = latencies.stream().mapToLong(Long::longValue).sorted().toArray();
-      }
+      Histogram taken = latencies.take();
       return new Result(
           rate,
           blockRate,
-          percentile(sorted, 50),
-          percentile(sorted, 95),
+          Latencies.millis(taken, 50),
+          Latencies.millis(taken, 95),
           make.message(0, settings.dataBytes).getSerializedSize());
     } finally {
       over = true;
@@ -140,12 +139,6 @@ public final class Load {
     while (System.nanoTime() - end < 0 && failure.get() == null) {
       TimeUnit.MILLISECONDS.sleep(20);
     }
-  }
-
-  private static double percentile(long[] sorted, int percent) {
-    return sorted.length == 0
-        ? Double.NaN
-        : sorted[Math.min(sorted.length - 1, sorted.length * percent / 100)] / 1e6;
   }
 
   private ManagedChannel connect(int index) throws IOException {
@@ -256,9 +249,7 @@ public final class Load {
             .mapToLong(sent -> now - sent)
             .toArray();
     if (measuring) {
-      synchronized (latencies) {
-        Arrays.stream(taken).forEach(latencies::add);
-      }
+      Arrays.stream(taken).forEach(latencies::record);
     }
   }
 }

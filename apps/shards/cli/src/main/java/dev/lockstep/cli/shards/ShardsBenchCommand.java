@@ -1,5 +1,7 @@
 package dev.lockstep.cli.shards;
 
+import dev.lockstep.apps.shards.bench.HotSpot;
+import dev.lockstep.apps.shards.bench.Ratios;
 import dev.lockstep.cli.options.Quantities;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -111,7 +113,7 @@ final class ShardsBenchCommand implements Callable<Integer> {
         case "move" -> ratios.move(moveMib);
         case "routing" -> ratios.routing();
         default -> {
-          String svg = HotSpot.run(4 * seconds, out);
+          String svg = HotSpot.run(4 * seconds, out, new MoveProgress(out));
           if (plot != null) {
             Files.writeString(plot, svg);
           }

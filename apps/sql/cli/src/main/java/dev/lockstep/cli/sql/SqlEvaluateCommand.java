@@ -1,6 +1,7 @@
 package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.sql.bench.SqlEvaluation;
 import dev.lockstep.sql.tpcc.Options;
 import dev.lockstep.sql.tpcc.Scale;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -95,7 +97,15 @@ final class SqlEvaluateCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
-    return new SqlEvaluation(directory, engine, like, rounds, basePort, this::sql, this::say).run()
+    return new SqlEvaluation(
+                directory,
+                engine.name().toLowerCase(Locale.ROOT),
+                like,
+                rounds,
+                basePort,
+                this::sql,
+                this::say)
+            .run()
         ? 0
         : FAILED;
   }

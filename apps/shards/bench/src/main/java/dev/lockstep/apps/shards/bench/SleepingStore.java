@@ -1,4 +1,4 @@
-package dev.lockstep.cli.shards;
+package dev.lockstep.apps.shards.bench;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;

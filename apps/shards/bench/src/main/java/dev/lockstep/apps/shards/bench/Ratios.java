@@ -1,10 +1,12 @@
-package dev.lockstep.cli.shards;
+package dev.lockstep.apps.shards.bench;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.shards.KeyRange;
 import dev.lockstep.apps.shards.Move;
 import dev.lockstep.apps.shards.Mover;
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Text;
+import dev.lockstep.load.CallWindow;
 import dev.lockstep.report.Spread;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Experiments that compare two measurements, interleaved in one run after a round of warm-up. */
 @NullMarked
-final class Ratios {
+public final class Ratios {
   private static final int KEYS = 10_000;
   private static final int IN_FLIGHT = 256;
   private static final int LARGE_IN_FLIGHT = 4;
@@ -32,7 +34,7 @@ final class Ratios {
   private final Duration length;
   private final PrintWriter out;
 
-  Ratios(int rounds, Duration length, PrintWriter out) {
+  public Ratios(int rounds, Duration length, PrintWriter out) {
     this.rounds = rounds;
     this.length = length;
     this.out = out;
@@ -73,7 +75,7 @@ final class Ratios {
   /** Closed-loop puts, in turn to each prefix. */
   private double putsPerSecond(Invoker invoker, String... prefixes) throws InterruptedException {
     KeyValueStore store = new KeyValueStore(invoker);
-    CallWindow window = new CallWindow(IN_FLIGHT);
+    CallWindow window = new CallWindow(IN_FLIGHT, CommandFailure::new);
     long start = System.nanoTime();
     for (int i = 0; System.nanoTime() - start < length.toNanos(); i++) {
       byte[] key = BenchStore.key(prefixes[i % prefixes.length], i % KEYS);
@@ -87,7 +89,7 @@ final class Ratios {
     return (System.nanoTime() - start) / 1e9;
   }
 
-  void scale() throws IOException, InterruptedException {
+  public void scale() throws IOException, InterruptedException {
     Comparison result = new Comparison();
     try (BenchStore store = new BenchStore(SleepingStore::new)) {
       KeyRange half = KeyRange.of(Text.bytes("y"), null);
@@ -101,7 +103,7 @@ final class Ratios {
     result.print("two groups", "one group", "calls/s");
   }
 
-  void routing() throws IOException, InterruptedException {
+  public void routing() throws IOException, InterruptedException {
     Comparison result = new Comparison();
     try (BenchStore store = new BenchStore(KeyValueService::new)) {
       Invoker plain = store.start("plain", KeyValueService::new).client();
@@ -114,14 +116,14 @@ final class Ratios {
   }
 
   /** Each round overwrites the data in its present group, and moves it to the other one. */
-  void move(int mebibytes) throws IOException, InterruptedException {
+  public void move(int mebibytes) throws IOException, InterruptedException {
     Comparison speed = new Comparison();
     Comparison pause = new Comparison();
     byte[] value = new byte[KeyValueService.VALUE_BYTES_MAX];
     ThreadLocalRandom.current().nextBytes(value);
     try (BenchStore store = new BenchStore(KeyValueService::new)) {
       for (int round = 0; round <= rounds; round++) {
-        CallWindow window = new CallWindow(LARGE_IN_FLIGHT);
+        CallWindow window = new CallWindow(LARGE_IN_FLIGHT, CommandFailure::new);
         long start = System.nanoTime();
         for (int i = 0; i < (mebibytes << 20) / value.length; i++) {
           byte[] key = BenchStore.key("x", i);

@@ -1,4 +1,4 @@
-package dev.lockstep.cli.shards;
+package dev.lockstep.apps.shards.bench;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.Service;

@@ -1,9 +1,10 @@
-package dev.lockstep.cli.shards;
+package dev.lockstep.apps.shards.bench;
 
 import dev.lockstep.apps.shards.Balancer;
 import dev.lockstep.apps.shards.Mover;
 import dev.lockstep.apps.shards.ShardedStore;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.load.CallWindow;
 import dev.lockstep.report.Axis;
 import dev.lockstep.report.LinePlot;
 import dev.lockstep.report.Spread;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * can execute. The store is then balanced, as {@code balance --apply} does.
  */
 @NullMarked
-final class HotSpot {
+public final class HotSpot {
   private static final int COLD_PER_SECOND = 200;
   private static final int HOT_PER_SECOND = 120;
   private static final int GROWTH = 10;
@@ -39,18 +40,19 @@ final class HotSpot {
   private HotSpot() {}
 
   /** Returns the plot. */
-  static String run(int phaseSeconds, PrintWriter out) throws IOException, InterruptedException {
+  public static String run(int phaseSeconds, PrintWriter out, Mover.Listener moves)
+      throws IOException, InterruptedException {
     List<LinePlot.Point> offered = new ArrayList<>();
     List<LinePlot.Point> served = new ArrayList<>();
     try (BenchStore store = new BenchStore(SleepingStore::new)) {
-      CallWindow window = new CallWindow(MAX_IN_FLIGHT);
+      CallWindow window = new CallWindow(MAX_IN_FLIGHT, CommandFailure::new);
       CompletableFuture<?> balanced = CompletableFuture.completedFuture(0);
       long start = System.nanoTime();
       for (int second = 1 - WARM_UP_SECONDS; second <= 3 * phaseSeconds; second++) {
         if (second == 2 * phaseSeconds + 1) {
           balanced =
               CompletableFuture.runAsync(
-                  () -> balance(store, out), task -> new Thread(task).start());
+                  () -> balance(store, out, moves), task -> new Thread(task).start());
         }
         int hot = HOT_PER_SECOND * (second > phaseSeconds ? GROWTH : 1);
         long before = window.completed();
@@ -107,12 +109,12 @@ final class HotSpot {
     }
   }
 
-  private static void balance(BenchStore store, PrintWriter out) {
+  private static void balance(BenchStore store, PrintWriter out, Mover.Listener moves) {
     long start = System.nanoTime();
     Balancer.Proposal proposal =
         Balancer.propose(store.admin())
             .orElseThrow(() -> new CommandFailure("No move was proposed"));
-    new Mover(store.admin(), new MoveProgress(out)).apply(proposal);
+    new Mover(store.admin(), moves).apply(proposal);
     out.println(
         String.format(Locale.ROOT, "  balancing took %.1f s", (System.nanoTime() - start) / 1e9));
   }

@@ -1,4 +1,4 @@
-package dev.lockstep.cli.fabric;
+package dev.lockstep.fabric.bench;
 
 import dev.lockstep.report.Axis;
 import dev.lockstep.report.LinePlot;
@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Envelopes per second by the number of receivers, with a line for each size of envelopes. */
-final class ThroughputPlot {
+public final class ThroughputPlot {
   private ThroughputPlot() {}
 
   /**
@@ -19,7 +19,8 @@ final class ThroughputPlot {
    *
    * @param rows of {@link Measurement}
    */
-  static void write(Path file, String title, List<Map<String, Object>> rows) throws IOException {
+  public static void write(Path file, String title, List<Map<String, Object>> rows)
+      throws IOException {
     Map<Integer, List<LinePlot.Point>> lines = new TreeMap<>();
     for (Map<String, Object> row : rows) {
       double rate = ((Number) row.get("envelopesPerSecond")).doubleValue();

@@ -1,10 +1,9 @@
-package dev.lockstep.cli.sql;
+package dev.lockstep.sql.bench;
 
 import dev.lockstep.cli.Cleanup;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.launch.PidFile;
 import dev.lockstep.report.MarkdownTable;
-import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.sql.tpcc.Charts;
 import dev.lockstep.sql.tpcc.Kind;
@@ -34,9 +33,9 @@ import org.jspecify.annotations.NullMarked;
  * @param like the options of each run, except for its seed and its processes
  */
 @NullMarked
-record SqlEvaluation(
+public record SqlEvaluation(
     Path directory,
-    SqlInitCommand.Engine engine,
+    String engine,
     Options like,
     int rounds,
     int basePort,
@@ -46,7 +45,7 @@ record SqlEvaluation(
 
   /** Runs a subcommand of {@code lockstep sql}, and throws if it fails. */
   @FunctionalInterface
-  interface Subcommands {
+  public interface Subcommands {
     void run(String... words) throws IOException;
   }
 
@@ -66,14 +65,10 @@ record SqlEvaluation(
   }
 
   /** Returns whether all consistency conditions of TPC-C hold. */
-  boolean run() throws Exception {
+  public boolean run() throws Exception {
     Files.createDirectories(directory);
     Path cluster = directory.resolve("replicated");
-    subcommands.run(
-        "init",
-        cluster.toString(),
-        "--engine=" + engine.name().toLowerCase(Locale.ROOT),
-        "--base-port=" + basePort);
+    subcommands.run("init", cluster.toString(), "--engine=" + engine, "--base-port=" + basePort);
     Cleanup down = new Cleanup(() -> subcommands.run("down", cluster.toString()));
     try (down;
         Plain plain = plain()) {
@@ -204,7 +199,7 @@ record SqlEvaluation(
 
   private Plain plain() throws Exception {
     Path folder = directory.toAbsolutePath().resolve("plain");
-    if (engine == SqlInitCommand.Engine.H2) {
+    if (engine.equals("h2")) {
       return new Plain("jdbc:h2:file:" + folder.resolve("tpcc"), List.of(), () -> {});
     }
     PostgresServer server = PostgresServer.start(folder, 0);

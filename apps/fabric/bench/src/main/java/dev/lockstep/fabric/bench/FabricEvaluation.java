@@ -1,5 +1,6 @@
-package dev.lockstep.cli.fabric;
+package dev.lockstep.fabric.bench;
 
+import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Cleanup;
 import dev.lockstep.cli.Json;
 import dev.lockstep.config.Durability;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.NullMarked;
  * @param seconds of each measurement
  */
 @NullMarked
-record FabricEvaluation(
+public record FabricEvaluation(
+    Application application,
     Path directory,
     List<Integer> nodes,
     List<Integer> blocks,
@@ -48,13 +50,13 @@ record FabricEvaluation(
   private static final int WINDOW = 100;
 
   /** Starts and stops the service in a folder. */
-  interface Control {
+  public interface Control {
     void up(Path service) throws IOException;
 
     void down(Path service) throws IOException;
   }
 
-  void run() throws IOException, InterruptedException {
+  public void run() throws IOException, InterruptedException {
     List<Map<String, Object>> rows = new ArrayList<>();
     for (int count : nodes) {
       SampleNetwork network =
@@ -133,6 +135,7 @@ record FabricEvaluation(
           for (int each : receivers) {
             Map<String, Object> row =
                 new Measurement(
+                        application,
                         folder,
                         SampleNetwork.channel(messages),
                         client,

@@ -1,5 +1,6 @@
-package dev.lockstep.cli.fabric;
+package dev.lockstep.fabric.bench;
 
+import dev.lockstep.cli.Application;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.load.Load;
@@ -23,7 +24,8 @@ import java.util.Objects;
  * @param window envelopes of a stream that may be unanswered
  * @param frontends to how many clients connect
  */
-record Measurement(
+public record Measurement(
+    Application application,
     FabricFolder folder,
     String channel,
     SigningIdentity client,
@@ -41,7 +43,8 @@ record Measurement(
    * @return figures by name
    * @throws IOException with a sentence if there is no frontend, or the service refuses something
    */
-  Map<String, Object> run(int dataBytes, int receivers) throws IOException, InterruptedException {
+  public Map<String, Object> run(int dataBytes, int receivers)
+      throws IOException, InterruptedException {
     List<InetSocketAddress> addresses = new ArrayList<>();
     String first = null;
     for (Map.Entry<String, String> listener : folder.listeners().entrySet()) {
@@ -97,7 +100,7 @@ record Measurement(
   private Duration cpuTime() {
     Duration sum = Duration.ZERO;
     try {
-      for (ProcessSpec each : FabricProcesses.of(folder)) {
+      for (ProcessSpec each : application.processes(folder.path())) {
         sum = sum.plusNanos(BackgroundProcesses.find(each).map(ProcessUsage::cpuNanos).orElse(0L));
       }
     } catch (IOException e) {
@@ -107,7 +110,7 @@ record Measurement(
   }
 
   /** One line for people. */
-  static String describe(Map<String, Object> row) {
+  public static String describe(Map<String, Object> row) {
     return String.format(
         "%s, %s nodes, data %s B (envelope %s B), %s receivers: %s envelopes/s, %s blocks/s, p50"
             + " %s ms, p95 %s ms, %s us of processor time of the service per envelope",

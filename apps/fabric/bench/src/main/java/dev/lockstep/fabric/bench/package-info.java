@@ -1,0 +1,2 @@
+/** The measurements of {@code lockstep fabric bench} and {@code evaluate}. */
+package dev.lockstep.fabric.bench;
