@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Links to headings resolve, and the README lists every page. TidyTest checks links to files. */
+/** Links to headings resolve, and the overviews are complete. TidyTest checks links to files. */
 class ManualLinksTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:\\s]*)#([^)]+)\\)");
@@ -45,6 +45,33 @@ class ManualLinksTest {
             pages(ManualPage.DOCS, 2).stream()
                 .map(page -> "(docs/" + ManualPage.DOCS.relativize(page) + ")")
                 .toList());
+  }
+
+  @Test
+  void theOverviewsNameEveryModuleAndApplication() throws IOException {
+    String architecture = Files.readString(ROOT.resolve("ARCHITECTURE.md"));
+    List<String> modules =
+        Pattern.compile("(?m)^    <module>(.*)</module>")
+            .matcher(Files.readString(ROOT.resolve("pom.xml")))
+            .results()
+            .map(found -> "`" + found.group(1).replaceFirst("^(apps/\\w+)/.*", "$1/*") + "`")
+            .toList();
+    assertThat(architecture).contains(modules);
+    assertThat(Files.readString(ROOT.resolve("README.md")))
+        .contains(Applications.all().stream().map(each -> "lockstep " + each.name()).toList());
+  }
+
+  @Test
+  void theOverviewNamesEveryPackageOfTheProtocol() throws IOException {
+    try (Stream<Path> entries =
+        Files.list(ROOT.resolve("protocol/src/main/java/dev/lockstep/protocol"))) {
+      assertThat(Files.readString(ROOT.resolve("ARCHITECTURE.md")))
+          .contains(
+              entries
+                  .filter(Files::isDirectory)
+                  .map(each -> "`" + each.getFileName() + "`")
+                  .toList());
+    }
   }
 
   private static List<Path> pages(Path folder, int depth) throws IOException {

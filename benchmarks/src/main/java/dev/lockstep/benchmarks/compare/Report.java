@@ -129,7 +129,8 @@ public final class Report {
   /**
    * Writes the figures into a folder of documents: the part of {@code performance.md} between two
    * marks (the file is made when there is none), the plots in {@code results/}, and {@code
-   * performance-baseline.json}, which later runs are compared with.
+   * performance-baseline.json}, which later runs are compared with. A README beside the folder gets
+   * the main figures, if it has the marks too.
    */
   public void write(Path folder) throws IOException {
     Map<String, String> plots = plots();
@@ -142,6 +143,20 @@ public final class Report {
         Files.exists(page)
             ? Files.readString(page)
             : "# Performance\n\n" + BEGIN + "\n" + END + "\n";
+    fill(page, text, toMarkdown(plots.keySet()));
+    Map<String, Object> baseline = results.toMap();
+    baseline.remove("goals");
+    ObjectMapper json = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+    Files.writeString(
+        folder.resolve("performance-baseline.json"), json.writeValueAsString(baseline) + "\n");
+    Path readme = folder.toAbsolutePath().normalize().resolveSibling("README.md");
+    if (Files.isRegularFile(readme) && Files.readString(readme).contains(BEGIN)) {
+      fill(readme, Files.readString(readme), Headline.toMarkdown(json.valueToTree(baseline)));
+    }
+  }
+
+  /** Writes a page with new figures between its two marks. */
+  private static void fill(Path page, String text, String figures) throws IOException {
     int begin = text.indexOf(BEGIN);
     int end = text.indexOf(END);
     if (begin < 0 || end < begin) {
@@ -149,17 +164,7 @@ public final class Report {
     }
     Files.writeString(
         page,
-        text.substring(0, begin + BEGIN.length())
-            + "\n\n"
-            + toMarkdown(plots.keySet())
-            + "\n"
-            + text.substring(end));
-    Map<String, Object> baseline = results.toMap();
-    baseline.remove("goals");
-    Files.writeString(
-        folder.resolve("performance-baseline.json"),
-        new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValueAsString(baseline)
-            + "\n");
+        text.substring(0, begin + BEGIN.length()) + "\n\n" + figures + "\n" + text.substring(end));
   }
 
   private String toMarkdown(Set<String> plots) {

@@ -1,5 +1,6 @@
 package dev.lockstep.benchmarks.compare;
 
+import dev.lockstep.replica.BuildInfo;
 import dev.lockstep.report.Spread;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -129,6 +130,7 @@ public final class Results {
   /** All figures with their names, for scripts, and to compare later runs with. */
   public Map<String, Object> toMap() {
     Map<String, Object> map = new LinkedHashMap<>();
+    map.put("version", BuildInfo.description());
     map.put("processors", Runtime.getRuntime().availableProcessors());
     map.put("java", System.getProperty("java.version"));
     map.put("rounds", plan.rounds());
@@ -142,6 +144,7 @@ public final class Results {
       figures.add(toMap(cell));
     }
     map.put("figures", figures);
+    // Deprecated. The key stays for scripts that read it.
     map.put("goals", Goals.of(this).stream().map(Goals.Row::toMap).toList());
     Map<String, String> why = new LinkedHashMap<>();
     failures.forEach((side, reason) -> why.put(side.name(), reason));

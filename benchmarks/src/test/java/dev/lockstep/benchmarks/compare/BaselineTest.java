@@ -1,8 +1,12 @@
 package dev.lockstep.benchmarks.compare;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +100,18 @@ class BaselineTest {
     assertThat(folder.resolve("performance-baseline.json")).content().doesNotContain("goal");
     assertThat(report.toText()).doesNotContainIgnoringCase("goal").contains("leader crash");
     assertThat(results.toMap()).containsKey("goals");
+  }
+
+  @Test
+  void theReadmeHasTheFiguresOfTheBaseline() throws IOException {
+    JsonNode baseline = new ObjectMapper().readTree(new File("../docs/performance-baseline.json"));
+    assertThat(Path.of("../README.md")).content(UTF_8).contains(Headline.toMarkdown(baseline));
+
+    Path readme = Files.copy(Path.of("../README.md"), folder.resolve("README.md"));
+    Results results = results(900_000, 0.10);
+    results.add(0, Sides.lockstep(1, true), LOAD, figure(1234));
+    new Report(results).write(folder.resolve("docs"));
+    assertThat(readme).content(UTF_8).contains("200 in flight | 1,200 | - | - | - |");
   }
 
   @Test
