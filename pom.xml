@@ -99,13 +99,14 @@
 
     <!-- Tests tagged "slow" are left out unless the build is run with -Dslow. -->
     <lockstep.excludedTags>slow</lockstep.excludedTags>
-    <!-- Two where tests only compute; tests of threads and processes have the machine to themselves. -->
+    <!-- Two for modules that others wait for. Elsewhere two modules run at once: see .mvn/maven.config. -->
     <lockstep.testForks>1</lockstep.testForks>
     <!-- Set by the coverage profile. -->
     <lockstep.testAgent/>
     <lockstep.testHeap>1g</lockstep.testHeap>
-    <!-- Options for the compilers of the JVM that tests run in: it ends before much inlining has paid. -->
-    <lockstep.testCompilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5</lockstep.testCompilers>
+    <!-- Options for the compilers of the JVM that tests run in: most end before the second one has paid. -->
+    <lockstep.bothCompilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5</lockstep.bothCompilers>
+    <lockstep.testCompilers>-XX:TieredStopAtLevel=1</lockstep.testCompilers>
 
     <!-- Releases up to 0.3 were all 0.1.0-SNAPSHOT. An installation leads that version to this one. -->
     <lockstep.relocationPhase>install</lockstep.relocationPhase>
@@ -860,6 +861,7 @@
       </activation>
       <properties>
         <lockstep.excludedTags/>
+        <lockstep.testCompilers>${lockstep.bothCompilers}</lockstep.testCompilers>
       </properties>
       <modules>
         <module>system-tests/spring-boot-3</module>

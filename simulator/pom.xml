@@ -14,6 +14,10 @@
   <name>Lockstep Simulator</name>
   <description>Deterministic simulation of Lockstep clusters under faults</description>
 
+  <properties>
+    <lockstep.testCompilers>${lockstep.bothCompilers}</lockstep.testCompilers>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>

@@ -16,26 +16,26 @@ import org.junit.jupiter.api.Test;
 /** A fixed set of seeds, so that every build sees clusters under all faults and many attacks. */
 class SeedsTest {
   @Test
-  void thirtyFullRunsAreClean() {
-    Summary summary = run(1, 30, Restrictions.free());
+  void fullRunsAreClean() {
+    Summary summary = run(1, 10, Restrictions.free());
     assertThat(summary.failures()).isEmpty();
-    assertThat(summary.runs()).isEqualTo(30);
+    assertThat(summary.runs()).isEqualTo(10);
     assertThat(summary.toMap())
         .extractingByKeys("decisions", "regency_changes", "bound", "noop")
         .allSatisfy(figure -> assertThat((Long) figure).isPositive());
   }
 
   @Test
-  void aHundredSmallRunsAreClean() {
-    Summary summary = run(1, 100, Restrictions.smallRuns());
+  void smallRunsAreClean() {
+    Summary summary = run(1, 40, Restrictions.smallRuns());
     assertThat(summary.failures()).isEmpty();
-    assertThat(summary.runs()).isEqualTo(100);
+    assertThat(summary.runs()).isEqualTo(40);
   }
 
   @Test
   void soAreRunsWithBundles() {
-    assertThat(run(1, 10, Restrictions.free().withBundles()).failures()).isEmpty();
-    assertThat(run(1, 30, Restrictions.smallRuns().withBundles()).failures()).isEmpty();
+    assertThat(run(1, 3, Restrictions.free().withBundles()).failures()).isEmpty();
+    assertThat(run(1, 10, Restrictions.smallRuns().withBundles()).failures()).isEmpty();
   }
 
   @Test
@@ -48,15 +48,21 @@ class SeedsTest {
   @Test
   @Tag("slow")
   void soAreManyMore() {
-    assertThat(run(31, 400, Restrictions.free()).failures()).isEmpty();
-    assertThat(run(101, 1_000, Restrictions.smallRuns()).failures()).isEmpty();
+    assertThat(run(11, 400, Restrictions.free()).failures()).isEmpty();
+    assertThat(run(41, 1_000, Restrictions.smallRuns()).failures()).isEmpty();
+    assertThat(run(4, 10, Restrictions.free().withBundles()).failures()).isEmpty();
+    assertThat(run(11, 30, Restrictions.smallRuns().withBundles()).failures()).isEmpty();
+    assertThat(run(7, 20, Restrictions.free().withChanges()).failures()).isEmpty();
+    for (String adversary : List.of("client-foreign", "client-open-replay")) {
+      assertThat(run(5, 20, Restrictions.free().withAdversary(adversary)).failures()).isEmpty();
+    }
   }
 
   /** Once failed: a client that used another's session made every leader's batch look malformed. */
   @Test
   void aForeignSessionInABatchBlamesNobody() {
     Restrictions hunt = Restrictions.free().withAdversary("client-foreign");
-    assertThat(run(1, 20, hunt).failures()).isEmpty();
+    assertThat(run(1, 4, hunt).failures()).isEmpty();
   }
 
   /**
@@ -65,7 +71,7 @@ class SeedsTest {
   @Test
   void aFloodOfOpensDeposesNobodyForLong() {
     Restrictions hunt = Restrictions.free().withAdversary("client-open-replay");
-    assertThat(run(1, 20, hunt).failures()).isEmpty();
+    assertThat(run(1, 4, hunt).failures()).isEmpty();
   }
 
   /**
@@ -182,6 +188,6 @@ class SeedsTest {
 
   @Test
   void soAreRunsWithChanges() {
-    assertThat(run(1, 20, Restrictions.free().withChanges()).failures()).isEmpty();
+    assertThat(run(1, 6, Restrictions.free().withChanges()).failures()).isEmpty();
   }
 }

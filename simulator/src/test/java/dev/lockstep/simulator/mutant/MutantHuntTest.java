@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * The quick part of {@code lockstep sim --mutants}: rules whose absence shows within a few seeds.
  */
 class MutantHuntTest {
+  private static final int IN_EVERY_BUILD = 8;
   private static final List<String> QUICK =
       List.of(
           "quorum-2f+1",
@@ -48,7 +49,17 @@ class MutantHuntTest {
 
   @Test
   void brokenRulesAreNoticed() {
-    for (String name : QUICK) {
+    hunt(QUICK.subList(0, IN_EVERY_BUILD));
+  }
+
+  @Test
+  @Tag("slow")
+  void soAreTheOthers() {
+    hunt(QUICK.subList(IN_EVERY_BUILD, QUICK.size()));
+  }
+
+  private static void hunt(List<String> names) {
+    for (String name : names) {
       MutantHunt.Finding finding = MutantHunt.hunt(Mutants.named(name), 100);
       assertThat(finding.isCaught()).as(name).isTrue();
     }
@@ -68,6 +79,6 @@ class MutantHuntTest {
     Mutant sound =
         new Mutant(
             "sound", "nothing", false, Variant.standard(), Mutants.named("lock-at-zero").hunt());
-    assertThat(MutantHunt.hunt(sound, 30).isCaught()).isFalse();
+    assertThat(MutantHunt.hunt(sound, 10).isCaught()).isFalse();
   }
 }
