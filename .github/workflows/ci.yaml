@@ -54,10 +54,9 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - name: Install promtool
-        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends prometheus
+      - uses: mamba-org/setup-micromamba@v2
       - name: All tests, Javadoc and the archive
-        run: .ci/run -Dslow -Pjavadoc,dist
+        run: .ci/nightly
       - name: Simulate fresh seeds
         run: |
           first=$((GITHUB_RUN_NUMBER * 1000))
