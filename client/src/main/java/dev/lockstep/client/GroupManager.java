@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes a group while it runs (docs/internals/reconfiguration.md), through a proxy of the caller's. For one
- * thread.
+ * Changes a group while it runs (docs/internals/reconfiguration.md), through a proxy of the
+ * caller's. For one thread.
  *
  * <pre>{@code
  * GroupManager manager = new GroupManager(cluster, proxy, List.of(key));

@@ -20,6 +20,7 @@
  *
  * <p>The same seed and restrictions give the same run, event by event: all randomness comes from
  * streams that are derived from the seed, one for each purpose, events of the same time keep their
- * order, and nothing iterates in hash order. docs/internals/simulation.md tells how to work with it.
+ * order, and nothing iterates in hash order. docs/internals/simulation.md tells how to work with
+ * it.
  */
 package dev.lockstep.simulator;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * V6: in a calm group nobody waits for longer than docs/operate/security.md says, unless the leader is
- * replaced. That covers each ordered request and each call of a correct client, each signed view
+ * V6: in a calm group nobody waits for longer than docs/operate/security.md says, unless the leader
+ * is replaced. That covers each ordered request and each call of a correct client, each signed view
  * change, and each instance that f+1 correct replicas have voted on. Times are in timeouts.
  */
 @NullMarked

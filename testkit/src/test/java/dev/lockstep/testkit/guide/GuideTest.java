@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs the code of docs/program/service-authors-guide.md, and sees to it that the guide shows that code.
+ * Runs the code of docs/program/service-authors-guide.md, and sees to it that the guide shows that
+ * code.
  */
 @Timeout(60)
 class GuideTest {

@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PlannerTest {
-  private static final Path DOCUMENT = Path.of("..", "..", "..", "docs", "applications/sql-rules.md");
+  private static final Path DOCUMENT =
+      Path.of("..", "..", "..", "docs", "applications/sql-rules.md");
 
   private static TableInfo.Column column(String name, String defaultOrNull, boolean identity) {
     return new TableInfo.Column(name, "INTEGER", defaultOrNull, identity, identity, false, true);
