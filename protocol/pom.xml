@@ -16,6 +16,7 @@
 
   <properties>
     <lockstep.testForks>2</lockstep.testForks>
+    <lockstep.testCompilers>${lockstep.bothCompilers}</lockstep.testCompilers>
   </properties>
 
   <dependencies>

@@ -20,9 +20,6 @@ class SeedsTest {
     Summary summary = run(1, 10, Restrictions.free());
     assertThat(summary.failures()).isEmpty();
     assertThat(summary.runs()).isEqualTo(10);
-    assertThat(summary.toMap())
-        .extractingByKeys("decisions", "regency_changes", "bound", "noop")
-        .allSatisfy(figure -> assertThat((Long) figure).isPositive());
   }
 
   @Test
@@ -30,6 +27,9 @@ class SeedsTest {
     Summary summary = run(1, 40, Restrictions.smallRuns());
     assertThat(summary.failures()).isEmpty();
     assertThat(summary.runs()).isEqualTo(40);
+    assertThat(summary.toMap())
+        .extractingByKeys("decisions", "regency_changes", "bound", "noop")
+        .allSatisfy(figure -> assertThat((Long) figure).isPositive());
   }
 
   @Test
