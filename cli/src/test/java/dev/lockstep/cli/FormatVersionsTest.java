@@ -18,7 +18,7 @@ class FormatVersionsTest {
   @CsvSource({
     "`cluster.yaml`, config.ClusterFile",
     "`service.yaml`, config.ServiceRecord",
-    "backup folder, cli.BackupManifest",
+    "backup folder, cli.backup.BackupManifest",
     "`views`, config.KnownViews",
     "`log.header`, storage.LogHeader",
     "segment, storage.SegmentHeader",

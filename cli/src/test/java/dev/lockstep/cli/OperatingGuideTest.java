@@ -72,7 +72,7 @@ class OperatingGuideTest {
             "applications/ledger.md",
             "applications/notary.md",
             "applications/shards.md")) {
-      split(GUIDE.resolveSibling(page)).map(text -> page + ": " + text).forEach(consortium::add);
+      split(ManualPage.DOCS.resolve(page)).map(text -> page + ": " + text).forEach(consortium::add);
     }
     return Stream.of(
             walkThrough.stream(), split(GUIDE), split(BACKUP), split(SECURITY), consortium.stream())
