@@ -3,9 +3,12 @@ package dev.lockstep.apps.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.gateway.StoreClient;
+import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.testkit.TestClock;
@@ -14,6 +17,7 @@ import dev.lockstep.testkit.TestHost;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** One service object with real gateways in front of it, and no replication. */
 final class DirectStore implements AutoCloseable {
@@ -35,14 +40,35 @@ final class DirectStore implements AutoCloseable {
   EtcdService service;
   volatile boolean dropsPushes;
 
+  /** The version of the group's rules. */
+  volatile int rules = 2;
+
+  /** The bytes of all commands that were read without being ordered. */
+  final AtomicLong bytesAsked = new AtomicLong();
+
   DirectStore(String quota) {
-    host = new TestHost(Map.of(StoreParameters.QUOTA, quota));
+    this(Map.of(StoreParameters.QUOTA, quota));
+  }
+
+  DirectStore(Map<String, String> parameters) {
+    host = new TestHost(parameters);
     service = newService();
   }
 
   EtcdService newService() {
     EtcdService made = new EtcdService(host);
-    made.setApprovals((statement, approval) -> Arrays.equals(approval, APPROVAL));
+    made.setApprovals(
+        new ManagedService.Approvals() {
+          @Override
+          public boolean isApproved(byte[] statement, byte[] approval) {
+            return Arrays.equals(approval, APPROVAL);
+          }
+
+          @Override
+          public int rulesVersion() {
+            return rules;
+          }
+        });
     return made;
   }
 
@@ -57,6 +83,12 @@ final class DirectStore implements AutoCloseable {
     }
     connections.add(new Connection(gateways.get(id).port()));
     return connections.get(connections.size() - 1);
+  }
+
+  /** Orders one batch, this much later. */
+  void pass(int seconds) {
+    clock.advance(Duration.ofSeconds(seconds));
+    client(1).write(Command.newBuilder().setTick(Tick.getDefaultInstance())).join();
   }
 
   StoreClient client(int client) {
@@ -79,6 +111,7 @@ final class DirectStore implements AutoCloseable {
   }
 
   synchronized byte[] read(UUID client, byte[] command) {
+    bytesAsked.addAndGet(command.length);
     return service.executeUnordered(command, contexts.unordered(client));
   }
 

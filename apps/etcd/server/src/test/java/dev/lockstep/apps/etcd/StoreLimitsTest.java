@@ -104,6 +104,7 @@ class StoreLimitsTest {
 
   @Test
   void thereAreNoMoreLeasesThanAListCanHold() throws IOException {
+    store.rules = 1;
     byte[][] grants = new byte[50_001][];
     LeaseGrantRequest.Builder grant = LeaseGrantRequest.newBuilder().setTtl(600);
     Arrays.fill(grants, Command.newBuilder().setGrant(grant).build().toByteArray());
@@ -113,6 +114,10 @@ class StoreLimitsTest {
     assertRefused(EtcdError.NO_SPACE, () -> etcd.grant(600));
     assertThat(etcd.leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount())
         .isEqualTo(100_000);
+    store.rules = 2;
+    etcd.grant(600);
+    assertThat(etcd.leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesCount())
+        .isEqualTo(100_001);
   }
 
   @Test

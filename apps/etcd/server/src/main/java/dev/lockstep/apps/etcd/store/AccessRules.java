@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.apps.etcd.proto.AccessRule;
 import dev.lockstep.apps.etcd.proto.Policy;
+import dev.lockstep.apps.etcd.proto.Retention;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
-/** The policy that the group's managers set: who may use which keys, and the quota. Immutable. */
+/** The policy that the group's managers set: access rules, quota and retention. Immutable. */
 @NullMarked
 public final class AccessRules {
   /** The most rules in a policy. */
@@ -28,6 +29,8 @@ public final class AccessRules {
 
   AccessRules(Policy policy) {
     EtcdError.MALFORMED.unless(policy.getQuotaBytes() > 0 && policy.getRulesCount() <= MAX_RULES);
+    EtcdError.MALFORMED.unless(
+        Math.min(policy.getRetention().getRevisions(), policy.getRetention().getMicros()) == 0);
     this.policy = policy;
     for (AccessRule rule : policy.getRulesList()) {
       EtcdError.MALFORMED.unless(
@@ -39,12 +42,13 @@ public final class AccessRules {
   }
 
   /** The policy of a new store: every client of the group may do everything. */
-  static AccessRules initial(long quotaBytes) {
-    return new AccessRules(
+  static AccessRules initial(long quotaBytes, Retention retention) {
+    Policy.Builder policy =
         Policy.newBuilder()
             .setQuotaBytes(quotaBytes)
-            .addRules(AccessRule.newBuilder().setRead(true).setWrite(true).setCompact(true))
-            .build());
+            .addRules(AccessRule.newBuilder().setRead(true).setWrite(true).setCompact(true));
+    return new AccessRules(
+        (History.isOn(retention) ? policy.setRetention(retention) : policy).build());
   }
 
   /** What the managers sign to approve an encoded policy. */

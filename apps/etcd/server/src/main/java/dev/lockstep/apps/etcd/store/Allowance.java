@@ -10,6 +10,7 @@ final class Allowance {
 
   private static final int MAX_BYTES = 16 << 20;
   private static final int BYTES_PER_KEY = 128;
+  private static final int PASSES = 8;
 
   /** Once a batch has cost this much, only small commands pass. The others can be sent again. */
   private static final long BATCH_BYTES = 48 << 20;
@@ -24,6 +25,12 @@ final class Allowance {
   private long keys;
   private long bytes;
 
+  /** Keys that cannot be visited in pages have a limit of their own, unless this is 0. */
+  private long bulkLimit;
+
+  private long bulkKeys;
+  private long earlierAttempts;
+
   /** The full allowance. */
   Allowance() {
     this(0, 0);
@@ -37,6 +44,30 @@ final class Allowance {
   void visit(long count) {
     require(keys + count <= (isSmall ? SMALL_KEYS : MAX_KEYS));
     keys += count;
+  }
+
+  /** Lets the command go through a store of this many keys and leases several times. */
+  Allowance scaleTo(long entries) {
+    bulkLimit = isSmall ? 0 : MAX_KEYS + PASSES * entries;
+    return this;
+  }
+
+  /** Counts keys that must be visited at once, as for a deletion or a compare. */
+  void visitInBulk(long count) {
+    if (bulkLimit == 0) {
+      visit(count);
+    } else {
+      require(bulkKeys + count <= bulkLimit);
+      bulkKeys += count;
+    }
+  }
+
+  /** The command starts again. What it has done so far still counts towards its cost. */
+  void restart() {
+    earlierAttempts = cost();
+    keys = 0;
+    bulkKeys = 0;
+    bytes = 0;
   }
 
   /** Counts a record that goes into the reply. */
@@ -60,6 +91,6 @@ final class Allowance {
   }
 
   long cost() {
-    return bytes + keys * BYTES_PER_KEY;
+    return earlierAttempts + bytes + (keys + bulkKeys) * BYTES_PER_KEY;
   }
 }

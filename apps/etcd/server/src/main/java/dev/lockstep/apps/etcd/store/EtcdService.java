@@ -12,7 +12,7 @@ import dev.lockstep.api.StateSize;
 import dev.lockstep.apps.etcd.proto.StoreStatus;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The replicated store. Commands and replies are the messages of {@code store.proto}. After a batch
- * with events it pushes the new revision, as 8 bytes, to the subscribed gateways.
+ * with events it pushes {@link Hints} to the subscribed gateways. It takes version 2 of its rules
+ * with the first batch under version 2 of the group's, when no replica of release 0.3 is left.
  */
 @NullMarked
 public final class EtcdService
@@ -30,14 +31,19 @@ public final class EtcdService
   private StoreState state;
   private Approvals approvals = (statement, approval) -> false;
 
-  /** Set by a batch with events, and cleared by the first of its replies. */
-  private boolean hintIsDue;
+  /** The first revision of a batch with events, until the first of its replies; else 0. */
+  private long hintFrom;
 
   private volatile StoreStatus published;
+  private volatile boolean ignoresRetention;
 
   /** Called by the replica. */
   public EtcdService(ServiceHost host) {
-    state = new StoreState(AccessRules.initial(StoreParameters.check(host.parameters())));
+    state =
+        new StoreState(
+            AccessRules.initial(
+                StoreParameters.check(host.parameters()),
+                StoreParameters.retention(host.parameters())));
     published = state.status();
   }
 
@@ -49,6 +55,9 @@ public final class EtcdService
   @Override
   public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
     long before = state.keys.revision();
+    if (approvals.rulesVersion() > 1) {
+      state.upgradeRules();
+    }
     state.beginBatch(contexts.get(0).timestampMicros());
     byte[][] replies = new byte[commands.length][];
     long spent = 0;
@@ -60,7 +69,9 @@ public final class EtcdService
       spent += allowance.cost();
       spentByClient.merge(client, allowance.cost(), Long::sum);
     }
-    hintIsDue = state.keys.revision() != before;
+    state.endBatch();
+    hintFrom = state.keys.revision() != before ? before + 1 : 0;
+    ignoresRetention = state.hasFirstRules() && History.isOn(state.retention());
     published = state.status();
     return replies;
   }
@@ -76,10 +87,9 @@ public final class EtcdService
 
   @Override
   public byte[] reply(MessageContext context, byte[] command, byte[] result, Outbox outbox) {
-    if (hintIsDue) {
-      hintIsDue = false;
-      byte[] hint = ByteBuffer.allocate(Long.BYTES).putLong(state.keys.revision()).array();
-      state.subscribers.keySet().forEach(gateway -> outbox.push(gateway, hint));
+    if (hintFrom != 0) {
+      Hints.push(state, hintFrom, outbox);
+      hintFrom = 0;
     }
     return result;
   }
@@ -107,8 +117,18 @@ public final class EtcdService
 
   @Override
   public List<String> warnings() {
-    return published.getImporting()
-        ? List.of("the store serves nothing until 'lockstep etcd import' has finished")
-        : List.of();
+    StoreStatus status = published;
+    List<String> warnings = new ArrayList<>();
+    if (status.getImporting()) {
+      warnings.add("the store serves nothing until 'lockstep etcd import' has finished");
+    }
+    if (status.getFull()) {
+      warnings.add(
+          "the store is full; delete keys and compact, or see 'lockstep etcd retention' and 'lockstep etcd quota'");
+    }
+    if (ignoresRetention) {
+      warnings.add("the store's retention has no effect before 'lockstep view DIR upgrade-rules'");
+    }
+    return warnings;
   }
 }

@@ -23,13 +23,15 @@ public final class EventReader {
   private final Keyspace keys;
   private final Allowance allowance;
   private final EventsQuery query;
+  private final long oldest;
   private final RangeSet watched;
   private final RangeSet withPrevious;
   private final EventsPage.Builder page = EventsPage.newBuilder();
   private int visited;
 
-  private EventReader(Keyspace keys, Allowance allowance, EventsQuery query) {
+  private EventReader(Keyspace keys, Allowance allowance, EventsQuery query, long oldest) {
     this.keys = keys;
+    this.oldest = oldest;
     this.allowance = allowance;
     this.query = query;
     List<KeySpan> spans = query.getSpansList();
@@ -42,7 +44,9 @@ public final class EventReader {
     return KeyRange.of(span.getKey(), span.getRangeEnd());
   }
 
-  static EventsPage read(Keyspace keys, Rights rights, Allowance allowance, EventsQuery query) {
+  /** {@code oldest} is the first revision that may be read. */
+  static EventsPage read(
+      Keyspace keys, Rights rights, Allowance allowance, EventsQuery query, long oldest) {
     EtcdError.MALFORMED.unless(query.getSpansCount() <= MAX_SPANS);
     allowance.visit(query.getSpansCount());
     List<Integer> denied =
@@ -54,10 +58,10 @@ public final class EventReader {
       return EventsPage.newBuilder().addAllDeniedSpans(denied).build();
     }
     EtcdError.FUTURE_REVISION.unless(query.getToRevision() <= keys.revision());
-    if (query.getFromRevision() < keys.compacted()) {
+    if (query.getFromRevision() < oldest) {
       return EventsPage.newBuilder().setCompactRevision(keys.compacted()).build();
     }
-    EventReader reader = new EventReader(keys, allowance, query);
+    EventReader reader = new EventReader(keys, allowance, query, oldest);
     reader.page.setNextRevision(query.getToRevision() + 1);
     keys.scanEvents(query.getFromRevision(), query.getFromIndex(), reader::visit);
     return reader.page.build();
@@ -80,9 +84,9 @@ public final class EventReader {
               .setKv(allowance.send(version, true));
       boolean wantsPrevious =
           version.create != version.mod
-              && version.mod > keys.compacted()
+              && version.mod > oldest
               && withPrevious.contains(version.key);
-      Version before = wantsPrevious ? keys.at(version.key, version.mod - 1) : null;
+      Version before = wantsPrevious ? keys.at(version.key, Moment.endOf(version.mod - 1)) : null;
       if (before != null) {
         event.setPrevKv(allowance.send(before, true));
       }

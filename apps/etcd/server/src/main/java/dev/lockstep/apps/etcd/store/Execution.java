@@ -5,6 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.CommandOptions;
+import dev.lockstep.apps.etcd.proto.DeferredRead;
 import dev.lockstep.apps.etcd.proto.LeaseGrantRequest;
 import dev.lockstep.apps.etcd.proto.LeaseLeasesResponse;
 import dev.lockstep.apps.etcd.proto.LeaseTimeToLiveRequest;
@@ -15,7 +17,9 @@ import dev.lockstep.apps.etcd.proto.RangeQuery;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.Reply;
 import dev.lockstep.apps.etcd.proto.Tick;
+import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks and executes one command. */
@@ -30,6 +34,7 @@ final class Execution {
   private final ManagedService.Approvals approvals;
   private final Rights rights;
   private final Reply.Builder reply = Reply.newBuilder();
+  private CommandOptions options = CommandOptions.getDefaultInstance();
 
   Execution(
       StoreState state,
@@ -38,14 +43,27 @@ final class Execution {
       ManagedService.Approvals approvals) {
     this.state = state;
     this.context = context;
-    this.allowance = allowance;
+    this.allowance = state.scale(allowance);
     this.approvals = approvals;
     rights = state.rules.of(context.client());
   }
 
   Reply run(byte[] bytes) {
+    Reply result = attempt(bytes);
+    while (result.getError() == EtcdError.NO_SPACE.number() && state.makeRoom()) {
+      allowance.restart();
+      reply.clear();
+      result = attempt(bytes);
+    }
+    return result;
+  }
+
+  private Reply attempt(byte[] bytes) {
     try {
       Command command = Command.parseFrom(bytes);
+      if (!state.hasFirstRules() && command.getUnknownFields().getSerializedSize() > 0) {
+        options = CommandOptions.parseFrom(command.getUnknownFields().toByteString());
+      }
       dispatch(command);
       state.commit();
       if (!command.hasEvents() && !command.getRange().getContinued()) {
@@ -94,21 +112,21 @@ final class Execution {
       case PUT -> {
         RequestChecks.check(command.getPut());
         rights.require(command.getPut());
-        reply.setPut(transaction().put(command.getPut()));
+        transact(transaction -> reply.setPut(transaction.put(command.getPut())));
       }
       case DELETE -> {
         RequestChecks.check(command.getDelete());
         rights.require(command.getDelete());
-        reply.setDelete(transaction().delete(command.getDelete()));
+        transact(transaction -> reply.setDelete(transaction.delete(command.getDelete())));
       }
       case TXN -> {
         RequestChecks.check(command.getTxn());
         rights.require(command.getTxn());
-        reply.setTxn(transaction().txn(command.getTxn()));
+        transact(transaction -> reply.setTxn(transaction.txn(command.getTxn())));
       }
       case COMPACT -> {
         EtcdError.PERMISSION_DENIED.unless(rights.compact);
-        state.keys.compact(command.getCompact().getRevision());
+        state.compact(command.getCompact().getRevision(), command.getCompact().getPhysical());
         reply.setStatus(state.status());
       }
       case GRANT -> grant(command.getGrant());
@@ -120,26 +138,46 @@ final class Execution {
           rights.requireRead(
               command.getCheckWatch().getKey(), command.getCheckWatch().getRangeEnd());
       case EVENTS ->
-          reply.setEvents(EventReader.read(state.keys, rights, allowance, command.getEvents()));
+          reply.setEvents(
+              EventReader.read(state.keys, rights, allowance, command.getEvents(), oldest()));
       default -> throw new EtcdException(EtcdError.MALFORMED);
     }
   }
 
-  private Transaction transaction() {
-    return new Transaction(state, context.client(), rights, allowance);
+  private void transact(Consumer<Transaction> work) {
+    Transaction transaction =
+        new Transaction(state, context.client(), rights, allowance, options.getDefers());
+    work.accept(transaction);
+    List<DeferredRead> deferred = transaction.deferred();
+    reply.addAllDeferred(deferred);
+    if (!deferred.isEmpty() && options.getHolds() && context.isOrdered()) {
+      reply.setHold(deferred.stream().mapToLong(DeferredRead::getRevision).min().orElseThrow());
+      state.history.hold(context.client(), reply.getHold(), state.leases.clock());
+    }
+  }
+
+  /** The first revision that the command may read. */
+  private long oldest() {
+    return options.getReadsKept() ? state.keys.floor() : state.keys.compacted();
   }
 
   private void range(RangeQuery query) {
     RangeRequest request = query.getRequest();
     RequestChecks.check(request);
     rights.requireRead(request.getKey(), request.getRangeEnd());
-    RangeReader.checkRevision(state.keys, Math.max(0, request.getRevision()));
-    reply.setRange(new RangeReader(state.keys, allowance, request).page(query.getReceived()));
+    RangeReader.checkRevision(state.keys, Math.max(0, request.getRevision()), oldest());
+    EtcdError.MALFORMED.unless(options.getChanges() >= 0);
+    reply.setRange(
+        new RangeReader(state.keys, allowance, request, options.getChanges())
+            .page(query.getReceived()));
   }
 
   private void tick(Tick tick) {
     if (tick.getSubscribe() && rights.any) {
       state.subscribe(context.client());
+    }
+    if (options.getReleases() > 0 && context.isOrdered()) {
+      state.history.endHold(context.client(), options.getReleases());
     }
     reply.setStatus(state.status());
   }
@@ -162,13 +200,13 @@ final class Execution {
     while (id == 0 || (request.getId() == 0 && state.leases.get(id) != null)) {
       id = random.nextLong() >>> 1;
     }
-    long ttl = state.leases.grant(id, request.getTtl(), context.client()).ttl();
+    long ttl = state.grant(id, request.getTtl(), context.client()).ttl();
     reply.setLease(LeaseTimeToLiveResponse.newBuilder().setId(id).setTtl(ttl));
   }
 
   private void revoke(Leases.Lease lease) {
-    allowance.visit(state.leases.keysOf(lease.id()).size()); // pays for the check too
-    state.leases.requireControl(lease, context.client(), rights, new Allowance());
+    allowance.visitInBulk(state.leases.keysOf(lease.id()).size()); // pays for the check too
+    state.leases.requireControl(lease, context.client(), rights, state.scale(new Allowance()));
     state.revoke(lease);
   }
 
@@ -191,7 +229,7 @@ final class Execution {
       response.setTtl(state.leases.remainingSeconds(lease)).setGrantedTtl(lease.ttl());
     }
     if (lease != null && request.getKeys()) {
-      allowance.visit(state.leases.keysOf(lease.id()).size());
+      allowance.visitInBulk(state.leases.keysOf(lease.id()).size());
       for (byte[] key : state.leases.keysOf(lease.id())) {
         EtcdError.PERMISSION_DENIED.unless(rights.read.contains(key));
         allowance.send(key.length);
@@ -203,7 +241,7 @@ final class Execution {
 
   private void listLeases() {
     EtcdError.PERMISSION_DENIED.unless(rights.any);
-    allowance.visit(state.leases.size());
+    allowance.visitInBulk(state.leases.size());
     LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
     state.leases.all().forEach(each -> response.addLeasesBuilder().setId(each.id()));
     reply.setLeases(response);

@@ -25,6 +25,7 @@ final class Importer {
           state.importing != 0 || (state.keys.revision() == 1 && state.leases.size() == 0));
       state.keys = new Keyspace();
       state.leases = new Leases();
+      state.history = new History();
       state.subscribers.clear();
       state.importing = part.getId();
       // No key may be newer than the store, or its snapshots would be invalid.
@@ -35,7 +36,7 @@ final class Importer {
     for (LeaseTimeToLiveResponse lease : part.getLeasesList()) {
       EtcdError.MALFORMED.unless(lease.getId() != 0);
       state.requireSpace(Leases.BYTES);
-      state.leases.grant(lease.getId(), lease.getGrantedTtl(), client);
+      state.grant(lease.getId(), lease.getGrantedTtl(), client);
     }
     for (KeyValue record : part.getKvsList()) {
       insert(state, record, revision);
@@ -67,7 +68,7 @@ final class Importer {
         version.key.length + version.value.length <= RequestChecks.MAX_REQUEST_BYTES);
     if (version.lease != 0) {
       state.leases.require(version.lease);
-      EtcdError.TOO_LARGE.unless(state.leases.keysOf(version.lease).size() < Allowance.MAX_KEYS);
+      state.requireRoomInLease(version.lease);
     }
     state.requireSpace(version.bytes());
     state.keys.insert(version);

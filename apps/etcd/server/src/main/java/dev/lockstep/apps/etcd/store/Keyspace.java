@@ -38,7 +38,10 @@ final class Keyspace {
   private long revision = 1;
   private long compacted = -1;
 
-  /** The events of the compacted revision stay readable. This many of them have been swept. */
+  /** Versions are freed up to this revision. It follows the compacted one. */
+  private long floor = -1;
+
+  /** The events of the floor's revision stay readable. This many of them have been swept. */
   private long swept;
 
   private long bytes;
@@ -59,6 +62,14 @@ final class Keyspace {
     return compacted;
   }
 
+  long floor() {
+    return floor;
+  }
+
+  boolean isHead(Moment moment) {
+    return moment.revision() == head() && moment.index() == Integer.MAX_VALUE;
+  }
+
   long bytes() {
     return bytes - sweptTombstoneBytes;
   }
@@ -75,9 +86,9 @@ final class Keyspace {
     return live.get(key);
   }
 
-  /** The key as it was at a revision that is not compacted. */
-  @Nullable Version at(byte[] key, long wanted) {
-    Version found = newestUpTo(key, wanted, Integer.MAX_VALUE);
+  /** The key as it was at a moment that is not below the floor. */
+  @Nullable Version at(byte[] key, Moment wanted) {
+    Version found = newestUpTo(key, wanted.revision(), wanted.index());
     return found == null || found.isTombstone() ? null : found;
   }
 
@@ -93,8 +104,8 @@ final class Keyspace {
         0, (range.to == null ? live.size() : live.rank(range.to)) - live.rank(range.from));
   }
 
-  void scan(KeyRange range, long at, Visitor visitor) {
-    if (at == head()) {
+  void scan(KeyRange range, Moment at, Visitor visitor) {
+    if (isHead(at)) {
       live.scanFrom(
           range.from, (key, version) -> range.endsAfter(key) && visitor.visit(key, version));
       return;
@@ -108,15 +119,15 @@ final class Keyspace {
 
   private final class PastScan implements CowTree.Visitor<Version, Version, RuntimeException> {
     private final KeyRange range;
-    private final long revisionRead;
+    private final Moment moment;
     private final Visitor visitor;
     private byte[] key = Version.NOTHING;
     private int skipped;
     private byte @Nullable [] resume;
 
-    PastScan(KeyRange range, long revisionRead, Visitor visitor) {
+    PastScan(KeyRange range, Moment moment, Visitor visitor) {
       this.range = range;
-      this.revisionRead = revisionRead;
+      this.moment = moment;
       this.visitor = visitor;
     }
 
@@ -128,20 +139,20 @@ final class Keyspace {
       }
       key = version.key;
       skipped = 0;
-      boolean visible = version.mod <= revisionRead && !version.isTombstone();
-      return range.endsAfter(key) && visitor.visit(key, visible ? version : at(key, revisionRead));
+      boolean visible = moment.includes(version) && !version.isTombstone();
+      return range.endsAfter(key) && visitor.visit(key, visible ? version : at(key, moment));
     }
   }
 
-  void scanBackwards(KeyRange range, long at, Visitor visitor) {
+  void scanBackwards(KeyRange range, Moment at, Visitor visitor) {
     for (byte[] key = keyBelow(range.to, at);
         key != null && range.contains(key) && visitor.visit(key, at(key, at)); ) {
       key = keyBelow(key, at);
     }
   }
 
-  private byte @Nullable [] keyBelow(byte @Nullable [] bound, long at) {
-    if (at == head()) {
+  private byte @Nullable [] keyBelow(byte @Nullable [] bound, Moment at) {
+    if (isHead(at)) {
       long rank = bound == null ? live.size() : live.rank(bound);
       return rank == 0 ? null : live.entryAt(rank - 1).getKey();
     }
@@ -211,17 +222,25 @@ final class Keyspace {
     bytes -= version.bytes();
   }
 
-  /** Sets the mark. {@link #sweep} frees the versions. */
+  /** Sets the mark that clients see. */
   void compact(long upTo) {
     EtcdError.COMPACTED.unless(upTo > compacted);
     EtcdError.FUTURE_REVISION.unless(upTo <= revision);
     compacted = upTo;
+  }
+
+  /** Lets {@link #sweep} free the versions that a compaction up to this revision has hidden. */
+  void raiseFloor(long upTo) {
+    if (upTo <= floor) {
+      return;
+    }
+    floor = upTo;
     swept = 0;
     sweptTombstoneBytes = 0;
   }
 
   boolean isSweeping() {
-    return swept < events.size() && events.entryAt(swept).getKey().mod <= compacted;
+    return swept < events.size() && events.entryAt(swept).getKey().mod <= floor;
   }
 
   /** Frees what at most this many compacted events have made unreadable. */
@@ -230,13 +249,13 @@ final class Keyspace {
       Version event = events.entryAt(swept).getKey();
       // A key can change twice in one revision. The first version lives as long as its event.
       Version replaced =
-          event.mod == compacted
+          event.mod == floor
               ? newestUpTo(event.key, event.mod - 1, Integer.MAX_VALUE)
               : newestUpTo(event.key, event.mod, event.index - 1);
       if (replaced != null) {
         forget(replaced);
       }
-      if (event.mod == compacted) {
+      if (event.mod == floor) {
         keep(event);
       } else {
         events.remove(event);
@@ -263,14 +282,15 @@ final class Keyspace {
   void startAt(long first) {
     revision = first;
     compacted = first;
+    floor = first;
   }
 
-  /** Captures the state in constant time. */
+  /** Captures the state in constant time. {@link History} saves the compacted revision. */
   StorePart snapshot() {
     CowTree<Version, Version> frozen = versions;
     versions = versions.in(new Object());
     // Events are removed oldest first, so one position says which versions are events.
-    long[] numbers = {revision, compacted, swept, frozen.size()};
+    long[] numbers = {revision, floor, swept, frozen.size()};
     Version oldest = events.size() == 0 ? newest(Version.NOTHING) : events.entryAt(0).getKey();
     return out -> {
       for (long number : numbers) {
@@ -295,7 +315,8 @@ final class Keyspace {
   static Keyspace read(SnapshotInput in) throws IOException {
     Keyspace keys = new Keyspace();
     keys.revision = in.count();
-    keys.compacted = in.i64();
+    keys.floor = in.i64();
+    keys.compacted = keys.floor;
     long swept = in.count();
     long size = in.count();
     Version oldest = Version.tombstone(Version.NOTHING, in.count(), (int) in.count());

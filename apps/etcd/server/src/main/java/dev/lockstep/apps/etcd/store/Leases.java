@@ -28,6 +28,9 @@ final class Leases {
   /** What the quota counts for a lease. */
   static final int BYTES = 256;
 
+  /** So many ids still fit one reply. */
+  static final int MAX_LEASES = 1_000_000;
+
   /** The TTL is in seconds, and the deadline in microseconds of the lease clock. */
   record Lease(long id, long ttl, long deadline, UUID owner) {}
 
@@ -80,11 +83,11 @@ final class Leases {
     return Math.max(0, lease.deadline() - clock) / SECOND;
   }
 
-  Lease grant(long id, long ttl, UUID owner) {
+  Lease grant(long id, long ttl, UUID owner, int mostLeases) {
     EtcdError.TTL_TOO_LARGE.unless(ttl <= MAX_TTL);
     EtcdError.LEASE_EXISTS.unless(get(id) == null);
     // An administrator must be able to list them all.
-    EtcdError.NO_SPACE.unless(size() < Allowance.MAX_KEYS);
+    EtcdError.NO_SPACE.unless(size() < mostLeases);
     long granted = Math.max(MIN_TTL, ttl);
     return add(new Lease(id, granted, clock + granted * SECOND, owner));
   }
@@ -131,7 +134,7 @@ final class Leases {
     if (own.isEmpty() || set.covers(new KeyRange(own.first(), KeyRange.successor(own.last())))) {
       return true;
     }
-    allowance.visit(own.size());
+    allowance.visitInBulk(own.size());
     return own.stream().allMatch(set::contains);
   }
 
@@ -180,7 +183,7 @@ final class Leases {
     }
     keyspace.scan(
         KeyRange.ALL,
-        keyspace.head(),
+        Moment.endOf(keyspace.head()),
         (key, version) -> {
           leases.attach(Objects.requireNonNull(version));
           return true;

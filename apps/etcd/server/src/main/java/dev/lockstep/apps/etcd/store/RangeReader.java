@@ -20,23 +20,27 @@ final class RangeReader {
   private final Allowance allowance;
   private final RangeRequest request;
   private final KeyRange range;
-  private final long revision;
+  private final Moment moment;
   private final RangeResponse.Builder response = RangeResponse.newBuilder();
   private long visited;
   private long count;
   private ByteString resume = ByteString.EMPTY;
 
-  RangeReader(Keyspace keys, Allowance allowance, RangeRequest request) {
+  /** A request with a revision also sees this many changes of the next one. */
+  RangeReader(Keyspace keys, Allowance allowance, RangeRequest request, int changes) {
     this.keys = keys;
     this.allowance = allowance;
     this.request = request;
     range = KeyRange.of(request.getKey(), request.getRangeEnd());
-    revision = request.getRevision() > 0 ? request.getRevision() : keys.head();
+    moment =
+        request.getRevision() > 0
+            ? Moment.after(request.getRevision(), changes)
+            : Moment.endOf(keys.head());
   }
 
-  static void checkRevision(Keyspace keys, long revision) {
+  static void checkRevision(Keyspace keys, long revision, long oldest) {
     EtcdError.FUTURE_REVISION.unless(revision <= keys.revision());
-    EtcdError.COMPACTED.unless(revision == 0 || revision >= keys.compacted());
+    EtcdError.COMPACTED.unless(revision == 0 || revision >= oldest);
   }
 
   RangeResponse.Builder all() {
@@ -51,7 +55,7 @@ final class RangeReader {
   }
 
   private void read(long received, boolean paged) {
-    boolean isCurrent = revision == keys.head();
+    boolean isCurrent = keys.isHead(moment);
     long room = request.getLimit() > 0 ? request.getLimit() - received : Long.MAX_VALUE;
     if (request.getCountOnly() && isCurrent) {
       count = keys.count(range);
@@ -66,9 +70,9 @@ final class RangeReader {
             return !(isCurrent && response.getMore());
           };
       if (isDescending()) {
-        keys.scanBackwards(range, revision, visitor);
+        keys.scanBackwards(range, moment, visitor);
       } else {
-        keys.scan(range, revision, visitor);
+        keys.scan(range, moment, visitor);
       }
       count = isCurrent && response.getMore() ? keys.count(range) : count;
     } else {
@@ -106,7 +110,7 @@ final class RangeReader {
     List<Version> found = new ArrayList<>();
     keys.scan(
         range,
-        revision,
+        moment,
         (key, version) -> {
           // Sorting compares whole values, so long ones count as several keys.
           allowance.visit(byValue && version != null ? 1 + version.value.length / 4096 : 1);

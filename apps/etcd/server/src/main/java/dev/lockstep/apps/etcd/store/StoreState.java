@@ -2,11 +2,13 @@ package dev.lockstep.apps.etcd.store;
 
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.apps.etcd.proto.Policy;
+import dev.lockstep.apps.etcd.proto.Retention;
 import dev.lockstep.apps.etcd.proto.StoreStatus;
 import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.command.SnapshotOutput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class StoreState {
   private static final String NAME = "etcd";
-  private static final int VERSION = 1;
+  private static final int NEWEST_VERSION = 2;
+  private static final int SWEPT_PER_STEP = 256;
   private static final int MAX_SUBSCRIBERS = 1024;
   private static final long SUBSCRIPTION_MICROS = 60_000_000;
   private static final int SWEPT_PER_BATCH = 8192;
@@ -26,7 +29,17 @@ final class StoreState {
 
   Keyspace keys = new Keyspace();
   Leases leases = new Leases();
+  History history = new History();
   AccessRules rules;
+
+  /** The version of the store's rules, and of its snapshots. It never goes back. */
+  private int version = 1;
+
+  /** The space that the last refused write needed, until there is that much; else 0. */
+  private long refusedBytes;
+
+  /** How far the running command would have exceeded the quota. Not part of the state. */
+  long lackingBytes;
 
   /** The id of the unfinished import, or 0. */
   long importing;
@@ -46,8 +59,71 @@ final class StoreState {
     return rules.policy().getQuotaBytes();
   }
 
+  /** Whether the rules are those of release 0.3. */
+  boolean hasFirstRules() {
+    return version == 1;
+  }
+
+  void upgradeRules() {
+    version = NEWEST_VERSION;
+  }
+
+  Allowance scale(Allowance allowance) {
+    return hasFirstRules() ? allowance : allowance.scaleTo(keys.keys() + leases.size());
+  }
+
+  /** The first rules keep a lease small enough for one command of a fixed allowance. */
+  void requireRoomInLease(long lease) {
+    EtcdError.TOO_LARGE.unless(
+        !hasFirstRules()
+            || leases.keysOf(lease).size() + keys.pendingChanges() < Allowance.MAX_KEYS);
+  }
+
+  Leases.Lease grant(long id, long ttl, UUID owner) {
+    return leases.grant(id, ttl, owner, hasFirstRules() ? Allowance.MAX_KEYS : Leases.MAX_LEASES);
+  }
+
   void requireSpace(long bytes) {
-    EtcdError.NO_SPACE.unless(usedBytes() + bytes <= quotaBytes());
+    lackingBytes = Math.max(0, usedBytes() + bytes - quotaBytes());
+    EtcdError.NO_SPACE.unless(lackingBytes == 0);
+  }
+
+  /**
+   * Frees history for a command that was refused and rolled back, and returns whether it should run
+   * again. If not, the store counts as full.
+   */
+  boolean makeRoom() {
+    if (hasFirstRules() || importing != 0 || lackingBytes == 0) {
+      return false;
+    }
+    long target = usedBytes() - lackingBytes;
+    if (target >= 0 && shrinkTo(target)) {
+      return true;
+    }
+    // A write that could never fit must not raise an alarm that never ends.
+    refusedBytes = Math.min(quotaBytes() - target, quotaBytes() / 2);
+    return false;
+  }
+
+  private boolean shrinkTo(long bytes) {
+    while (usedBytes() > bytes && (keys.isSweeping() || history.giveWay(keys, retention()))) {
+      keys.sweep(SWEPT_PER_STEP);
+    }
+    return usedBytes() <= bytes;
+  }
+
+  Retention retention() {
+    return rules.policy().getRetention();
+  }
+
+  /** A physical compaction does not wait for watchers. */
+  void compact(long revision, boolean isPhysical) {
+    keys.compact(revision);
+    if (hasFirstRules()) {
+      keys.raiseFloor(revision);
+    } else {
+      history.release(keys, leases.clock(), !isPhysical && !subscribers.isEmpty());
+    }
   }
 
   void commit() {
@@ -65,8 +141,20 @@ final class StoreState {
       work += 1 + leases.keysOf(due.id()).size();
       revoke(due);
     }
+    if (!hasFirstRules()) {
+      history.retain(keys, retention(), timestampMicros);
+      history.release(keys, leases.clock(), !subscribers.isEmpty());
+    }
     keys.sweep(SWEPT_PER_BATCH);
     subscribers.values().removeIf(until -> until < leases.clock());
+  }
+
+  /** Runs after the commands of each batch. */
+  void endBatch() {
+    refusedBytes = Math.min(refusedBytes, quotaBytes() / 2);
+    if (refusedBytes > 0 && shrinkTo(quotaBytes() - refusedBytes)) {
+      refusedBytes = 0;
+    }
   }
 
   /** Deletes the lease's keys in one revision. */
@@ -86,7 +174,14 @@ final class StoreState {
   }
 
   StoreStatus status() {
-    return StoreStatus.newBuilder()
+    StoreStatus.Builder status = StoreStatus.newBuilder();
+    if (!hasFirstRules()) {
+      status
+          .setRulesVersion(version)
+          .setFull(refusedBytes > 0)
+          .setHistoryExpires(history.expires(keys, retention()));
+    }
+    return status
         .setCompactRevision(keys.compacted())
         .setKeys(keys.keys())
         .setLeases(leases.size())
@@ -102,9 +197,15 @@ final class StoreState {
     Policy policy = rules.policy();
     long importId = importing;
     Map<UUID, Long> subscribed = new TreeMap<>(subscribers);
-    List<StorePart> parts = List.of(keys.snapshot(), leases.snapshot());
+    int format = version;
+    long refused = refusedBytes;
+    List<StorePart> parts = new ArrayList<>(List.of(keys.snapshot(), leases.snapshot()));
+    if (!hasFirstRules()) {
+      parts.add(history.snapshot(keys));
+      parts.add(out -> out.i64(refused));
+    }
     return stream -> {
-      SnapshotOutput out = new SnapshotOutput(stream, NAME, VERSION);
+      SnapshotOutput out = new SnapshotOutput(stream, NAME, format);
       out.bytes(policy.toByteArray());
       out.i64(importId);
       out.i64(subscribed.size());
@@ -121,7 +222,7 @@ final class StoreState {
   }
 
   static StoreState read(InputStream stream) throws IOException {
-    SnapshotInput in = new SnapshotInput(stream, NAME, VERSION);
+    SnapshotInput in = new SnapshotInput(stream, NAME, 1, NEWEST_VERSION);
     StoreState state;
     try {
       Policy policy = Policy.parseFrom(in.bytes(RequestChecks.MAX_REQUEST_BYTES));
@@ -139,6 +240,11 @@ final class StoreState {
     }
     state.keys = Keyspace.read(in);
     state.leases = Leases.read(in, state.keys);
+    state.version = in.version();
+    if (!state.hasFirstRules()) {
+      state.history = History.read(in, state.keys);
+      state.refusedBytes = in.count();
+    }
     in.end();
     return state;
   }

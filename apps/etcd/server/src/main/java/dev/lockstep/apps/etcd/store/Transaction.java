@@ -2,10 +2,13 @@ package dev.lockstep.apps.etcd.store;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.apps.etcd.proto.Compare;
+import dev.lockstep.apps.etcd.proto.DeferredRead;
 import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
 import dev.lockstep.apps.etcd.proto.DeleteRangeResponse;
 import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.PutResponse;
+import dev.lockstep.apps.etcd.proto.RangeRequest;
+import dev.lockstep.apps.etcd.proto.RangeResponse;
 import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.proto.ResponseHeader;
 import dev.lockstep.apps.etcd.proto.ResponseOp;
@@ -29,13 +32,41 @@ final class Transaction {
   private final UUID client;
   private final Rights rights;
   private final Allowance allowance;
+  private final boolean defers;
+  private final List<DeferredRead> deferred = new ArrayList<>();
 
-  Transaction(StoreState state, UUID client, Rights rights, Allowance allowance) {
+  /** The number of the operation that runs. */
+  private int operation;
+
+  Transaction(StoreState state, UUID client, Rights rights, Allowance allowance, boolean defers) {
     this.state = state;
     this.keys = state.keys;
     this.client = client;
     this.rights = rights;
     this.allowance = allowance;
+    this.defers = defers;
+  }
+
+  /** The records that the response lacks. */
+  List<DeferredRead> deferred() {
+    return deferred;
+  }
+
+  /** Runs a read for the response. If it is too large, it is left to the gateway. */
+  private void readOrDefer(long revision, Runnable read) {
+    try {
+      read.run();
+    } catch (EtcdException e) {
+      if (!defers || e.error() != EtcdError.TOO_LARGE) {
+        throw e;
+      }
+      deferred.add(
+          DeferredRead.newBuilder()
+              .setOperation(operation)
+              .setRevision(revision > 0 ? revision : keys.revision())
+              .setChanges(revision > 0 ? 0 : keys.pendingChanges())
+              .build());
+    }
   }
 
   /** All compares, also nested ones, and all checks see the state before the transaction. */
@@ -50,7 +81,7 @@ final class Transaction {
     path.add(succeeded);
     for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
       if (op.hasRange()) {
-        RangeReader.checkRevision(keys, op.getRange().getRevision());
+        RangeReader.checkRevision(keys, op.getRange().getRevision(), keys.compacted());
       } else if (op.hasPut()) {
         check(op.getPut());
       } else if (op.hasTxn()) {
@@ -65,16 +96,23 @@ final class Transaction {
     for (RequestOp op : succeeded ? txn.getSuccessList() : txn.getFailureList()) {
       ResponseOp.Builder result = ResponseOp.newBuilder();
       switch (op.getKindCase()) {
-        case RANGE ->
-            result.setRange(
-                new RangeReader(keys, allowance, op.getRange()).all().setHeader(header()));
+        case RANGE -> result.setRange(range(op.getRange()).setHeader(header()));
         case PUT -> result.setPut(apply(op.getPut()).setHeader(header()));
         case DELETE -> result.setDelete(delete(op.getDelete()).setHeader(header()));
         default ->
             result.setTxn(apply(op.getTxn(), path).setHeader(ResponseHeader.getDefaultInstance()));
       }
       response.addResponses(result);
+      operation += op.hasTxn() ? 0 : 1;
     }
+    return response;
+  }
+
+  private RangeResponse.Builder range(RangeRequest request) {
+    RangeResponse.Builder response = RangeResponse.newBuilder();
+    readOrDefer(
+        request.getRevision(),
+        () -> response.mergeFrom(new RangeReader(keys, allowance, request, 0).all().build()));
     return response;
   }
 
@@ -98,7 +136,7 @@ final class Transaction {
   }
 
   private PutResponse.Builder apply(PutRequest put) {
-    allowance.visit(1);
+    allowance.visitInBulk(1);
     byte[] key = put.getKey().toByteArray();
     byte[] value = put.getValue().toByteArray();
     long lease = put.getLease();
@@ -110,13 +148,11 @@ final class Transaction {
       value = put.getIgnoreValue() ? before.value : value;
       lease = put.getIgnoreLease() ? before.lease : lease;
       if (put.getPrevKv()) {
-        response.setPrevKv(allowance.send(before, true));
+        readOrDefer(0, () -> response.setPrevKv(allowance.send(before, true)));
       }
     }
     if (lease != 0 && (before == null || before.lease != lease)) {
-      // One command must be able to revoke the lease.
-      EtcdError.TOO_LARGE.unless(
-          state.leases.keysOf(lease).size() + keys.pendingChanges() < Allowance.MAX_KEYS);
+      state.requireRoomInLease(lease);
     }
     EtcdError.TOO_LARGE.unless(key.length + value.length <= RequestChecks.MAX_REQUEST_BYTES);
     state.requireSpace((long) Version.OVERHEAD + key.length + value.length);
@@ -128,7 +164,11 @@ final class Transaction {
     List<Version> found = live(delete.getKey(), delete.getRangeEnd());
     DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
     if (delete.getPrevKv()) {
-      found.forEach(version -> response.addPrevKvs(allowance.send(version, true)));
+      readOrDefer(
+          0,
+          () ->
+              response.addAllPrevKvs(
+                  found.stream().map(version -> allowance.send(version, true)).toList()));
     }
     found.forEach(keys::delete);
     return response.setDeleted(found.size());
@@ -136,9 +176,12 @@ final class Transaction {
 
   private List<Version> live(ByteString key, ByteString end) {
     KeyRange range = KeyRange.of(key, end);
-    allowance.visit(end.isEmpty() ? 1 : keys.count(range));
+    allowance.visitInBulk(end.isEmpty() ? 1 : keys.count(range));
     List<Version> found = new ArrayList<>();
-    keys.scan(range, keys.head(), (same, version) -> found.add(Objects.requireNonNull(version)));
+    keys.scan(
+        range,
+        Moment.endOf(keys.head()),
+        (same, version) -> found.add(Objects.requireNonNull(version)));
     return found;
   }
 
