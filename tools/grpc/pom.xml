@@ -16,5 +16,9 @@
   <description>Sets up the gRPC servers of applications</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -41,6 +41,10 @@
       <artifactId>lockstep-storage</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-grpc</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hyperledger.fabric</groupId>
       <artifactId>fabric-protos</artifactId>
     </dependency>

@@ -5,11 +5,11 @@ import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.node.Commands.Verdict;
+import dev.lockstep.grpc.GrpcServer;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -29,11 +29,11 @@ import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,7 +50,7 @@ final class FrontendServer implements AutoCloseable {
 
   private final DeliverService deliver;
   private final AtomicLong broadcastBytes = new AtomicLong();
-  private final Server server;
+  private final GrpcServer server;
 
   /**
    * TLS of the server, as PEM.
@@ -97,17 +97,14 @@ final class FrontendServer implements AutoCloseable {
     // Peers ping once a minute, also when they have no stream; what is not permitted ends the
     // connection.
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(address)
+        GrpcServer.builder(address, MOST_MESSAGE_BYTES, Duration.ofSeconds(10))
             .executor(executor)
-            .maxInboundMessageSize(MOST_MESSAGE_BYTES)
             .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION)
-            .permitKeepAliveTime(10, TimeUnit.SECONDS)
-            .permitKeepAliveWithoutCalls(true)
             .addService(ServerInterceptors.intercept(service, new CertificateHashes()));
     if (tls.isPresent()) {
       builder.sslContext(context(tls.get(), channels).build());
     }
-    server = builder.build().start();
+    server = GrpcServer.start(builder);
   }
 
   private static SslContextBuilder context(Tls tls, Supplier<List<ChannelConfig>> channels)
@@ -128,7 +125,7 @@ final class FrontendServer implements AutoCloseable {
   }
 
   int port() {
-    return server.getPort();
+    return server.port();
   }
 
   /** Notes with which certificate a client connected. */
@@ -162,14 +159,6 @@ final class FrontendServer implements AutoCloseable {
   @Override
   public void close() {
     deliver.close();
-    server.shutdown();
-    try {
-      if (!server.awaitTermination(2, TimeUnit.SECONDS)) {
-        server.shutdownNow();
-      }
-    } catch (InterruptedException e) {
-      server.shutdownNow();
-      Thread.currentThread().interrupt();
-    }
+    server.close();
   }
 }

@@ -9,16 +9,16 @@ import dev.lockstep.fabric.deliver.Budget;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.grpc.GrpcServer;
 import dev.lockstep.network.TlsIdentity;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.hyperledger.fabric.protos.common.ChannelHeader;
@@ -46,7 +46,7 @@ public final class NodeServer implements AutoCloseable {
           .build();
 
   private final DeliverService deliver;
-  private final Server server;
+  private final GrpcServer server;
 
   /**
    * Starts it.
@@ -68,11 +68,9 @@ public final class NodeServer implements AutoCloseable {
         new DeliverService(
             ledgers, new Everything(), executor, new Budget(SENDING_BYTES), MOST_STREAMS);
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
+        GrpcServer.builder(
+                new InetSocketAddress(host, port), MOST_REQUEST_BYTES, Duration.ofSeconds(5))
             .executor(executor)
-            .maxInboundMessageSize(MOST_REQUEST_BYTES)
-            .permitKeepAliveTime(5, TimeUnit.SECONDS)
-            .permitKeepAliveWithoutCalls(true)
             .addService(
                 ServerServiceDefinition.builder(Wire.SERVICE)
                     .addMethod(
@@ -93,25 +91,17 @@ public final class NodeServer implements AutoCloseable {
     if (cluster.tls()) {
       builder.sslContext(ClusterTls.server(cluster, identity, revoked));
     }
-    server = builder.build().start();
+    server = GrpcServer.start(builder);
   }
 
   public int port() {
-    return server.getPort();
+    return server.port();
   }
 
   @Override
   public void close() {
     deliver.close();
-    server.shutdown();
-    try {
-      if (!server.awaitTermination(2, TimeUnit.SECONDS)) {
-        server.shutdownNow();
-      }
-    } catch (InterruptedException e) {
-      server.shutdownNow();
-      Thread.currentThread().interrupt();
-    }
+    server.close();
   }
 
   /** The connection has shown that a client of the group is at its other end. */

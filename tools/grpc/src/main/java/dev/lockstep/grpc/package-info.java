@@ -1,0 +1,2 @@
+/** Starts and stops the gRPC servers of applications. */
+package dev.lockstep.grpc;
