@@ -25,11 +25,13 @@ import java.util.stream.IntStream;
 
 /** One connection to a gateway or to etcd. */
 final class Connection implements AutoCloseable {
+  final int port;
   final ManagedChannel channel;
   final KVGrpc.KVBlockingStub kv;
   final LeaseGrpc.LeaseBlockingStub leases;
 
   Connection(int port) {
+    this.port = port;
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port)
             .usePlaintext()
@@ -41,6 +43,10 @@ final class Connection implements AutoCloseable {
 
   static Gateway.Options anyPort() {
     return new Gateway.Options(new InetSocketAddress("127.0.0.1", 0), null, null);
+  }
+
+  static Gateway.Options withMemory(long bytes) {
+    return new Gateway.Options(anyPort().address(), null, null, bytes);
   }
 
   /** Returns the revision. */

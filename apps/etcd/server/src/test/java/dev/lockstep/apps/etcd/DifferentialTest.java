@@ -1,22 +1,29 @@
 package dev.lockstep.apps.etcd;
 
-import static dev.lockstep.apps.etcd.Requests.get;
+import static dev.lockstep.apps.etcd.Requests.bytes;
+import static dev.lockstep.apps.etcd.Requests.deleteOp;
+import static dev.lockstep.apps.etcd.Requests.prefix;
 import static dev.lockstep.apps.etcd.Requests.put;
+import static dev.lockstep.apps.etcd.Requests.putOp;
+import static dev.lockstep.apps.etcd.Requests.rangeOp;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.Compare;
 import dev.lockstep.apps.etcd.proto.Event;
 import dev.lockstep.apps.etcd.proto.LeaseLeasesResponse;
 import dev.lockstep.apps.etcd.proto.LeaseStatus;
 import dev.lockstep.apps.etcd.proto.LeaseTimeToLiveResponse;
+import dev.lockstep.apps.etcd.proto.RangeQuery;
+import dev.lockstep.apps.etcd.proto.RangeRequest;
+import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.proto.ResponseHeader;
+import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.WatchCreateRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
-import dev.lockstep.testkit.process.FreePorts;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +53,7 @@ class DifferentialTest {
 
   private final Map<String, Integer> seen = new TreeMap<>();
   private final List<Long> watching = new ArrayList<>();
-  private Process process;
+  private RealEtcd process;
   private Connection real;
   private Connection own;
   private Watches realWatches;
@@ -57,35 +64,14 @@ class DifferentialTest {
 
   @BeforeEach
   void startEtcd(@TempDir Path folder) throws Exception {
-    List<Integer> ports = FreePorts.find(2);
-    String client = "http://127.0.0.1:" + ports.get(0);
-    String peer = "http://127.0.0.1:" + ports.get(1);
-    try {
-      process =
-          new ProcessBuilder(
-                  "etcd",
-                  "--data-dir=" + folder.resolve("data"),
-                  "--unsafe-no-fsync",
-                  "--listen-client-urls=" + client,
-                  "--advertise-client-urls=" + client,
-                  "--listen-peer-urls=" + peer,
-                  "--initial-advertise-peer-urls=" + peer,
-                  "--initial-cluster=default=" + peer)
-              .redirectErrorStream(true)
-              .redirectOutput(folder.resolve("log").toFile())
-              .start();
-    } catch (IOException e) {
-      assumeTrue(false, "etcd is not on the PATH; Debian's package is etcd-server");
-    }
-    real = new Connection(ports.get(0));
-    real.kv.withWaitForReady().withDeadlineAfter(60, TimeUnit.SECONDS).range(get("a").build());
+    process = new RealEtcd(folder);
+    real = process.connection;
   }
 
   @AfterEach
-  void stopEtcd() throws InterruptedException {
+  void stopEtcd() {
     if (process != null) {
-      process.destroyForcibly().waitFor();
-      real.close();
+      process.close();
     }
   }
 
@@ -108,6 +94,74 @@ class DifferentialTest {
       run(1001, Math.max(1, SEEDS / 20), null);
       own.close();
     }
+  }
+
+  /** Values are distinct, because etcd's order of equal ones is arbitrary. */
+  @Test
+  void aStoreOf200000KeysAnswersLikeEtcd() throws Exception {
+    try (ReplicatedStore store = new ReplicatedStore(builder -> builder)) {
+      own = new Connection(store.gateway(true));
+      for (int from = 0; from < 200_000; from += 125) {
+        RequestOp[] puts =
+            IntStream.range(from, from + 125)
+                .mapToObj(
+                    i -> putOp(put("k" + (1_000_000 + i), i * 7919L % 200_003 + "v".repeat(80))))
+                .toArray(RequestOp[]::new);
+        assertThat(normalized(own.txn(puts))).isEqualTo(normalized(real.txn(puts)));
+      }
+      List<Command> commands = largeCommands();
+      for (Command command : commands) {
+        Object expected = outcome(real, command);
+        assertThat(expected).as("%s", command).isInstanceOf(Message.class);
+        long start = System.nanoTime();
+        Object found = outcome(own, command);
+        assertThat(found.equals(expected))
+            .as("%s: %.300s", command, found instanceof String ? found : "")
+            .isTrue();
+        System.out.printf(
+            "[measured] %s: %d ms%n",
+            command.getKindCase(), (System.nanoTime() - start) / 1_000_000);
+      }
+      own.close();
+    }
+  }
+
+  private static List<Command> largeCommands() {
+    RangeRequest.Builder byValue = prefix("k").setSortTarget(RangeRequest.SortTarget.VALUE);
+    RangeRequest.Builder downwards = byValue.clone().setSortOrder(RangeRequest.SortOrder.DESCEND);
+    List<Command> commands = new ArrayList<>();
+    for (RangeRequest.Builder range :
+        List.of(
+            prefix("k"),
+            prefix("k").setCountOnly(true).setRevision(1200),
+            byValue.clone().setLimit(7),
+            downwards.clone().setKeysOnly(true),
+            downwards.clone().setLimit(3).setMaxModRevision(1500).setRevision(1550))) {
+      commands.add(
+          Command.newBuilder().setRange(RangeQuery.newBuilder().setRequest(range)).build());
+    }
+    Compare.Builder allExist =
+        Compare.newBuilder()
+            .setKey(bytes("k"))
+            .setRangeEnd(bytes("l"))
+            .setResult(Compare.Result.GREATER);
+    TxnRequest.Builder read =
+        TxnRequest.newBuilder()
+            .addCompare(allExist)
+            .addSuccess(rangeOp(prefix("k").setKeysOnly(true)));
+    TxnRequest.Builder write =
+        TxnRequest.newBuilder()
+            .addCompare(allExist)
+            .addSuccess(putOp(put("k2", "zz")))
+            .addSuccess(rangeOp(downwards.clone().setLimit(10)))
+            .addSuccess(deleteOp(prefix("k100")))
+            .addSuccess(rangeOp(prefix("k").setLimit(2)))
+            .addSuccess(rangeOp(prefix("k").setKeysOnly(true).setRevision(1500)));
+    commands.add(Command.newBuilder().setTxn(read).build());
+    commands.add(Command.newBuilder().setTxn(write).build());
+    commands.add(Command.newBuilder().setDelete(deleteOp(prefix("k")).getDelete()).build());
+    commands.add(Command.newBuilder().setTxn(read).build());
+    return commands;
   }
 
   private void run(int first, int seeds, DirectStore reloaded) throws IOException {

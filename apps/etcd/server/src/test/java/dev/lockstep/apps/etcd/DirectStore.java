@@ -2,6 +2,7 @@ package dev.lockstep.apps.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** One service object with real gateways in front of it, and no replication. */
 final class DirectStore implements AutoCloseable {
@@ -38,6 +40,10 @@ final class DirectStore implements AutoCloseable {
   private final Map<UUID, Gateway> gateways = new HashMap<>();
   private final List<Connection> connections = new ArrayList<>();
   EtcdService service;
+
+  /** Runs before each read that is not ordered. */
+  volatile Consumer<Command> beforeRead = command -> {};
+
   volatile boolean dropsPushes;
 
   /** The version of the group's rules. */
@@ -111,6 +117,11 @@ final class DirectStore implements AutoCloseable {
   }
 
   synchronized byte[] read(UUID client, byte[] command) {
+    try {
+      beforeRead.accept(Command.parseFrom(command));
+    } catch (InvalidProtocolBufferException e) {
+      // the service must refuse it
+    }
     bytesAsked.addAndGet(command.length);
     return service.executeUnordered(command, contexts.unordered(client));
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
 import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.RequestOp;
@@ -41,6 +42,17 @@ final class Requests {
 
   static RequestOp rangeOp(RangeRequest.Builder range) {
     return RequestOp.newBuilder().setRange(range).build();
+  }
+
+  /** The deletion returns the previous records. */
+  static RequestOp deleteOp(RangeRequest.Builder range) {
+    return RequestOp.newBuilder()
+        .setDelete(
+            DeleteRangeRequest.newBuilder()
+                .setKey(range.getKey())
+                .setRangeEnd(range.getRangeEnd())
+                .setPrevKv(true))
+        .build();
   }
 
   static void assertRefused(EtcdError error, ThrowingCallable call) {

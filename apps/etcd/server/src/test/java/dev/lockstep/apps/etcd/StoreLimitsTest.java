@@ -7,10 +7,10 @@ import static dev.lockstep.apps.etcd.Requests.put;
 import static dev.lockstep.apps.etcd.Requests.putOp;
 import static dev.lockstep.apps.etcd.Requests.rangeOp;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.proto.Command;
-import dev.lockstep.apps.etcd.proto.KVGrpc;
 import dev.lockstep.apps.etcd.proto.LeaseGrantRequest;
 import dev.lockstep.apps.etcd.proto.LeaseLeasesRequest;
 import dev.lockstep.apps.etcd.proto.PolicyChange;
@@ -22,9 +22,6 @@ import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.testkit.TestContexts;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -137,31 +135,16 @@ class StoreLimitsTest {
   }
 
   @Test
-  void aResponseCountsAgainstTheGatewaysMemoryUntilItIsRead() throws Exception {
-    Connection etcd =
-        store.connect(1, new Gateway.Options(Connection.anyPort().address(), null, null, 20 << 20));
-    for (int i = 0; i < 12; i++) {
-      etcd.put(put("k" + i, MEGABYTE));
-    }
-    ClientCall<RangeRequest, RangeResponse> unread =
-        etcd.channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
-    unread.start(new ClientCall.Listener<>() {}, new Metadata());
-    unread.sendMessage(prefix("k").build());
-    unread.halfClose();
-    assertRefused(EtcdError.TOO_MANY_REQUESTS, () -> etcd.range(prefix("k")));
-    unread.cancel("enough", null);
-    assertThat(etcd.range(prefix("k")).getKvsCount()).isEqualTo(12);
-  }
-
-  @Test
-  void whatCannotBePagedIsRefusedAndChangesNothing() throws IOException {
+  void underTheFirstRulesWhatCannotBePagedIsRefusedAndChangesNothing() throws IOException {
+    store.rules = 1;
     Connection etcd =
         store.connect(1, new Gateway.Options(Connection.anyPort().address(), null, null, 8 << 20));
     for (int i = 0; i < 17; i++) {
       etcd.put(put("k" + i, MEGABYTE));
     }
     assertRefused(EtcdError.TOO_LARGE, () -> etcd.put(put("k", "v".repeat(1600 << 10))));
-    assertRefused(EtcdError.TOO_LARGE, () -> etcd.txn(putOp(put("a", "")), rangeOp(prefix("k"))));
+    assertThatThrownBy(() -> etcd.txn(putOp(put("a", "")), rangeOp(prefix("k"))))
+        .hasMessageContainingAll("too large", "upgrade-rules");
     assertRefused(
         EtcdError.TOO_LARGE,
         () -> etcd.range(prefix("k").setSortTarget(RangeRequest.SortTarget.MOD)));
@@ -191,20 +174,35 @@ class StoreLimitsTest {
 
   @Test
   @Tag("slow")
-  void manyKeysAreCountedInPagesButNotSortedOrDeletedAtOnce() throws IOException {
+  void manyKeysAreDeletedAtOnceAndShareALeaseAfterTheUpgrade() throws IOException {
+    store.rules = 1;
     Connection etcd = store.connect(1);
     etcd.fill("k", 100_001, "");
     long old = etcd.put(put("other", "")) - 1;
     assertThat(etcd.range(prefix("k").setRevision(old).setLimit(1)).getCount()).isEqualTo(100_001);
-    assertRefused(EtcdError.TOO_LARGE, () -> etcd.delete(prefix("k")));
-    assertRefused(
-        EtcdError.TOO_LARGE,
-        () -> etcd.range(prefix("k").setLimit(1).setSortTarget(RangeRequest.SortTarget.MOD)));
+    assertThatThrownBy(() -> etcd.delete(prefix("k"))).hasMessageContaining("upgrade-rules");
+    RangeRequest.Builder newest =
+        prefix("k")
+            .setLimit(1)
+            .setSortTarget(RangeRequest.SortTarget.MOD)
+            .setSortOrder(RangeRequest.SortOrder.DESCEND);
+    assertThat(etcd.keys(newest)).containsExactly("k099968");
+    store.reload();
+    store.rules = 2;
     try (Watches watches = new Watches(etcd.channel)) {
       watches.create(Watches.of(prefix("k")));
-      etcd.compact(etcd.delete(prefix("k0")).getHeader().getRevision());
-      assertThat(watches.next().getEventsCount()).isEqualTo(100_000);
+      etcd.compact(etcd.delete(prefix("k")).getHeader().getRevision());
+      assertThat(watches.next().getEventsCount()).isEqualTo(100_001);
     }
+    long lease = etcd.grant(600);
+    for (int from = 0; from < 100_100; from += 100) {
+      etcd.txn(
+          IntStream.range(from, from + 100)
+              .mapToObj(i -> putOp(put("l" + i, "").setLease(lease)))
+              .toArray(RequestOp[]::new));
+    }
+    etcd.revoke(lease);
+    assertThat(etcd.keys(prefix("l"))).isEmpty();
   }
 
   @Test

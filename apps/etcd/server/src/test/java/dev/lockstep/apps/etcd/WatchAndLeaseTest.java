@@ -19,14 +19,12 @@ import dev.lockstep.apps.etcd.proto.KeyValue;
 import dev.lockstep.apps.etcd.proto.LockGrpc;
 import dev.lockstep.apps.etcd.proto.LockRequest;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
-import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.proto.WatchGrpc;
 import dev.lockstep.apps.etcd.proto.WatchRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.KeyRange;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -51,11 +49,6 @@ class WatchAndLeaseTest {
     store.close();
   }
 
-  private void pass(int seconds) {
-    store.clock.advance(Duration.ofSeconds(seconds));
-    store.client(1).write(Command.newBuilder().setTick(Tick.getDefaultInstance())).join();
-  }
-
   @Test
   void leasesExpireByDeadlineWithARevisionEachAndAnOutageCountsTwoSeconds() throws IOException {
     long later = etcd.grant(6);
@@ -67,10 +60,10 @@ class WatchAndLeaseTest {
     store.reload();
     try (Watches watches = new Watches(etcd.channel)) {
       watches.create(Watches.of(get("a").setRangeEnd(KeyRange.ZERO)));
-      pass(3600);
-      pass(2);
+      store.pass(3600);
+      store.pass(2);
       assertThat(etcd.keys(get("sooner"))).hasSize(1);
-      pass(2);
+      store.pass(2);
       assertThat(watches.atLeast(0, 2))
           .map(event -> event.getKv().getKey().toStringUtf8() + event.getKv().getModRevision())
           .containsExactly("sooner6", "later7");

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.etcd.gateway;
 
 import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.CommandOptions;
 import dev.lockstep.apps.etcd.proto.Event;
 import dev.lockstep.apps.etcd.proto.EventsPage;
 import dev.lockstep.apps.etcd.proto.EventsQuery;
@@ -28,6 +29,7 @@ final class EventFetch {
   private EventsPage page = EventsPage.getDefaultInstance();
   private long from = Long.MAX_VALUE;
   private int spanBytes;
+  private boolean readsKept = true;
 
   /** Splits watchers into as few fetches as the limits of a query allow. */
   static List<EventFetch> of(List<Watcher> group) {
@@ -52,6 +54,7 @@ final class EventFetch {
       spanBytes = bytes;
     }
     watchers.computeIfAbsent(watcher.span, span -> new ArrayList<>()).add(watcher);
+    readsKept &= !watcher.isUnchecked;
     from = Math.min(from, watcher.next);
     return true;
   }
@@ -63,11 +66,12 @@ final class EventFetch {
             .addAllSpans(watchers.keySet())
             .setFromRevision(from)
             .setToRevision(upTo);
+    CommandOptions options = CommandOptions.newBuilder().setReadsKept(readsKept).build();
     MemoryBudget.Reservation reserved = memory.reservation();
     return Calls.repeat(
             () ->
                 store
-                    .readFixed(Command.newBuilder().setEvents(query))
+                    .readFixed(Command.newBuilder().setEvents(query), options)
                     .thenApply(reply -> take(reply.getEvents(), query, reserved)))
         .whenComplete((done, failure) -> reserved.release());
   }

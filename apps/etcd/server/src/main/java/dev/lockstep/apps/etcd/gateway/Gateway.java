@@ -1,32 +1,43 @@
 package dev.lockstep.apps.etcd.gateway;
 
 import dev.lockstep.api.Invoker;
+import dev.lockstep.apps.etcd.http.HttpApi;
+import dev.lockstep.apps.etcd.http.SharedPort;
 import dev.lockstep.apps.etcd.proto.WatchGrpc;
 import dev.lockstep.apps.etcd.proto.WatchRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
 import dev.lockstep.apps.etcd.store.RequestChecks;
 import dev.lockstep.client.ServiceProxy;
-import io.grpc.Server;
+import dev.lockstep.grpc.CallResets;
+import dev.lockstep.grpc.GrpcServer;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the etcd v3 API on one address, until it is closed. */
+/** Serves the etcd v3 API over gRPC and HTTP on one address, until it is closed. */
 @NullMarked
 public final class Gateway implements AutoCloseable {
   /** As in etcd: a message a little over the limit still gets etcd's error, and not gRPC's. */
   private static final int MAX_MESSAGE_BYTES = RequestChecks.MAX_REQUEST_BYTES + (512 << 10);
 
-  private static final long PING_SECONDS = 5;
+  private static final Duration PING_PERIOD = Duration.ofSeconds(5);
+
+  /** A protobuf message must be smaller than 2 GiB. */
+  private static final long MAX_MEMORY_BYTES = 2000L << 20;
+
   private static final long GUARD_MILLIS = 250;
 
   /**
@@ -34,16 +45,16 @@ public final class Gateway implements AutoCloseable {
    *
    * @param tls null for plain text, which is allowed only on a loopback address
    * @param advertisedUrl what MemberList names; null for the address on which it listens
-   * @param memoryBytes the most that requests and assembled replies may occupy together
+   * @param memoryBytes the most that requests may occupy, and also large answers
    */
   public record Options(
       InetSocketAddress address,
       @Nullable TlsFiles tls,
       @Nullable String advertisedUrl,
       long memoryBytes) {
-    /** Options that let requests and replies have a quarter of the heap. */
+    /** Options that let requests and answers have a quarter of the heap each. */
     public Options(InetSocketAddress address, @Nullable TlsFiles tls, @Nullable String url) {
-      this(address, tls, url, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 4));
+      this(address, tls, url, Math.min(MAX_MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 4));
     }
 
     /** Throws if a gateway would refuse these options, with one sentence. */
@@ -62,7 +73,8 @@ public final class Gateway implements AutoCloseable {
   private final Options options;
   private final ScheduledThreadPoolExecutor loop;
   private final WatchHub hub;
-  private final Server server;
+  private final HttpApi http;
+  private final GrpcServer server;
   private final CompletableFuture<Void> connected;
 
   private Gateway(Invoker invoker, Identity identity, Options options) throws IOException {
@@ -80,30 +92,43 @@ public final class Gateway implements AutoCloseable {
     store.onNewRevision(watches::wake);
     watches.onFirstWatcher(heartbeat::subscribeIfDue);
     LeaderGuard guard = new LeaderGuard(store);
-    KvEndpoint kv = new KvEndpoint(store, identity, memory, heartbeat);
+    StreamLimits streams = new StreamLimits(options.memoryBytes());
+    Monitoring monitoring = new Monitoring(store, watches, streams);
+    AnswerMemory answers = new AnswerMemory(options.memoryBytes());
+    KvEndpoint kv = new KvEndpoint(store, identity, answers, heartbeat);
     LeaseEndpoint leases = new LeaseEndpoint(store, identity);
     WaitQueue queue = new WaitQueue(kv, leases);
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(options.address())
-            .directExecutor() // no handler blocks
-            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-            .permitKeepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-            .permitKeepAliveWithoutCalls(true)
-            .intercept(guard)
-            .addService(kv)
-            .addService(leases)
-            .addService(watchEndpoint(store, identity, watches, loop))
-            .addService(new LockEndpoint(kv, queue, watches))
-            .addService(new ElectionEndpoint(kv, queue, watches, identity))
-            .addService(new MaintenanceEndpoint(store, identity))
-            .addService(new ClusterEndpoint(store, identity, this::url));
-    TlsFiles tls = options.tls();
-    if (tls != null) {
-      builder.sslContext(tls.forServer());
+    List<ServerServiceDefinition> services =
+        Stream.of(
+                kv,
+                leases,
+                watchEndpoint(store, identity, watches, loop),
+                new LockEndpoint(kv, queue, watches),
+                new ElectionEndpoint(kv, queue, watches, identity),
+                new MaintenanceEndpoint(store, identity),
+                new AuthEndpoint(store, identity),
+                new ClusterEndpoint(store, identity, this::url))
+            .map(service -> ServerInterceptors.intercept(service, guard, streams, monitoring))
+            .toList();
+    http = new HttpApi(services, monitoring, MAX_MESSAGE_BYTES);
+    server = listen(options, services, http);
+    for (Runnable check : List.<Runnable>of(guard::check, streams::check, answers::check)) {
+      loop.scheduleWithFixedDelay(check, GUARD_MILLIS, GUARD_MILLIS, TimeUnit.MILLISECONDS);
     }
-    server = builder.build();
+    connected = heartbeat.start();
+  }
+
+  private static GrpcServer listen(
+      Options options, List<ServerServiceDefinition> services, HttpApi http) throws IOException {
+    NettyServerBuilder builder =
+        GrpcServer.builder(options.address(), MAX_MESSAGE_BYTES, PING_PERIOD)
+            .directExecutor() // no handler blocks
+            .addStreamTracerFactory(new CallResets())
+            .addServices(services);
+    TlsFiles tls = options.tls();
+    SharedPort.install(builder, tls == null ? null : tls.forServer(), http);
     try {
-      server.start();
+      return GrpcServer.start(builder);
     } catch (IOException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IOException(
@@ -114,8 +139,6 @@ public final class Gateway implements AutoCloseable {
                   cause.getMessage()),
           e);
     }
-    loop.scheduleWithFixedDelay(guard::check, GUARD_MILLIS, GUARD_MILLIS, TimeUnit.MILLISECONDS);
-    connected = heartbeat.start();
   }
 
   private static WatchGrpc.WatchImplBase watchEndpoint(
@@ -148,7 +171,7 @@ public final class Gateway implements AutoCloseable {
 
   /** Takes a push of the store. */
   public void hint(byte[] push) {
-    hub.hint(ByteBuffer.wrap(push).getLong());
+    hub.hint(push);
   }
 
   /** Completes when the group has answered for the first time. */
@@ -157,7 +180,7 @@ public final class Gateway implements AutoCloseable {
   }
 
   public int port() {
-    return server.getPort();
+    return server.port();
   }
 
   /** The URL that clients are told. */
@@ -177,12 +200,8 @@ public final class Gateway implements AutoCloseable {
   /** Ends all calls. Clients resume their watches by revision, and leases live on. */
   @Override
   public void close() {
-    server.shutdownNow();
-    try {
-      server.awaitTermination(PING_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    server.abort();
+    http.close();
     loop.shutdownNow();
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the store for its status once a second. That finds revisions whose hints were lost, and
- * shows whether there is a quorum. While leases exist or versions wait to be freed the question is
+ * shows whether there is a quorum. While leases exist or history waits to be freed the question is
  * ordered, because both advance only with batches. It also renews the subscription to hints.
  */
 @NullMarked
@@ -62,7 +62,7 @@ final class Heartbeat {
   }
 
   private boolean isRenewalDue() {
-    return hub.hasWatchers() && System.nanoTime() - subscribedAt >= RENEWAL_NANOS;
+    return hub.watcherCount() > 0 && System.nanoTime() - subscribedAt >= RENEWAL_NANOS;
   }
 
   private void beat() {
@@ -90,11 +90,15 @@ final class Heartbeat {
   }
 
   private long pauseAfter(StoreStatus status, boolean wasOrdered) {
-    needsBatches = !status.getImporting() && (status.getLeases() > 0 || status.getSweeping());
+    needsBatches =
+        !status.getImporting()
+            && (status.getLeases() > 0 || status.getSweeping() || status.getHistoryExpires());
     if (!needsBatches) {
       return PERIOD_MICROS;
     } else if (status.getSweeping() || !wasOrdered) {
       return MIN_PAUSE_MICROS;
+    } else if (status.getLeases() == 0) {
+      return PERIOD_MICROS;
     }
     return Math.min(PERIOD_MICROS, status.getNextExpiryMicros() + MIN_PAUSE_MICROS);
   }

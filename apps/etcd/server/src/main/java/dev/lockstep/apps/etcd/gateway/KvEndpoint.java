@@ -1,6 +1,7 @@
 package dev.lockstep.apps.etcd.gateway;
 
 import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.CommandOptions;
 import dev.lockstep.apps.etcd.proto.CompactionRequest;
 import dev.lockstep.apps.etcd.proto.CompactionResponse;
 import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
@@ -10,72 +11,89 @@ import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.PutResponse;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.RangeResponse;
+import dev.lockstep.apps.etcd.proto.Reply;
+import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.TxnResponse;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.RequestChecks;
+import dev.lockstep.grpc.CallResets;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /** The KV service. Locks and elections are built on its methods that return futures. */
 @NullMarked
 final class KvEndpoint extends KVGrpc.KVImplBase {
   private static final int MAX_RESTARTS = 3;
+  private static final CommandOptions DEFERS = CommandOptions.newBuilder().setDefers(true).build();
+  private static final CommandOptions HOLDS = DEFERS.toBuilder().setHolds(true).build();
+  private static final String ANSWER_LOST = "etcdserver: the write took effect, but its answer ";
 
   private final StoreClient store;
   private final Identity identity;
-  private final MemoryBudget memory;
+  private final AnswerMemory memory;
   private final Heartbeat heartbeat;
 
-  KvEndpoint(StoreClient store, Identity identity, MemoryBudget memory, Heartbeat heartbeat) {
+  KvEndpoint(StoreClient store, Identity identity, AnswerMemory memory, Heartbeat heartbeat) {
     this.store = store;
     this.identity = identity;
     this.memory = memory;
     this.heartbeat = heartbeat;
   }
 
+  /** An answer keeps its memory until the client has read it from the network buffers. */
+  private <T> void answer(
+      StreamObserver<T> call, Function<AnswerMemory.Share, CompletableFuture<T>> work) {
+    AnswerMemory.Share share = memory.open(CallResets.current());
+    Calls.answer(Calls.onEnd(call, share::close), work.apply(share));
+  }
+
+  private <T> CompletableFuture<T> forGateway(
+      Function<AnswerMemory.Share, CompletableFuture<T>> work) {
+    AnswerMemory.Share share = memory.open(() -> {});
+    return work.apply(share).whenComplete((done, failure) -> share.close());
+  }
+
   @Override
   public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
-    // The response stays in the network buffers until the client has read it.
-    MemoryBudget.Reservation reserved = memory.reservation();
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    Calls.onEnd(call, () -> ended.complete(null));
-    CompletableFuture<RangeResponse> response = assemble(request, reserved, 0);
-    response.whenComplete((done, failure) -> ended.thenRun(reserved::release));
-    Calls.answer(call, response);
+    answer(call, share -> range(request, share, 0));
   }
 
   CompletableFuture<RangeResponse> range(RangeRequest request) {
-    MemoryBudget.Reservation reserved = memory.reservation();
-    return assemble(request, reserved, 0).whenComplete((done, failure) -> reserved.release());
+    return forGateway(share -> range(request, share, 0));
   }
 
   /** A read of the current revision starts again if a compaction overtakes it. */
-  private CompletableFuture<RangeResponse> assemble(
-      RangeRequest request, MemoryBudget.Reservation reserved, int restarts) {
-    RangeResponse.Builder all = RangeResponse.newBuilder();
-    Consumer<RangeResponse> append =
-        page -> {
-          reserved.add(
-              page.getSerializedSize() + (long) page.getKvsCount() * MemoryBudget.RECORD_OVERHEAD);
-          all.addAllKvs(page.getKvsList())
-              .setCount(all.getCount() + page.getCount())
-              .setMore(all.getMore() || page.getMore());
-        };
-    return PagedRange.read(store, request, append)
-        .thenApply(revision -> all.setHeader(identity.header(revision)).build())
+  private CompletableFuture<RangeResponse> range(
+      RangeRequest request, AnswerMemory.Share share, int restarts) {
+    return share
+        .assemble(() -> RangeAnswer.read(store, request, null, share))
+        .thenApply(
+            found -> found.setHeader(identity.header(found.getHeader().getRevision())).build())
         .exceptionallyCompose(
             failure -> {
-              reserved.release();
-              boolean isOvertaken =
-                  request.getRevision() <= 0 && Calls.error(failure) == EtcdError.COMPACTED;
-              return isOvertaken && restarts < MAX_RESTARTS
-                  ? assemble(request, reserved, restarts + 1)
-                  : CompletableFuture.failedFuture(failure);
+              if (request.getRevision() > 0 || Calls.error(failure) != EtcdError.COMPACTED) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              return store.lastStatus().getRulesVersion() > 1 || restarts == MAX_RESTARTS
+                  ? heldRange(request, share)
+                  : range(request, share, restarts + 1);
             });
+  }
+
+  private CompletableFuture<RangeResponse> heldRange(
+      RangeRequest request, AnswerMemory.Share share) {
+    return ordered(only(RequestOp.newBuilder().setRange(request)), share)
+        .thenApply(
+            txn -> txn.getResponses(0).getRange().toBuilder().setHeader(txn.getHeader()).build());
+  }
+
+  private static TxnRequest only(RequestOp.Builder op) {
+    return TxnRequest.newBuilder().addSuccess(op).build();
   }
 
   @Override
@@ -90,25 +108,101 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
 
   @Override
   public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
-    Calls.answer(call, delete(request));
+    answer(call, share -> delete(request, share));
   }
 
   CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-    return store
-        .write(Command.newBuilder().setDelete(request))
+    return forGateway(share -> delete(request, share));
+  }
+
+  private CompletableFuture<DeleteRangeResponse> delete(
+      DeleteRangeRequest request, AnswerMemory.Share share) {
+    return ordered(only(RequestOp.newBuilder().setDelete(request)), share)
         .thenApply(
-            reply -> reply.getDelete().toBuilder().setHeader(identity.header(reply)).build());
+            txn -> txn.getResponses(0).getDelete().toBuilder().setHeader(txn.getHeader()).build());
   }
 
   @Override
   public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
-    Calls.answer(call, txn(request));
+    answer(call, share -> txn(request, share));
   }
 
   CompletableFuture<TxnResponse> txn(TxnRequest request) {
-    Command.Builder command = Command.newBuilder().setTxn(request);
-    return (RequestChecks.isReadOnly(request) ? store.read(command) : store.write(command))
-        .thenApply(reply -> reply.getTxn().toBuilder().setHeader(identity.header(reply)).build());
+    return forGateway(share -> txn(request, share));
+  }
+
+  private CompletableFuture<TxnResponse> txn(TxnRequest request, AnswerMemory.Share share) {
+    if (!RequestChecks.isReadOnly(request)) {
+      return ordered(request, share);
+    }
+    return store
+        .read(Command.newBuilder().setTxn(request), DEFERS)
+        .exceptionallyCompose(failure -> explain(request, failure))
+        .thenCompose(
+            reply ->
+                complete(request, reply, share)
+                    .exceptionallyCompose(
+                        failure ->
+                            Calls.error(failure) == EtcdError.COMPACTED
+                                ? ordered(request, share)
+                                : CompletableFuture.failedFuture(failure)));
+  }
+
+  /** The store keeps the versions for the deferred reads, whatever is compacted meanwhile. */
+  private CompletableFuture<TxnResponse> ordered(TxnRequest request, AnswerMemory.Share share) {
+    return store
+        .write(Command.newBuilder().setTxn(request), HOLDS)
+        .exceptionallyCompose(failure -> explain(request, failure))
+        .thenCompose(
+            reply ->
+                complete(request, reply, share)
+                    .whenComplete((done, failure) -> release(reply.getHold()))
+                    .exceptionallyCompose(
+                        failure ->
+                            CompletableFuture.failedFuture(
+                                RequestChecks.isReadOnly(request)
+                                    ? failure
+                                    : answerLost(failure))));
+  }
+
+  /** etcd's text blames the request, also where the data is too large for the first rules. */
+  private CompletableFuture<Reply> explain(TxnRequest request, Throwable failure) {
+    boolean isData =
+        Calls.error(failure) == EtcdError.TOO_LARGE
+            && store.lastStatus().getRulesVersion() == 0
+            && request.getSerializedSize() < RequestChecks.MAX_REQUEST_BYTES / 2;
+    String text =
+        EtcdError.TOO_LARGE.text()
+            + ": it concerns over 100,000 keys or 16 MiB, which needs 'lockstep view DIR upgrade-rules'";
+    return CompletableFuture.failedFuture(
+        isData ? Status.INVALID_ARGUMENT.withDescription(text).asRuntimeException() : failure);
+  }
+
+  /** An error of etcd would tell the client that nothing has changed. */
+  private static Throwable answerLost(Throwable failure) {
+    return Calls.error(failure) == EtcdError.TOO_LARGE
+        ? Calls.unknown(ANSWER_LOST + "is larger than the gateway's memory")
+        : Calls.unknown(ANSWER_LOST + "could not be read");
+  }
+
+  private void release(long hold) {
+    if (hold != 0) {
+      store.write(
+          Command.newBuilder().setTick(Tick.getDefaultInstance()),
+          CommandOptions.newBuilder().setReleases(hold).build());
+    }
+  }
+
+  private CompletableFuture<TxnResponse> complete(
+      TxnRequest request, Reply reply, AnswerMemory.Share share) {
+    TxnResponse partial = reply.getTxn().toBuilder().setHeader(identity.header(reply)).build();
+    return share.assemble(
+        () -> {
+          share.charge(reply.getSerializedSize());
+          return reply.getDeferredCount() == 0
+              ? CompletableFuture.completedFuture(partial)
+              : DeferredReads.complete(store, request, partial, reply.getDeferredList(), share);
+        });
   }
 
   @Override

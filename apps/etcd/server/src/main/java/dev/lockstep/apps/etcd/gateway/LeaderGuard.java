@@ -10,7 +10,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,7 +18,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class LeaderGuard implements ServerInterceptor {
-  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -32,13 +30,9 @@ final class LeaderGuard implements ServerInterceptor {
 
   /** Called periodically. */
   void check() {
-    if (isSilent()) {
+    if (store.isSilent()) {
       streams.forEach(stream -> stream.close(EtcdError.NO_LEADER.status(), new Metadata()));
     }
-  }
-
-  private boolean isSilent() {
-    return store.nanosSinceAnswer() > SILENCE_NANOS;
   }
 
   @Override
@@ -46,7 +40,7 @@ final class LeaderGuard implements ServerInterceptor {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     if (!"true".equals(headers.get(HAS_LEADER))) {
       return next.startCall(call, headers);
-    } else if (isSilent()) {
+    } else if (store.isSilent()) {
       call.close(EtcdError.NO_LEADER.status(), new Metadata());
       return new ServerCall.Listener<>() {};
     } else if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {

@@ -1,20 +1,26 @@
 package dev.lockstep.apps.etcd.gateway;
 
+import dev.lockstep.apps.etcd.proto.AlarmMember;
 import dev.lockstep.apps.etcd.proto.AlarmRequest;
 import dev.lockstep.apps.etcd.proto.AlarmResponse;
 import dev.lockstep.apps.etcd.proto.DefragmentRequest;
 import dev.lockstep.apps.etcd.proto.DefragmentResponse;
 import dev.lockstep.apps.etcd.proto.HashKVRequest;
 import dev.lockstep.apps.etcd.proto.HashKVResponse;
+import dev.lockstep.apps.etcd.proto.HashRequest;
+import dev.lockstep.apps.etcd.proto.HashResponse;
 import dev.lockstep.apps.etcd.proto.MaintenanceGrpc;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.Reply;
 import dev.lockstep.apps.etcd.proto.ResponseHeader;
+import dev.lockstep.apps.etcd.proto.SnapshotRequest;
+import dev.lockstep.apps.etcd.proto.SnapshotResponse;
 import dev.lockstep.apps.etcd.proto.StatusRequest;
 import dev.lockstep.apps.etcd.proto.StatusResponse;
 import dev.lockstep.apps.etcd.store.KeyRange;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
@@ -23,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
   /** Kubernetes serves consistent reads from its cache only if the version is recent. */
-  private static final String VERSION = "3.6.0";
+  static final String VERSION = "3.6.0";
 
   private final StoreClient store;
   private final Identity identity;
@@ -47,6 +53,8 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
                         .setDbSize(reply.getStatus().getUsedBytes())
                         .setDbSizeInUse(reply.getStatus().getUsedBytes())
                         .setDbSizeQuota(reply.getStatus().getQuotaBytes())
+                        .addAllErrors(
+                            alarms(reply).stream().map(MaintenanceEndpoint::text).toList())
                         .setLeader(identity.memberId())
                         .setRaftIndex(reply.getRevision())
                         .setRaftAppliedIndex(reply.getRevision())
@@ -54,7 +62,23 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
                         .build()));
   }
 
-  /** There are no alarms: writes work again as soon as the store is below its quota. */
+  private List<AlarmMember> alarms(Reply reply) {
+    AlarmMember.Builder alarm =
+        AlarmMember.newBuilder()
+            .setMemberId(identity.memberId())
+            .setAlarm(AlarmMember.Type.NOSPACE);
+    return store.isFull(reply.getStatus()) ? List.of(alarm.build()) : List.of();
+  }
+
+  private static String text(AlarmMember alarm) {
+    return "memberID:"
+        + Long.toUnsignedString(alarm.getMemberId())
+        + " alarm:"
+        + alarm.getAlarm()
+        + " ";
+  }
+
+  /** The alarm ends by itself when there is room again, so there is never one to disarm. */
   @Override
   public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> call) {
     if (request.getAction() == AlarmRequest.Action.ACTIVATE) {
@@ -62,8 +86,44 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
           Status.UNIMPLEMENTED.withDescription("alarms cannot be raised").asRuntimeException());
       return;
     }
+    boolean lists =
+        request.getAction() == AlarmRequest.Action.GET
+            && request.getAlarm() != AlarmMember.Type.CORRUPT;
     Calls.answer(
-        call, header().thenApply(header -> AlarmResponse.newBuilder().setHeader(header).build()));
+        call,
+        store
+            .status()
+            .thenApply(
+                reply ->
+                    AlarmResponse.newBuilder()
+                        .setHeader(identity.header(reply))
+                        .addAllAlarms(lists ? alarms(reply) : List.of())
+                        .build()));
+  }
+
+  /** A gateway has no data, and a file that looked like etcd's snapshot could not be restored. */
+  @Override
+  public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> call) {
+    call.onError(
+        Status.UNIMPLEMENTED
+            .withDescription(
+                "this store has no etcd snapshots; run 'lockstep backup' on a replica's folder")
+            .asRuntimeException());
+  }
+
+  @Override
+  public void hash(HashRequest request, StreamObserver<HashResponse> call) {
+    Calls.answer(
+        call,
+        store
+            .status()
+            .thenCompose(status -> checksum(0, status))
+            .thenApply(
+                sum ->
+                    HashResponse.newBuilder()
+                        .setHeader(sum.getHeader())
+                        .setHash(sum.getHash())
+                        .build()));
   }
 
   @Override
@@ -80,10 +140,11 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
   /** A checksum of the records at a revision. It differs from the one that etcd would give. */
   @Override
   public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> call) {
-    Calls.answer(call, store.status().thenCompose(status -> hash(request.getRevision(), status)));
+    Calls.answer(
+        call, store.status().thenCompose(status -> checksum(request.getRevision(), status)));
   }
 
-  private CompletableFuture<HashKVResponse> hash(long wanted, Reply status) {
+  private CompletableFuture<HashKVResponse> checksum(long wanted, Reply status) {
     long revision = wanted > 0 ? wanted : status.getRevision();
     RangeRequest all =
         RangeRequest.newBuilder()
@@ -93,7 +154,13 @@ final class MaintenanceEndpoint extends MaintenanceGrpc.MaintenanceImplBase {
             .build();
     CRC32C hash = new CRC32C();
     return PagedRange.read(
-            store, all, page -> page.getKvsList().forEach(kv -> hash.update(kv.toByteArray())))
+            store,
+            all,
+            null,
+            page -> {
+              page.getKvsList().forEach(kv -> hash.update(kv.toByteArray()));
+              return CompletableFuture.completedFuture(true);
+            })
         .thenApply(
             current ->
                 HashKVResponse.newBuilder()

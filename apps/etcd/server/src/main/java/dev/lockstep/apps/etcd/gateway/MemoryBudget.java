@@ -4,7 +4,7 @@ import dev.lockstep.apps.etcd.store.EtcdError;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
-/** Bounds the heap that requests and assembled replies occupy together. Thread-safe. */
+/** Bounds the heap that requests and fetched events occupy together. Thread-safe. */
 @NullMarked
 final class MemoryBudget {
   /** Roughly what the objects of a parsed record occupy beside its bytes. */

@@ -4,7 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.proto.CommandOptions;
 import dev.lockstep.apps.etcd.proto.Reply;
+import dev.lockstep.apps.etcd.proto.StoreStatus;
 import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.EtcdException;
@@ -24,8 +26,14 @@ public final class StoreClient {
   /** After somebody else's write, reads are ordered for this long: replies would differ anyway. */
   private static final long MOVING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int MAX_ATTEMPTS = 20;
   private static final int RETRY_MILLIS = 10;
+
+  private static final CommandOptions NO_OPTIONS = CommandOptions.getDefaultInstance();
+
+  /** What the quota counts for the smallest put. */
+  private static final int LEAST_PUT_BYTES = 193;
 
   private final Invoker invoker;
   private final MemoryBudget memory;
@@ -33,6 +41,8 @@ public final class StoreClient {
   private final AtomicInteger writes = new AtomicInteger();
   private volatile long movedAt = System.nanoTime() - MOVING_NANOS;
   private volatile long answeredAt = System.nanoTime();
+  private volatile StoreStatus lastStatus = StoreStatus.getDefaultInstance();
+  private volatile long refusedBytes;
   private volatile Runnable revisionListener = () -> {};
 
   /** A client that does not limit the size of the requests in flight. */
@@ -65,25 +75,48 @@ public final class StoreClient {
     revision.set(older);
   }
 
-  long nanosSinceAnswer() {
-    return System.nanoTime() - answeredAt;
+  /** Whether the group has not answered for 5 s. */
+  boolean isSilent() {
+    return System.nanoTime() - answeredAt > SILENCE_NANOS;
+  }
+
+  /** The status in the latest reply that had one. */
+  StoreStatus lastStatus() {
+    return lastStatus;
+  }
+
+  /** Under the first rules the store does not say so, and only this client's refusals are known. */
+  public boolean isFull(StoreStatus status) {
+    long quota = status.getQuotaBytes();
+    return status.getRulesVersion() > 1
+        ? status.getFull()
+        : quota > 0
+            && status.getUsedBytes() + Math.min(refusedBytes + LEAST_PUT_BYTES, quota / 2) > quota;
   }
 
   /** Orders a command. */
   public CompletableFuture<Reply> write(Command.Builder command) {
+    return write(command, NO_OPTIONS);
+  }
+
+  CompletableFuture<Reply> write(Command.Builder command, CommandOptions options) {
     writes.incrementAndGet();
-    return new Call(command.build(), true, true).start();
+    return new Call(command.build(), options, true, true).start();
   }
 
   /** A linearizable read, without consensus unless the revision is moving. */
   public CompletableFuture<Reply> read(Command.Builder command) {
+    return read(command, NO_OPTIONS);
+  }
+
+  CompletableFuture<Reply> read(Command.Builder command, CommandOptions options) {
     boolean moving = writes.get() > 0 || System.nanoTime() - movedAt < MOVING_NANOS;
-    return new Call(command.build(), moving, false).start();
+    return new Call(command.build(), options, moving, false).start();
   }
 
   /** A read whose reply does not depend on the current revision. */
-  CompletableFuture<Reply> readFixed(Command.Builder command) {
-    return new Call(command.build(), false, false).start();
+  CompletableFuture<Reply> readFixed(Command.Builder command, CommandOptions options) {
+    return new Call(command.build(), options, false, false).start();
   }
 
   /** Reads the store's status. */
@@ -108,8 +141,11 @@ public final class StoreClient {
     private final MemoryBudget.Reservation reserved = memory.reservation();
     private int attempts;
 
-    Call(Command command, boolean isOrdered, boolean isWrite) {
-      this.command = command.toByteArray();
+    Call(Command command, CommandOptions options, boolean isOrdered, boolean isWrite) {
+      this.command =
+          options.getSerializedSize() == 0
+              ? command.toByteArray()
+              : command.toByteString().concat(options.toByteString()).toByteArray();
       this.isOrdered = isOrdered;
       this.isWrite = isWrite;
     }
@@ -146,12 +182,21 @@ public final class StoreClient {
       answeredAt = System.nanoTime();
       if (reply.getError() != 0) {
         EtcdError error = EtcdError.of(reply.getError());
+        if (error == EtcdError.NO_SPACE) {
+          refusedBytes = command.length;
+        }
         retryOrFail(error == EtcdError.TOO_MANY_REQUESTS, error);
       } else if (reply.getSerializedSize() == 0) {
         fail(new IllegalStateException("the command failed in the store; see the replicas' logs"));
       } else {
         if (!isWrite && reply.getRevision() > revision()) {
           movedAt = System.nanoTime();
+        }
+        if (reply.hasStatus()) {
+          lastStatus = reply.getStatus();
+          if (!isFull(reply.getStatus())) {
+            refusedBytes = 0;
+          }
         }
         confirm(reply.getRevision());
         release();

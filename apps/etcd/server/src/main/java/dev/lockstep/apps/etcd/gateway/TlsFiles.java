@@ -2,6 +2,7 @@ package dev.lockstep.apps.etcd.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.lockstep.apps.etcd.http.SharedPort;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -48,6 +49,7 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, @Nullable
     Credentials own = credentials(certificate, key);
     return GrpcSslContexts.configure(SslContextBuilder.forServer(own.key(), own.chain()))
         .trustManager(certificates(authorities))
+        .applicationProtocolConfig(SharedPort.PROTOCOLS)
         .clientAuth(ClientAuth.REQUIRE)
         .build();
   }

@@ -73,6 +73,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watcher.Sink {
   private void end() {
     isOver = true;
     progressTimer.cancel(false);
+    hub.follow(this, false);
     watchers.values().forEach(hub::remove);
     watchers.clear();
   }
@@ -100,7 +101,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watcher.Sink {
             return;
           } else if (request.hasCancel()) {
             cancel(request.getCancel().getWatchId());
-          } else if (request.hasProgress() && progressWanted == 0) {
+          } else if (request.hasProgress() && progressWanted == 0 && !isOver) {
+            hub.follow(this, true);
             progressWanted = Math.max(1, store.revision());
           }
           requestDone();
@@ -218,6 +220,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watcher.Sink {
             .setCanceled(true)
             .setCompactRevision(compacted)
             .setCancelReason(compacted > 0 ? "" : error.text()));
+    loop.execute(this::advanced);
   }
 
   @Override
@@ -225,6 +228,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watcher.Sink {
     long revision = progressWanted > 0 && isReady() ? progress() : 0;
     if (revision > 0 && revision >= progressWanted) {
       progressWanted = 0;
+      hub.follow(this, false);
       send(response(NO_WATCH, revision));
     }
   }
@@ -237,16 +241,21 @@ final class WatchStream implements StreamObserver<WatchRequest>, Watcher.Sink {
     long revision = store.revision();
     long least = newestSent;
     for (Watcher watcher : watchers.values()) {
-      revision = Math.min(revision, watcher.next - 1);
+      revision = Math.min(revision, hub.nextOf(watcher) - 1);
       least = Math.max(least, watcher.request.getStartRevision() - 1);
     }
     return revision >= least ? revision : 0;
   }
 
   private void notifyIdleWatchers() {
-    long revision = progress();
     for (Watcher watcher : watchers.values()) {
-      if (revision > 0 && watcher.isIdle && watcher.request.getProgressNotify() && isReady()) {
+      long revision = Math.min(store.revision(), hub.nextOf(watcher) - 1);
+      boolean hasStarted = revision >= watcher.request.getStartRevision() - 1;
+      if (revision > 0
+          && hasStarted
+          && watcher.isIdle
+          && watcher.request.getProgressNotify()
+          && isReady()) {
         send(response(watcher.request.getWatchId(), revision));
       }
       watcher.isIdle = true;

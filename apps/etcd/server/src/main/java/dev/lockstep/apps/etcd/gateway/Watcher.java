@@ -23,16 +23,23 @@ final class Watcher {
     /** The hub has dropped the watcher. The compacted revision is 0 for other errors. */
     void cancelled(Watcher watcher, EtcdError error, long compacted);
 
-    /** Called after the cursors of some of its watchers have moved. */
+    /** Called when cursors may have moved, while it {@linkplain WatchHub#follow follows} them. */
     default void advanced() {}
   }
 
   final WatchCreateRequest request;
   final KeySpan span;
+  final KeyRange range;
   final Sink sink;
 
-  /** The first revision that it has not seen. */
+  /** Where its next read starts. Once that is past {@link #due}, see {@link WatchHub#nextOf}. */
   long next;
+
+  /** The last revision that may have an event for it, as far as the hub has looked. */
+  long due;
+
+  /** Whether it starts in the past and has not read yet, so that its start may be compacted. */
+  boolean isUnchecked;
 
   /** Whether it keeps up. Those that do not are served separately, so they delay nobody. */
   boolean isSynced;
@@ -50,6 +57,7 @@ final class Watcher {
     this.next = next;
     this.sink = sink;
     span = spanOf(request);
+    range = KeyRange.of(span.getKey(), span.getRangeEnd());
     wantsPuts = !request.getFiltersList().contains(WatchCreateRequest.Filter.NOPUT);
     wantsDeletes = !request.getFiltersList().contains(WatchCreateRequest.Filter.NODELETE);
   }

@@ -27,6 +27,7 @@ public enum EtcdError {
   PERMISSION_DENIED(16, Status.PERMISSION_DENIED, "permission denied"),
   NO_LEADER(17, Status.UNAVAILABLE, "no leader"),
   TIMED_OUT(18, Status.UNAVAILABLE, "request timed out"),
+  AUTH_NOT_ENABLED(23, Status.FAILED_PRECONDITION, "authentication is not enabled"),
   // etcd has no errors like the following ones.
   MALFORMED(19, Status.INVALID_ARGUMENT, "malformed request"),
   IMPORTING(20, Status.UNAVAILABLE, "an import has not finished"),

@@ -104,8 +104,7 @@ final class RangeReader {
   }
 
   private void readSorted(long room) {
-    // With a sort target but no order and no filter, etcd sorts only the first limit + 1 keys.
-    boolean cutsFirst = request.getSortOrder() == RangeRequest.SortOrder.NONE && !hasFilters();
+    boolean cutsFirst = RequestChecks.cutsBeforeSorting(request);
     boolean byValue = request.getSortTarget() == RangeRequest.SortTarget.VALUE;
     List<Version> found = new ArrayList<>();
     keys.scan(
@@ -129,13 +128,6 @@ final class RangeReader {
         };
     found.sort(isDescending() ? order.reversed() : order);
     found.forEach(version -> add(version, room));
-  }
-
-  private boolean hasFilters() {
-    return request.getMinModRevision() != 0
-        || request.getMaxModRevision() != 0
-        || request.getMinCreateRevision() != 0
-        || request.getMaxCreateRevision() != 0;
   }
 
   private boolean passesFilters(Version version) {

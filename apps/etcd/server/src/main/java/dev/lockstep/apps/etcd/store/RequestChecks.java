@@ -77,6 +77,15 @@ public final class RequestChecks {
     return all;
   }
 
+  /** With a sort target but no order and no filter, etcd sorts only the first limit + 1 keys. */
+  public static boolean cutsBeforeSorting(RangeRequest range) {
+    return range.getSortOrder() == RangeRequest.SortOrder.NONE
+        && range.getMinModRevision() == 0
+        && range.getMaxModRevision() == 0
+        && range.getMinCreateRevision() == 0
+        && range.getMaxCreateRevision() == 0;
+  }
+
   /** Whether no branch has a put or a delete. */
   public static boolean isReadOnly(TxnRequest txn) {
     return bothBranches(txn).stream()

@@ -1,0 +1,161 @@
+package dev.lockstep.apps.etcd.http;
+
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The HTTP server behind a {@link SharedPort}. It starts with the first HTTP connection, on a
+ * loopback port of its own, and answers only the relays, because they have checked TLS.
+ */
+@NullMarked
+public final class HttpApi implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
+  private static final String TEXT = "text/plain; charset=utf-8";
+  private static final long CLOSE_SECONDS = 5;
+
+  private final Map<String, ServerMethodDefinition<?, ?>> methods;
+  private final Probes probes;
+  private final int maxMessageBytes;
+
+  /** For the address of each relay, the action that closes its client's connection. */
+  private final Map<String, Runnable> relays = new ConcurrentHashMap<>();
+
+  private final CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
+  private @Nullable Vertx vertx;
+
+  /** {@code maxMessageBytes} limits a request in its binary form, as for gRPC. */
+  public HttpApi(List<ServerServiceDefinition> services, Probes probes, int maxMessageBytes) {
+    methods = Routes.of(services);
+    this.probes = probes;
+    this.maxMessageBytes = maxMessageBytes;
+  }
+
+  synchronized CompletableFuture<InetSocketAddress> address() {
+    if (vertx == null && !address.isDone()) {
+      InetAddress loopback = InetAddress.getLoopbackAddress();
+      FileSystemOptions noFiles =
+          new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false);
+      vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setFileSystemOptions(noFiles));
+      vertx
+          .createHttpServer(
+              new HttpServerOptions()
+                  .setHttp2ClearTextEnabled(false)
+                  .setHandle100ContinueAutomatically(true))
+          .connectionHandler(connection -> connection.exceptionHandler(failure -> {}))
+          .requestHandler(this::handle)
+          .listen(0, loopback.getHostAddress())
+          .onSuccess(
+              server -> address.complete(new InetSocketAddress(loopback, server.actualPort())))
+          .onFailure(failure -> LOG.warn("The HTTP interface could not start", failure))
+          .onFailure(address::completeExceptionally);
+    }
+    return address;
+  }
+
+  /** Admits the requests from this address, until the returned action runs. */
+  Runnable admit(InetSocketAddress relay, Runnable disconnect) {
+    String key = relay.getAddress().getHostAddress() + ":" + relay.getPort();
+    relays.put(key, disconnect);
+    return () -> relays.remove(key, disconnect);
+  }
+
+  private void handle(HttpServerRequest request) {
+    Runnable disconnect =
+        relays.get(request.remoteAddress().hostAddress() + ":" + request.remoteAddress().port());
+    if (disconnect == null) {
+      request.connection().close();
+      return;
+    }
+    ServerMethodDefinition<?, ?> method = methods.get(request.path());
+    if (method == null) {
+      probe(request);
+    } else if (!request.method().equals(HttpMethod.POST)) {
+      refuseMethod(request, "POST");
+    } else if (request.headers().contains("Origin")) {
+      // Any page that a browser on this machine shows could otherwise write to the store.
+      send(request, 403, TEXT, "Requests from web pages are refused\n");
+    } else {
+      JsonCall.start(method, request, maxMessageBytes, disconnect);
+    }
+  }
+
+  private void probe(HttpServerRequest request) {
+    String path = String.valueOf(request.path());
+    if (!Set.of("/version", "/metrics", "/health", "/livez", "/readyz").contains(path)) {
+      send(request, 404, TEXT, "Not Found\n");
+    } else if (!request.method().equals(HttpMethod.GET)
+        && !request.method().equals(HttpMethod.HEAD)) {
+      refuseMethod(request, "GET, HEAD");
+    } else if (path.equals("/version")) {
+      JsonObject versions =
+          new JsonObject().put("etcdserver", probes.version()).put("etcdcluster", probes.version());
+      send(request, 200, "application/json", versions.encode());
+    } else if (path.equals("/metrics")) {
+      send(request, 200, "text/plain; version=0.0.4; charset=utf-8", probes.metrics());
+    } else {
+      health(request, path);
+    }
+  }
+
+  private void health(HttpServerRequest request, String path) {
+    List<String> query = List.of(Objects.requireNonNullElse(request.query(), "").split("&"));
+    boolean isHealth = path.equals("/health");
+    CompletableFuture<String> trouble =
+        path.equals("/livez") || query.contains("serializable=true")
+            ? CompletableFuture.completedFuture("")
+            : probes.trouble(isHealth && !query.contains("exclude=NOSPACE"));
+    trouble.thenAccept(
+        reason -> {
+          String json =
+              new JsonObject()
+                  .put("health", String.valueOf(reason.isEmpty()))
+                  .put("reason", reason)
+                  .encode();
+          String plain = (reason.isEmpty() ? "ok" : reason) + "\n";
+          send(request, reason.isEmpty() ? 200 : 503, TEXT, isHealth ? json : plain);
+        });
+  }
+
+  private static void refuseMethod(HttpServerRequest request, String allowed) {
+    request.response().putHeader("Allow", allowed);
+    send(request, 405, TEXT, "Method Not Allowed\n");
+  }
+
+  private static void send(HttpServerRequest request, int status, String type, String body) {
+    request.response().setStatusCode(status).putHeader("Content-Type", type).end(body);
+  }
+
+  @Override
+  public synchronized void close() {
+    address.cancel(false);
+    if (vertx != null) {
+      vertx
+          .close()
+          .toCompletionStage()
+          .toCompletableFuture()
+          .orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS)
+          .exceptionally(failure -> null)
+          .join();
+    }
+  }
+}
