@@ -16,5 +16,13 @@
   <description>The loads of lockstep etcd bench</description>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-report</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-etcd-bench</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-fixtures</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,9 +1,11 @@
 package dev.lockstep.cli.etcd;
 
+import dev.lockstep.apps.etcd.bench.LoadGenerator;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.report.MarkdownTable;
 import dev.lockstep.report.Spread;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,13 +78,23 @@ final class EtcdBenchCommand implements Callable<Integer> {
     List<LoadGenerator> targets = new ArrayList<>();
     try {
       for (String endpoint : endpoints) {
-        targets.add(new LoadGenerator(endpoint, tls.connect(endpoint)));
+        targets.add(new LoadGenerator(tls.connect(endpoint)));
       }
       measure(targets);
     } finally {
-      targets.forEach(LoadGenerator::close);
+      for (int i = 0; i < targets.size(); i++) {
+        close(targets.get(i), endpoints.get(i));
+      }
     }
     return 0;
+  }
+
+  private static void close(LoadGenerator target, String endpoint) {
+    try {
+      target.close();
+    } catch (StatusRuntimeException e) {
+      throw EndpointOptions.failure(endpoint, e);
+    }
   }
 
   private void measure(List<LoadGenerator> targets) throws InterruptedException {
@@ -90,9 +102,14 @@ final class EtcdBenchCommand implements Callable<Integer> {
     for (int round = warmup > 0 ? 0 : 1; round <= rounds; round++) {
       for (LoadGenerator.Load load : LoadGenerator.Load.values()) {
         for (int i = 0; i < targets.size(); i++) {
-          double result = targets.get(i).run(load, round == 0 ? warmup : seconds);
+          double result;
+          try {
+            result = targets.get(i).run(load, round == 0 ? warmup : seconds);
+          } catch (StatusRuntimeException e) {
+            throw EndpointOptions.failure(endpoints.get(i), e);
+          }
           String name = round == 0 ? "warm-up" : "round " + round;
-          EtcdCommand.say(spec, "%s, %s, %s: %.2f", name, endpoints.get(i), load.title, result);
+          EtcdCommand.say(spec, "%s, %s, %s: %.2f", name, endpoints.get(i), load.title(), result);
           if (round > 0) {
             results.computeIfAbsent(load.name() + i, key -> new ArrayList<>()).add(result);
           }
@@ -103,7 +120,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
         new MarkdownTable(
             Stream.concat(Stream.of("median (range)"), endpoints.stream()).toArray(String[]::new));
     for (LoadGenerator.Load load : LoadGenerator.Load.values()) {
-      List<Object> cells = new ArrayList<>(List.of(load.title));
+      List<Object> cells = new ArrayList<>(List.of(load.title()));
       for (int i = 0; i < targets.size(); i++) {
         Spread spread = Spread.of(results.getOrDefault(load.name() + i, List.of()));
         String format = spread.median() < 100 ? "%.2f (%.2f to %.2f)" : "%,.0f (%,.0f to %,.0f)";

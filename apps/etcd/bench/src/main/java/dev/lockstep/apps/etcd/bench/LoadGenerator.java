@@ -1,4 +1,4 @@
-package dev.lockstep.cli.etcd;
+package dev.lockstep.apps.etcd.bench;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
@@ -9,7 +9,6 @@ import dev.lockstep.apps.etcd.proto.WatchCreateRequest;
 import dev.lockstep.apps.etcd.proto.WatchGrpc;
 import dev.lockstep.apps.etcd.proto.WatchRequest;
 import dev.lockstep.apps.etcd.store.KeyRange;
-import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.report.Spread;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -29,40 +28,44 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The loads of {@code lockstep etcd bench}, for one endpoint. */
+/** The loads for one endpoint. A failed call ends them with a {@link StatusRuntimeException}. */
 @NullMarked
-final class LoadGenerator implements AutoCloseable {
+public final class LoadGenerator implements AutoCloseable {
   private static final int IN_FLIGHT = 200;
   private static final int KEYS = 10_000;
   private static final int WATCHERS = 100;
   private static final long TIMEOUT_SECONDS = 30;
   private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(256));
 
-  enum Load {
+  /** What is measured. */
+  public enum Load {
     PUTS("puts of 256 B, 200 in flight (1/s)"),
     GETS("gets with 10% puts, 200 in flight (1/s)"),
     PUT_LATENCY("put, one client (ms)"),
     WATCH_LATENCY("put until 100 watchers have the event (ms)");
 
-    final String title;
+    private final String title;
 
     Load(String title) {
       this.title = title;
     }
+
+    public String title() {
+      return title;
+    }
   }
 
-  private final String endpoint;
   private final ManagedChannel channel;
   private final String prefix = "/lockstep-bench/" + UUID.randomUUID().toString().substring(24);
   private boolean hasFailed;
 
-  LoadGenerator(String endpoint, ManagedChannel channel) {
-    this.endpoint = endpoint;
+  /** It closes the channel in the end. */
+  public LoadGenerator(ManagedChannel channel) {
     this.channel = channel;
   }
 
   /** Returns calls per second, or the median latency in milliseconds. */
-  double run(Load load, int seconds) throws InterruptedException {
+  public double run(Load load, int seconds) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     try {
       return switch (load) {
@@ -73,10 +76,12 @@ final class LoadGenerator implements AutoCloseable {
       };
     } catch (StatusRuntimeException | ExecutionException e) {
       hasFailed = true;
-      throw EndpointOptions.failure(endpoint, e);
+      throw Status.fromThrowable(e).asRuntimeException();
     } catch (TimeoutException e) {
       hasFailed = true;
-      throw new CommandFailure(endpoint + " did not answer for " + TIMEOUT_SECONDS + " s");
+      throw Status.DEADLINE_EXCEEDED
+          .withDescription("no answer for " + TIMEOUT_SECONDS + " s")
+          .asRuntimeException();
     }
   }
 
@@ -198,8 +203,6 @@ final class LoadGenerator implements AutoCloseable {
                     .setRangeEnd(KeyRange.prefixEnd(from))
                     .build());
       }
-    } catch (StatusRuntimeException e) {
-      throw EndpointOptions.failure(endpoint, e);
     } finally {
       channel.shutdownNow();
     }

@@ -1,0 +1,2 @@
+/** The loads that measure a server of the etcd API. */
+package dev.lockstep.apps.etcd.bench;
