@@ -53,7 +53,7 @@ public final class EtcdApplication implements Application {
             return List.of(
                 "The etcd revision goes back. Restart all gateways, and all programs that cache"
                     + " keys, such as kube-apiserver and its clients.",
-                "The access rules and the quota go back too. Check them with 'lockstep etcd status'.");
+                "The access rules, the quota and the retention go back too. Check them with 'lockstep etcd status'.");
           }
         });
   }

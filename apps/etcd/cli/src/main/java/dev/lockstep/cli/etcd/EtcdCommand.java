@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
       EtcdGatewayCommand.class,
       EtcdGrantCommand.class,
       EtcdQuotaCommand.class,
+      EtcdRetentionCommand.class,
       EtcdImportCommand.class,
       EtcdBenchCommand.class
     },

@@ -6,6 +6,8 @@ import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +30,10 @@ final class EtcdGatewayCommand implements Callable<Integer> {
   /** Starts the line that is printed when the group has answered. */
   static final String READY = "ready at ";
 
+  /** It logs a stack trace for each call that ends with unsent data. */
+  private static final Logger GRPC_STREAMS =
+      Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+
   @Mixin private StoreArgument store;
   @Mixin private GatewayOptions options;
   @Spec private CommandSpec spec;
@@ -37,6 +43,7 @@ final class EtcdGatewayCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    GRPC_STREAMS.setLevel(Level.SEVERE);
     long clusterId = store.open().cluster().clusterDigest().a();
     Gateway.Options resolved = options.resolve();
     try (ServiceProxy proxy = store.connect();

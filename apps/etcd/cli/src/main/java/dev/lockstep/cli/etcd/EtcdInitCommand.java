@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
     description = {
       "Create a store's cluster, as 'lockstep init' does.",
       "--parameter etcd.quota=SIZE sets its first quota (default: what fits the heap). --request-bytes"
-          + " defaults to 2MiB, which holds etcd's largest request."
+          + " defaults to 2MiB, which holds etcd's largest request. --parameter"
+          + " etcd.auto-compaction-retention=1h compacts older history."
     })
 @NullMarked
 final class EtcdInitCommand extends InitCommand {

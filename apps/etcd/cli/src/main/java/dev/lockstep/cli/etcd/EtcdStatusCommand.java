@@ -46,16 +46,17 @@ final class EtcdStatusCommand implements Callable<Integer> {
       StoreClient client = new StoreClient(proxy);
       Reply reply = StoreArgument.await(client.status());
       Policy policy = StoreArgument.policy(client);
+      boolean isFull = client.isFull(reply.getStatus());
       if (json) {
-        Json.print(spec.commandLine().getOut(), summary(reply, policy));
+        Json.print(spec.commandLine().getOut(), summary(reply, policy, isFull));
       } else {
-        print(reply, policy);
+        print(reply, policy, isFull);
       }
     }
     return 0;
   }
 
-  private static Map<String, Object> summary(Reply reply, Policy policy) {
+  private static Map<String, Object> summary(Reply reply, Policy policy, boolean isFull) {
     StoreStatus status = reply.getStatus();
     Map<String, Object> summary = new LinkedHashMap<>();
     summary.put("revision", reply.getRevision());
@@ -64,12 +65,15 @@ final class EtcdStatusCommand implements Callable<Integer> {
     summary.put("leases", status.getLeases());
     summary.put("usedBytes", status.getUsedBytes());
     summary.put("quotaBytes", status.getQuotaBytes());
+    summary.put("full", isFull);
+    summary.put("retentionRevisions", policy.getRetention().getRevisions());
+    summary.put("retentionSeconds", policy.getRetention().getMicros() / 1e6);
     summary.put("importing", status.getImporting());
     summary.put("rules", policy.getRulesList().stream().map(RuleText::fields).toList());
     return summary;
   }
 
-  private void print(Reply reply, Policy policy) {
+  private void print(Reply reply, Policy policy, boolean isFull) {
     StoreStatus status = reply.getStatus();
     EtcdCommand.say(
         spec,
@@ -81,6 +85,11 @@ final class EtcdStatusCommand implements Callable<Integer> {
         status.getUsedBytes(),
         status.getUsedBytes() * 100.0 / status.getQuotaBytes(),
         Units.SIZE.format(status.getQuotaBytes()));
+    if (isFull) {
+      EtcdCommand.say(
+          spec, "It is full, and refuses puts. Delete keys and compact, or raise the quota.");
+    }
+    EtcdCommand.say(spec, "%s", EtcdRetentionCommand.describe(policy.getRetention()));
     if (status.getImporting()) {
       EtcdCommand.say(spec, "It serves nothing until 'lockstep etcd import' has finished.");
     }

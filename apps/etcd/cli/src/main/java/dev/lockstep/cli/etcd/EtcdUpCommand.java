@@ -6,10 +6,14 @@ import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** The {@code lockstep etcd up} command. */
 @Command(
@@ -25,6 +29,8 @@ import picocli.CommandLine.Model.CommandSpec;
 @NullMarked
 final class EtcdUpCommand extends ApplicationUpCommand {
   @Mixin private GatewayOptions gateway;
+  @Spec private CommandSpec command;
+  private @Nullable Path folder;
 
   /** Made by picocli. */
   EtcdUpCommand() {
@@ -33,8 +39,22 @@ final class EtcdUpCommand extends ApplicationUpCommand {
 
   @Override
   protected List<ProcessSpec> prepare(CommandSpec spec, Path directory) throws IOException {
+    folder = directory;
     StoreProcesses processes = new StoreProcesses(directory).withReplicasToStart();
     gateway.resolve(); // finds mistakes before anything starts
     return processes.withGateway(gateway.arguments()).list();
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    int code = super.call();
+    ReplicaHeaps.shortage(Objects.requireNonNull(folder), OptionalLong.empty())
+        .ifPresent(
+            text ->
+                EtcdCommand.say(
+                    command,
+                    "WARNING: %s. Restart with that, or run 'lockstep etcd quota'.",
+                    text));
+    return code;
   }
 }

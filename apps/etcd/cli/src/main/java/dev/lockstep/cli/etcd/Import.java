@@ -13,7 +13,7 @@ import dev.lockstep.apps.etcd.proto.LeaseTimeToLiveResponse;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.RangeResponse;
 import dev.lockstep.apps.etcd.store.KeyRange;
-import io.grpc.ManagedChannel;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.HashSet;
@@ -39,7 +39,7 @@ final class Import {
   private static final long CALL_SECONDS = 60;
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final ManagedChannel source;
+  private final Channel source;
   private final StoreClient store;
   private final Consumer<String> out;
   private final Set<Long> leases = new HashSet<>();
@@ -50,7 +50,7 @@ final class Import {
   private long expired;
   private long reportedAt = System.nanoTime();
 
-  Import(ManagedChannel source, StoreClient store, Consumer<String> out) {
+  Import(Channel source, StoreClient store, Consumer<String> out) {
     this.source = source;
     this.store = store;
     this.out = out;

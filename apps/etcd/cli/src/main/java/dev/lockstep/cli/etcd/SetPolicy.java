@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Replaces the store's quota and access rules. */
+/** Replaces the store's quota, retention and access rules. */
 @NullMarked
 record SetPolicy(Policy policy) implements ManagerCommand {
   static Optional<ManagerCommand> of(byte[] statement) {
@@ -29,6 +29,8 @@ record SetPolicy(Policy policy) implements ManagerCommand {
   public List<String> describe() {
     return ("Quota: "
             + Units.SIZE.format(policy.getQuotaBytes())
+            + "\n"
+            + EtcdRetentionCommand.describe(policy.getRetention())
             + "\n"
             + RuleText.describe(policy))
         .lines()

@@ -2,10 +2,14 @@ package dev.lockstep.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.launch.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +62,9 @@ class EtcdCommandsTest {
     assertThat(group.refused("etcd grant @g client reed")).contains("'reed'");
     assertThat(group.refused("etcd grant @g nobody read")).contains("nobody");
     assertThat(group.refused("etcd quota @g 0")).contains("SIZE");
+    assertThat(group.refused("etcd retention @g soon")).contains("like 30m");
+    assertThat(group.refused("etcd import @g 127.0.0.1:" + port + " --password p"))
+        .contains("--user");
     assertThat(group.refused("kv @g get a")).contains("lockstep etcd");
     assertThat(group.path("g/replica-0/replica.log")).doesNotExist();
     group.ok("init @plain --replicas 1 --base-port " + group.basePort());
@@ -75,6 +82,9 @@ class EtcdCommandsTest {
     assertThat(group.refused("etcd grant @g everyone none")).contains("no rule");
     assertThat(shell.run("etcdctl put /shop/a 1; ! etcdctl put /bank/a 1"))
         .contains("etcdserver: permission denied");
+    assertThat(group.refused("etcd quota @g 1TiB")).contains("-Xmx", "--force");
+    assertThat(group.ok("etcd quota @g 1TiB --force")).contains("WARNING");
+    assertThat(group.ok("etcd up @g --listen 127.0.0.1:" + port)).contains("WARNING", "-Xmx");
     group.ok("etcd quota @g 1KiB");
     assertThat(shell.run("! etcdctl put /shop/a " + "v".repeat(1000)))
         .contains("database space exceeded");
@@ -113,6 +123,53 @@ class EtcdCommandsTest {
 
   @Test
   @Tag("slow")
+  void aStoreUnderTheFirstRulesGetsRetentionAfterTheSwitch() throws Exception {
+    EtcdShell.assumeInstalled("etcdctl");
+    init("--rules 1 --parameter etcd.quota=4MiB");
+    up();
+    shell.run(
+        "head -c 1000000 /dev/zero > value; for i in 1 2 3 4; do etcdctl put k < value; done");
+    assertThat(shell.run("etcdctl put k < value || etcdctl alarm list")).contains("NOSPACE");
+    assertThat(group.refused("etcd retention @g 1h")).contains("upgrade-rules");
+    group.ok("view @g upgrade-rules");
+    assertThat(group.ok("etcd retention @g 1h")).contains("kept for 1 h");
+    shell.run(
+        "for i in $(seq 42); do etcdctl put k < value; done; test -z \"$(etcdctl alarm list)\"");
+    group.ok("etcd down @g");
+    up();
+    shell.run("etcdctl put k < value");
+    assertThat(group.json("etcd status @g").path("revision").asInt()).isEqualTo(48);
+    group.ok("status @g");
+  }
+
+  @Test
+  @Tag("slow")
+  void theManualsRecipeImportsASnapshotFile() throws Exception {
+    EtcdShell.assumeInstalled("etcd", "etcdctl");
+    init("--replicas 1");
+    up();
+    shell.startEtcd(port + 2);
+    shell.run(
+        "export ETCDCTL_ENDPOINTS=127.0.0.1:"
+            + (port + 2)
+            + "; etcdctl put k saved; etcdctl snapshot save backup.db");
+    String page = ManualPage.read("applications/etcd.md").text();
+    int start = page.indexOf("etcdctl snapshot restore");
+    List<String> command =
+        JavaCommand.of(List.of(), System.getProperty("java.class.path"), Main.class);
+    shell.run(
+        "unset ETCDCTL_ENDPOINTS\n"
+            + page.substring(start, page.indexOf("```", start))
+                .replace(
+                    "./lockstep etcd import e",
+                    "'" + String.join("' '", command) + "' etcd import g")
+                .replace("12379", "" + (port + 4))
+                .replace("12380", "" + (port + 5)));
+    assertThat(shell.run("etcdctl get k")).isEqualTo("k\nsaved\n");
+  }
+
+  @Test
+  @Tag("slow")
   void anImportKeepsRevisionsAndLeases() throws Exception {
     EtcdShell.assumeInstalled("etcd", "etcdctl");
     init("--replicas 1 --parameter etcd.quota=2MiB");
@@ -131,8 +188,15 @@ class EtcdCommandsTest {
     assertThat(group.refused("etcd import @g " + source)).contains("quota");
     assertThat(group.ok("etcd status @g")).contains("serves nothing");
     group.ok("etcd quota @g 64MiB");
-    assertThat(group.ok("etcd import @g " + source)).contains("Imported 2904 keys and 1 leases");
-    assertThat(group.refused("etcd import @g " + source)).contains("written to");
+    shell.run(
+        "export ETCDCTL_ENDPOINTS=$SOURCE; etcdctl user add root:se:cret; etcdctl user grant-role root root; etcdctl auth enable");
+    String again = "etcd import @g " + source;
+    assertThat(group.refused(again)).contains("--user");
+    assertThat(group.refused(again + " --user root:wrong")).contains("authentication failed");
+    assertThat(group.ok(again + " --user root:se:cret"))
+        .contains("Imported 2904 keys and 1 leases");
+    shell.run("ETCDCTL_ENDPOINTS=$SOURCE etcdctl --user root:se:cret auth disable");
+    assertThat(group.refused(again + " --user root --password any")).contains("written to");
     shell.run(
         """
         dump() { etcdctl get '' --prefix -w json | sed 's/.*"kvs"//'; etcdctl lease list; }
@@ -145,7 +209,7 @@ class EtcdCommandsTest {
   @Test
   @Tag("slow")
   void aGatewayWithTlsAdmitsOnlyCertifiedClients() throws Exception {
-    EtcdShell.assumeInstalled("etcdctl", "openssl");
+    EtcdShell.assumeInstalled("etcdctl", "openssl", "curl");
     init("--replicas 1");
     shell.run(
         """
@@ -163,6 +227,11 @@ class EtcdCommandsTest {
         """
         export ETCDCTL_CACERT=ca.crt ETCDCTL_ENDPOINTS=https://$ENDPOINT
         etcdctl --cert app.crt --key app.key put a 1
+        ask() { curl -sSf --noproxy '*' --cacert ca.crt -d '{"key":"YQ=="}' https://$ENDPOINT/v3/kv/range "$@"; }
+        ask --cert app.crt --key app.key | grep '"value":"MQ=="'
+        ask --cert app.crt --key app.key --no-alpn | grep '"value":"MQ=="'
+        if ask || ask --cert stranger.crt --key stranger.key; then exit 1; fi
+        if curl -sS --noproxy '*' http://$ENDPOINT/version; then exit 1; fi
         export ETCDCTL_COMMAND_TIMEOUT=2s ETCDCTL_DIAL_TIMEOUT=2s
         if etcdctl get a || etcdctl --cert stranger.crt --key stranger.key get a; then exit 1; fi
         """);

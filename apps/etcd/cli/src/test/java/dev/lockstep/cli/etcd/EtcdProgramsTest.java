@@ -84,6 +84,8 @@ class EtcdProgramsTest {
             etcdctl watch ctl/a --rev 2 || true
             etcdctl endpoint status --cluster; etcdctl endpoint health; etcdctl endpoint hashkv
             etcdctl member list; etcdctl alarm list; etcdctl defrag
+            etcdctl --user root:secret put ctl/password 1
+            etcdctl snapshot save s.db || true
             etcdctl user list || true
             """);
     assertThat(output)
@@ -98,6 +100,7 @@ class EtcdProgramsTest {
             "is healthy",
             "lockstep-gateway",
             "Finished defragmenting",
+            "lockstep backup",
             "Unimplemented");
   }
 
