@@ -99,7 +99,9 @@ class JsonDifferentialTest {
     assertThat(found.body().lines().map(line -> normalized(path, line)))
         .as("%s %s", path, body)
         .isEqualTo(expected.body().lines().map(line -> normalized(path, line)).toList());
-    assertThat(found.statusCode()).as("%s %s", path, body).isEqualTo(expected.statusCode());
+    // Debian builds etcd with an older JSON library, which has 412 for a failed precondition.
+    int status = expected.statusCode() == 412 ? 400 : expected.statusCode();
+    assertThat(found.statusCode()).as("%s %s", path, body).isEqualTo(status);
     return MAPPER.readTree(expected.body());
   }
 

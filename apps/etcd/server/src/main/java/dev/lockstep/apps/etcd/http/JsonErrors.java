@@ -35,13 +35,12 @@ final class JsonErrors {
 
   private static int httpStatus(Status.Code code) {
     return switch (code) {
-      case INVALID_ARGUMENT, OUT_OF_RANGE -> 400;
+      case INVALID_ARGUMENT, OUT_OF_RANGE, FAILED_PRECONDITION -> 400;
       case UNAUTHENTICATED -> 401;
       case PERMISSION_DENIED -> 403;
       case NOT_FOUND -> 404;
       case CANCELLED -> 408;
       case ALREADY_EXISTS, ABORTED -> 409;
-      case FAILED_PRECONDITION -> 412;
       case RESOURCE_EXHAUSTED -> 429;
       case UNIMPLEMENTED -> 501;
       case UNAVAILABLE -> 503;
