@@ -7,11 +7,13 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.protocol.bytes.Bytes;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,6 +47,9 @@ public final class LedgerClient implements Invoker {
 
   private final ServiceProxy proxy;
   private final Sources replicas;
+
+  /** For {@link #command}, which asks each replica once. Guarded by itself. */
+  private final Sources commands = new Sources(this::stores, Duration.ZERO);
 
   /** The ledger has at least so many entries. */
   private final AtomicLong known = new AtomicLong();
@@ -157,6 +162,22 @@ public final class LedgerClient implements Invoker {
   /** The entry that a {@link #receipt} proves; it fails in the same ways. */
   public synchronized Entry entry(long index) {
     return Entry.decode(including(index).tree.entry(index));
+  }
+
+  /**
+   * The command of an entry, checked against its hash. Empty for an appended hash, and if no
+   * replica gives it: only auditors get commands.
+   */
+  public Optional<byte[]> command(Entry entry) {
+    synchronized (commands) {
+      try {
+        return entry.kind() == Entry.Kind.CALL
+            ? Optional.of(commands.commands(List.of(entry)))
+            : Optional.empty();
+      } catch (UncheckedIOException notGiven) {
+        return Optional.empty();
+      }
+    }
   }
 
   /** How many entries the ledger had after an instance. Fails as {@link #receipt} does. */
