@@ -60,5 +60,9 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-report</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-http</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -1,8 +1,10 @@
 package dev.lockstep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.http.Route;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
@@ -93,6 +95,14 @@ public interface Application {
    */
   default Optional<RoutingClient> connect(Path folder, Duration timeout) throws IOException {
     return Optional.empty();
+  }
+
+  /**
+   * The routes that {@code lockstep gateway} serves for this group; none if it is not this
+   * application's.
+   */
+  default List<Route> routes(ServedGroup group) {
+    return List.of();
   }
 
   /**

@@ -2,7 +2,10 @@ package dev.lockstep.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.Application;
+import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.http.Route;
+import dev.lockstep.services.kv.KeyValueService;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -41,5 +44,10 @@ public final class KvApplication implements Application {
   public void afterStatus(
       ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {
     DefaultQuota.remindIfNone(directory, statuses, out);
+  }
+
+  @Override
+  public List<Route> routes(ServedGroup group) {
+    return group.runs(KeyValueService.class) ? KvRoutes.of(group.invoker()) : List.of();
   }
 }

@@ -2,6 +2,9 @@ package dev.lockstep.cli.ledger;
 
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.web.ServedGroup;
+import dev.lockstep.http.Route;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -30,5 +33,12 @@ public final class LedgerApplication implements Application {
           GroupExtension.LEDGER + " is " + version + ", but this release knows only version 1");
     }
     return version == null ? Optional.empty() : Optional.of(new LedgerExtension(parameters));
+  }
+
+  @Override
+  public List<Route> routes(ServedGroup group) {
+    return group.parameters().containsKey(GroupExtension.LEDGER)
+        ? LedgerRoutes.of(group.proxy().orElseThrow())
+        : List.of();
   }
 }

@@ -1,6 +1,9 @@
 package dev.lockstep.cli.ledger;
 
 import dev.lockstep.cli.Application;
+import dev.lockstep.cli.web.ServedGroup;
+import dev.lockstep.http.Route;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Registers {@code lockstep notary}. The ledger's extension runs its groups. */
@@ -20,5 +23,12 @@ public final class NotaryApplication implements Application {
   @Override
   public Class<?> command() {
     return NotaryCommand.class;
+  }
+
+  @Override
+  public List<Route> routes(ServedGroup group) {
+    return group.parameters().containsKey(PARAMETER)
+        ? NotaryRoutes.of(group.proxy().orElseThrow())
+        : List.of();
   }
 }

@@ -90,7 +90,7 @@ final class NotaryCommand implements Runnable {
     }
   }
 
-  private static String reason(Outcome outcome) {
+  static String reason(Outcome outcome) {
     if (outcome instanceof Outcome.Conflict conflict) {
       int more = conflict.states().size() - MAX_SHOWN_CONFLICTS;
       return conflict.states().stream()

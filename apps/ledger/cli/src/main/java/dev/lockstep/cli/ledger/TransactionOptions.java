@@ -71,7 +71,7 @@ final class TransactionOptions {
     }
   }
 
-  private static Instant time(String text) {
+  static Instant time(String text) {
     try {
       return OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
     } catch (DateTimeParseException e) {

@@ -1,0 +1,170 @@
+package dev.lockstep.cli.gateway;
+
+import dev.lockstep.apps.gateway.Gateway;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.cluster.Connector;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.web.LocalSecret;
+import dev.lockstep.cli.web.Serving;
+import dev.lockstep.http.Access;
+import dev.lockstep.replica.BuildInfo;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep gateway} command. */
+@Command(
+    name = "gateway",
+    description = {
+      "Serve a group over HTTP and JSON, for programs in any language.",
+      "Run it on the caller's machine: it counts the replicas' replies, and whoever has its token acts as its client. /openapi.json describes the routes."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+@NullMarked
+final class GatewayCommand implements Callable<Integer> {
+  private static final int MAX_TIMEOUT_SECONDS = 300;
+
+  @Parameters(
+      paramLabel = "DIR",
+      description = "The folder of a client, of a cluster, or of a sharded store.")
+  private Path directory;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:8080",
+      converter = HostAndPort.class,
+      description =
+          "Where to listen (default: ${DEFAULT-VALUE}). Any address but loopback needs TLS.")
+  private InetSocketAddress listen;
+
+  @Option(
+      names = "--service",
+      paramLabel = "NAME|CLASS",
+      description =
+          "The group's service, which selects the routes (default: that of the replicas on this machine).")
+  private @Nullable String service;
+
+  @Option(
+      names = "--start",
+      description = "First run 'lockstep init DIR' if DIR does not exist, and 'lockstep up DIR'.")
+  private boolean start;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "30",
+      description = "How long to wait for the replicas, for each call (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description = "A certificate chain in PEM, to serve HTTPS.")
+  private @Nullable Path certificate;
+
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key in PEM.")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--host-name",
+      paramLabel = "NAME",
+      description = "A further name by which callers reach it. May be repeated.")
+  private List<String> hostNames = new ArrayList<>();
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  GatewayCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    checkOptions();
+    int started = start ? startGroup() : 0;
+    return started != 0 ? started : Serving.run(this::serve);
+  }
+
+  private void serve(Serving serving) throws IOException, InterruptedException {
+    try (Connector.Connection connection =
+        Connector.overNetwork(directory, Duration.ofSeconds(timeout))) {
+      GatewayRoutes served = GatewayRoutes.of(directory, connection.invoker(), service);
+      Path tokenFile = served.folder().resolve("gateway.token");
+      Path headerFile = served.folder().resolve("gateway.header");
+      String token = LocalSecret.in(tokenFile);
+      LocalSecret.write(headerFile, "Authorization: Bearer " + token);
+      try (Gateway gateway =
+          new Gateway(access(token), BuildInfo.version(), served.commandBytes(), served.routes())) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (!served.isServiceKnown()) {
+          out.println(
+              "No replica here names the group's service; give --service for its own routes.");
+        }
+        out.printf(
+            "The gateway listens on %s. Its token is in %s. Try:%n", gateway.address(), tokenFile);
+        out.printf("  curl -H @%s %s/health%n", headerFile, gateway.address());
+        out.flush();
+        serving.await();
+      }
+    }
+  }
+
+  private void checkOptions() {
+    if (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--timeout is " + timeout + " but must be 1 to " + MAX_TIMEOUT_SECONDS);
+    } else if ((certificate == null) != (key == null)) {
+      throw new ParameterException(spec.commandLine(), "--tls-cert and --tls-key go together");
+    }
+    try {
+      access("");
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--listen: " + e.getMessage());
+    }
+  }
+
+  private Access access(String token) {
+    return new Access(
+        listen,
+        token,
+        hostNames,
+        certificate == null || key == null ? null : new Access.Tls(certificate, key));
+  }
+
+  private int startGroup() {
+    String folder = directory.toString();
+    int code = Files.exists(directory) ? 0 : run("init", "--", folder);
+    if (code == 0) {
+      code =
+          service == null ? run("up", "--", folder) : run("up", "--service", service, "--", folder);
+    }
+    if (code == 0) {
+      spec.commandLine().getOut().printf("The replicas run until 'lockstep down %s'.%n", folder);
+    }
+    return code;
+  }
+
+  private int run(String... arguments) {
+    return Main.commandLine(arguments)
+        .setOut(spec.commandLine().getOut())
+        .setErr(spec.commandLine().getErr())
+        .execute(arguments);
+  }
+}

@@ -1,0 +1,2 @@
+/** The commands {@code gateway} and {@code console}. */
+package dev.lockstep.cli.gateway;

@@ -1,0 +1,81 @@
+package dev.lockstep.apps.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.lockstep.http.Access;
+import dev.lockstep.http.Bounds;
+import dev.lockstep.http.OpenApi;
+import dev.lockstep.http.Response;
+import dev.lockstep.http.Route;
+import dev.lockstep.http.WebServer;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** Serves a group over HTTP, as one of its clients. */
+@NullMarked
+public final class Gateway implements AutoCloseable {
+  /** Room for JSON, which is longer than the command that it stands for. */
+  private static final int LEAST_BODY_BYTES = 1 << 20;
+
+  private record Series(String route, int status) {}
+
+  private final PrometheusMeterRegistry meters =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final Map<Series, Timer> timers = new HashMap<>();
+  private final WebServer server;
+
+  /**
+   * Starts to listen.
+   *
+   * @param commandBytes the longest command that the group accepts
+   */
+  public Gateway(Access access, String version, int commandBytes, List<Route> routes)
+      throws IOException {
+    List<Route> all = new ArrayList<>(routes);
+    all.add(
+        Route.get("/metrics", "getMetrics", "The gateway's metrics, for Prometheus.")
+            .returnsText("text/plain")
+            .blocking(
+                request ->
+                    Response.of(
+                        "text/plain; version=0.0.4; charset=utf-8",
+                        meters.scrape().getBytes(UTF_8))));
+    server =
+        WebServer.start(
+            access,
+            Bounds.forBodiesOf(Math.max(commandBytes, LEAST_BODY_BYTES)),
+            OpenApi.described("Lockstep gateway", version, all),
+            this::count);
+  }
+
+  private void count(String route, int status, long nanos) {
+    timers
+        .computeIfAbsent(
+            new Series(route, status),
+            series ->
+                Timer.builder("lockstep.gateway.requests")
+                    .description("Requests, by route and status")
+                    .tags("route", route, "status", Integer.toString(status))
+                    .register(meters))
+        .record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  public URI address() {
+    return server.address();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    meters.close();
+  }
+}

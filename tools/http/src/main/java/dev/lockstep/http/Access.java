@@ -1,0 +1,87 @@
+package dev.lockstep.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a server listens, and who may call it.
+ *
+ * @param token what callers send as their bearer token
+ * @param hostNames names in {@code Host} besides {@code localhost} and the address
+ */
+@NullMarked
+public record Access(
+    InetSocketAddress address, String token, List<String> hostNames, @Nullable Tls tls) {
+  /** PEM files: a certificate chain and its private key. */
+  public record Tls(Path certificate, Path key) {}
+
+  /** Throws {@link IllegalArgumentException} for an address that others can reach without TLS. */
+  public Access {
+    if (address.isUnresolved()) {
+      throw new IllegalArgumentException("the host " + address.getHostString() + " is unknown");
+    } else if (tls == null && !address.getAddress().isLoopbackAddress()) {
+      throw new IllegalArgumentException(
+          address.getHostString() + " is not a loopback address, so it needs TLS");
+    }
+    hostNames = List.copyOf(hostNames);
+  }
+
+  /** Plain HTTP on 127.0.0.1. Port 0 takes a free one. */
+  public static Access loopback(int port, String token) {
+    return new Access(new InetSocketAddress("127.0.0.1", port), token, List.of(), null);
+  }
+
+  String scheme() {
+    return tls == null ? "http" : "https";
+  }
+
+  /**
+   * Keeps web pages out: those of other sites, and those whose own name was rebound to this
+   * address.
+   */
+  void checkSource(List<String> hosts, @Nullable String origin) {
+    if (hosts.size() != 1 || !isOwn(hosts.get(0))) {
+      throw Problem.notExecuted(403, "foreign-host", "The Host header does not name this server.");
+    } else if (origin != null && !origin.equalsIgnoreCase(scheme() + "://" + hosts.get(0))) {
+      throw Problem.notExecuted(
+          403, "foreign-origin", "Requests from other web pages are refused.");
+    }
+  }
+
+  private boolean isOwn(String authority) {
+    int colon = authority.lastIndexOf(':');
+    String host = colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority;
+    byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
+    return host.equalsIgnoreCase("localhost")
+        || host.equalsIgnoreCase(address.getHostString())
+        || hostNames.stream().anyMatch(host::equalsIgnoreCase)
+        || (literal != null
+            && (address.getAddress().isAnyLocalAddress()
+                || Arrays.equals(literal, address.getAddress().getAddress())));
+  }
+
+  void checkToken(@Nullable String authorization) {
+    String scheme = "Bearer ";
+    if (authorization == null
+        || !authorization.regionMatches(true, 0, scheme, 0, scheme.length())) {
+      throw Problem.notExecuted(
+          401, "missing-token", "Send the header 'Authorization: Bearer TOKEN'.");
+    } else if (!MessageDigest.isEqual(
+        authorization.substring(scheme.length()).strip().getBytes(UTF_8), token.getBytes(UTF_8))) {
+      throw Problem.notExecuted(401, "wrong-token", "The bearer token is not this server's.");
+    }
+  }
+
+  @Override
+  public String toString() {
+    return scheme() + " on " + address;
+  }
+}

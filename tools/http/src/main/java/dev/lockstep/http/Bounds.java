@@ -1,0 +1,18 @@
+package dev.lockstep.http;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a server takes at a time.
+ *
+ * @param bodyBytes of one request
+ * @param bufferedBytes of all bodies together; as much again is kept for idempotency keys
+ */
+@NullMarked
+public record Bounds(int bodyBytes, long bufferedBytes, int connections, int calls, int streams) {
+  /** The usual bounds for this JVM's heap, which holds a body several times on its way. */
+  public static Bounds forBodiesOf(int bodyBytes) {
+    long buffered = Runtime.getRuntime().maxMemory() / 16;
+    return new Bounds((int) Math.min(bodyBytes, buffered), buffered, 2048, 1024, 32);
+  }
+}

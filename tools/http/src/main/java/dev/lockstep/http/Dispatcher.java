@@ -1,0 +1,302 @@
+package dev.lockstep.http;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.NullMarked;
+
+/** Takes each request through the guards and bounds to its route. For the event loop only. */
+@NullMarked
+final class Dispatcher {
+  private static final long BODY_MILLIS = 30_000;
+  private static final long DRAIN_MILLIS = 2_000;
+  private static final String POLICY =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+  private final Context loop;
+  private final Access access;
+  private final Bounds bounds;
+  private final List<Route> routes;
+  private final Connections connections;
+  private final Executor workers;
+  private final WebServer.Listener listener;
+  private final IdempotencyKeys keys;
+  private long buffered;
+  private int calls;
+  private int streams;
+
+  Dispatcher(
+      Context loop,
+      Access access,
+      Bounds bounds,
+      List<Route> routes,
+      Connections connections,
+      Executor workers,
+      WebServer.Listener listener) {
+    this.loop = loop;
+    this.access = access;
+    this.bounds = bounds;
+    this.routes = List.copyOf(routes);
+    this.connections = connections;
+    this.workers = workers;
+    this.listener = listener;
+    keys = new IdempotencyKeys(bounds.bufferedBytes(), System::nanoTime);
+  }
+
+  void handle(HttpServerRequest request) {
+    if (request.response().writeQueueFull()) {
+      // It sends requests without reading the answers.
+      Connections.abort(request.connection());
+      return;
+    }
+    Exchange exchange = new Exchange(request);
+    exchange.guarded(exchange::begin);
+  }
+
+  void handleInvalid(HttpServerRequest request) {
+    Throwable cause = request.decoderResult().cause();
+    Problem problem =
+        cause instanceof TooLongHttpLineException
+            ? Problem.notExecuted(414, "too-large", "The URL is too long.")
+            : cause instanceof TooLongHttpHeaderException
+                ? Problem.notExecuted(431, "too-large", "The headers are too large.")
+                : Problem.badRequest("The request is not valid HTTP/1.1.");
+    new Exchange(request).send(problem.response().withHeader("Connection", "close"));
+    request.connection().close();
+  }
+
+  /** One request, from its head to its response. */
+  private final class Exchange {
+    private final HttpServerRequest request;
+    private final long began = System.nanoTime();
+    private final List<byte[]> parts = new ArrayList<>();
+    private String name = "none";
+    private int size;
+    private long timer = -1;
+    private boolean isCalling;
+    private boolean isOver;
+
+    Exchange(HttpServerRequest request) {
+      this.request = request;
+    }
+
+    /** Runs a step that comes before the call, unless the request is answered. */
+    void guarded(Runnable step) {
+      try {
+        if (!isOver && !isCalling) {
+          step.run();
+        }
+      } catch (RuntimeException e) {
+        send(Problem.of(e, true).response());
+      }
+    }
+
+    void begin() {
+      connections.requireRoom(request.connection());
+      access.checkSource(request.headers().getAll("Host"), request.getHeader("Origin"));
+      String[] path = Objects.requireNonNullElse(request.path(), "").split("/", -1);
+      Set<String> methods = new TreeSet<>();
+      for (Route route : routes) {
+        Map<String, String> variables = route.match(path);
+        if (variables != null && route.spec.method.equals(request.method().name())) {
+          receive(route, variables);
+          return;
+        } else if (variables != null) {
+          methods.add(route.spec.method);
+        }
+      }
+      if (methods.isEmpty()) {
+        throw Problem.notExecuted(
+            404, "unknown-route", "There is no route " + request.path() + ".");
+      }
+      String allowed = String.join(", ", methods);
+      send(
+          Problem.notExecuted(405, "wrong-method", "This route takes " + allowed + ".")
+              .response()
+              .withHeader("Allow", allowed));
+    }
+
+    private void receive(Route route, Map<String, String> variables) {
+      name = route.name();
+      if (!route.spec.isOpen) {
+        access.checkToken(request.getHeader("Authorization"));
+        connections.authenticated(request.connection());
+      }
+      Map<String, String> query = Request.parseQuery(request.query(), route);
+      Route.Content body = route.spec.body;
+      String type = Objects.requireNonNullElse(request.getHeader("Content-Type"), "");
+      if (body != null
+          && body.mediaType().equals(Route.JSON)
+          && !type.split(";", 2)[0].strip().equalsIgnoreCase(Route.JSON)) {
+        throw Problem.notExecuted(
+            415, "wrong-content-type", "Send the body with 'Content-Type: application/json'.");
+      } else if (request.headers().contains("Content-Encoding")) {
+        throw Problem.notExecuted(
+            415, "wrong-content-type", "Send the body without a Content-Encoding.");
+      }
+      int most = body == null ? 0 : bounds.bodyBytes();
+      String length = request.getHeader("Content-Length");
+      requireSize(length == null ? 0 : Long.parseLong(length.strip()), most);
+      if (request.headers().contains("Expect", "100-continue", true)) {
+        request.response().writeContinue();
+      }
+      timer =
+          loop.owner()
+              .setTimer(
+                  BODY_MILLIS,
+                  id ->
+                      guarded(
+                          () -> {
+                            throw Problem.notExecuted(
+                                408,
+                                "slow-body",
+                                "The body did not arrive within " + BODY_MILLIS / 1000 + " s.");
+                          }));
+      request.handler(part -> guarded(() -> add(part, most)));
+      request.exceptionHandler(
+          e ->
+              guarded(
+                  () -> {
+                    throw Problem.badRequest("The body is cut off or malformed.");
+                  }));
+      request.endHandler(end -> guarded(() -> call(route, variables, query)));
+    }
+
+    private void requireSize(long bytes, int most) {
+      if (bytes > most) {
+        throw Problem.notExecuted(
+            413,
+            "too-large",
+            most == 0
+                ? "This route takes no body."
+                : "A body may have at most " + most + " bytes.");
+      }
+    }
+
+    /** Bytes count as they arrive, so a caller cannot reserve memory by announcing them. */
+    private void add(Buffer part, int most) {
+      requireSize((long) size + part.length(), most);
+      if (buffered + part.length() > bounds.bufferedBytes()) {
+        throw Problem.busy("The bodies of the calls in flight fill the server's memory for them.");
+      }
+      buffered += part.length();
+      size += part.length();
+      parts.add(part.getBytes());
+      if (parts.size() > 1024) {
+        // Tiny parts would cost more than their bytes.
+        parts.add(takeParts());
+      }
+    }
+
+    private byte[] takeParts() {
+      ByteBuffer all = ByteBuffer.allocate(size);
+      parts.forEach(all::put);
+      parts.clear();
+      return all.array();
+    }
+
+    private void call(Route route, Map<String, String> variables, Map<String, String> query) {
+      loop.owner().cancelTimer(timer);
+      if (calls >= bounds.calls()) {
+        throw Problem.busy(bounds.calls() + " calls are in flight, which is the limit.");
+      }
+      Map<String, String> headers = new TreeMap<>();
+      for (Route.Parameter each : route.spec.parameters) {
+        if (each.place().equals("header") && request.headers().contains(each.name())) {
+          headers.put(each.name(), String.join(", ", request.headers().getAll(each.name())));
+        }
+      }
+      Request call = new Request(variables, query, headers, takeParts());
+      String key = route.spec.isReadOnly ? null : request.getHeader(IdempotencyKeys.HEADER);
+      CompletableFuture<Response> result =
+          key == null
+              ? start(route, call)
+              : keys.once(
+                  key,
+                  name + " " + request.uri() + " " + headers,
+                  call.body(),
+                  () -> start(route, call));
+      isCalling = true;
+      calls++;
+      result.thenAccept(
+          response ->
+              loop.runOnContext(
+                  now -> {
+                    calls--;
+                    send(response);
+                  }));
+    }
+
+    private CompletableFuture<Response> start(Route route, Request call) {
+      CompletableFuture<Request> given = completedFuture(call);
+      return (route.blocks
+              ? given.thenComposeAsync(route.handler, workers)
+              : given.thenCompose(route.handler))
+          .exceptionally(failure -> Problem.of(failure, route.spec.isReadOnly).response());
+    }
+
+    void send(Response response) {
+      if (response.events != null && streams >= bounds.streams()) {
+        send(
+            Problem.busy(bounds.streams() + " event streams are open, which is the limit.")
+                .response());
+        return;
+      }
+      isOver = true;
+      buffered -= size;
+      parts.clear();
+      loop.owner().cancelTimer(timer);
+      listener.answered(name, response.status, System.nanoTime() - began);
+      HttpServerResponse out = request.response();
+      if (out.closed()) {
+        return;
+      }
+      out.setStatusCode(response.status)
+          .putHeader("Cache-Control", "no-store")
+          .putHeader("X-Content-Type-Options", "nosniff");
+      response.headers.forEach(out::putHeader);
+      if (response.headers.getOrDefault("Content-Type", "").startsWith("text/html")) {
+        out.putHeader("Content-Security-Policy", POLICY);
+      }
+      if (response.events != null) {
+        streams++;
+        new Subscriber(loop, request).start(response.events, () -> streams--);
+        return;
+      }
+      if (!isCalling) {
+        drain();
+      }
+      out.end(Buffer.buffer(response.body));
+    }
+
+    /**
+     * Closing at once would reset the connection before a caller that is still sending has read the
+     * refusal.
+     */
+    private void drain() {
+      if (request.headers().contains("Expect")) {
+        request.response().putHeader("Connection", "close");
+      }
+      if (!request.isEnded()) {
+        long closing =
+            loop.owner().setTimer(DRAIN_MILLIS, id -> Connections.abort(request.connection()));
+        request.endHandler(end -> loop.owner().cancelTimer(closing));
+      }
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package dev.lockstep.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers results by their {@code Idempotency-Key}. When it is full, it refuses new keys instead
+ * of forgetting one early. Thread-safe.
+ */
+@NullMarked
+final class IdempotencyKeys {
+  static final String HEADER = "Idempotency-Key";
+  static final Duration KEPT = Duration.ofMinutes(10);
+  private static final int KEY_MAX = 255;
+  private static final int ENTRY_BYTES = 600;
+
+  private record Call(byte[] fingerprint, CompletableFuture<Response> result) {}
+
+  private record Expiry(String key, long nanos, long bytes) {}
+
+  private final Map<String, Call> calls = new HashMap<>();
+  private final Deque<Expiry> expiries = new ArrayDeque<>();
+  private final long mostBytes;
+  private final LongSupplier clock;
+  private long bytes;
+
+  IdempotencyKeys(long mostBytes, LongSupplier clock) {
+    this.mostBytes = mostBytes;
+    this.clock = clock;
+  }
+
+  /**
+   * Starts the call, unless the key is known.
+   *
+   * @param head all of the request that has a meaning, except for its body
+   * @param start returns a future that does not fail
+   */
+  CompletableFuture<Response> once(
+      String key, String head, byte[] body, Supplier<CompletableFuture<Response>> start) {
+    if (key.isEmpty() || key.length() > KEY_MAX) {
+      throw Problem.badRequest("An " + HEADER + " has 1 to " + KEY_MAX + " characters.");
+    }
+    Call call = new Call(fingerprint(head, body), new CompletableFuture<>());
+    Call first = register(key, call);
+    if (first == null) {
+      start
+          .get()
+          .thenAccept(
+              response -> {
+                ended(key, response);
+                call.result.complete(response);
+              });
+      return call.result;
+    } else if (!Arrays.equals(first.fingerprint, call.fingerprint)) {
+      throw Problem.notExecuted(
+          422, "key-reused", "This " + HEADER + " belongs to another request.");
+    }
+    return first.result.thenApply(response -> response.withHeader("Idempotent-Replayed", "true"));
+  }
+
+  private synchronized @Nullable Call register(String key, Call call) {
+    while (!expiries.isEmpty() && clock.getAsLong() - expiries.getFirst().nanos >= 0) {
+      Expiry oldest = expiries.removeFirst();
+      calls.remove(oldest.key);
+      bytes -= oldest.bytes;
+    }
+    if (bytes >= mostBytes && !calls.containsKey(key)) {
+      throw Problem.busy(
+          "The memory for idempotency keys is full; wait, or give the server a larger heap.");
+    }
+    return calls.putIfAbsent(key, call);
+  }
+
+  /** A call that found no room or no group was not executed, so its repetition may try again. */
+  private synchronized void ended(String key, Response response) {
+    if (response.status == 429 || response.status == 503) {
+      calls.remove(key);
+    } else {
+      long size = ENTRY_BYTES + key.length() + response.body.length;
+      bytes += size;
+      expiries.add(new Expiry(key, clock.getAsLong() + KEPT.toNanos(), size));
+    }
+  }
+
+  private static byte[] fingerprint(String head, byte[] body) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update((head + "\n").getBytes(UTF_8));
+      return digest.digest(body);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+}

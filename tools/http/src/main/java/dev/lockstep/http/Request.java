@@ -1,0 +1,119 @@
+package dev.lockstep.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a caller sent. Each method throws a {@link Problem} with status 400 for malformed input. */
+@NullMarked
+public final class Request {
+  private final Map<String, String> variables;
+  private final Map<String, String> query;
+  private final Map<String, String> headers;
+  private final byte[] body;
+
+  Request(
+      Map<String, String> variables,
+      Map<String, String> query,
+      Map<String, String> headers,
+      byte[] body) {
+    this.variables = variables;
+    this.query = query;
+    this.headers = headers;
+    this.body = body;
+  }
+
+  /** Splits a query string, and refuses parameters that the route does not have. */
+  static Map<String, String> parseQuery(@Nullable String text, Route route) {
+    Map<String, String> query = new HashMap<>();
+    for (String pair : text == null || text.isEmpty() ? new String[0] : text.split("&")) {
+      String[] parts = pair.split("=", 2);
+      String name = parts[0];
+      if (route.spec.parameters.stream()
+          .noneMatch(each -> each.place().equals("query") && each.name().equals(name))) {
+        throw Problem.badRequest("This route has no query parameter '" + name + "'.");
+      } else if (query.put(name, parts.length == 1 ? "" : parts[1].replace('+', ' ')) != null) {
+        throw Problem.badRequest("The query parameter '" + name + "' is given twice.");
+      }
+    }
+    return query;
+  }
+
+  /** A variable of the path, as text. */
+  public String path(String name) {
+    return new String(pathBytes(name), UTF_8);
+  }
+
+  /** A variable of the path. Percent-encoding can give it any bytes. */
+  public byte[] pathBytes(String name) {
+    return decode(Objects.requireNonNull(variables.get(name), name));
+  }
+
+  /** A variable of the path that is a number from 0. */
+  public long pathNumber(String name) {
+    return number(name, path(name), 0, Long.MAX_VALUE);
+  }
+
+  public Optional<String> query(String name) {
+    return queryBytes(name).map(bytes -> new String(bytes, UTF_8));
+  }
+
+  public Optional<byte[]> queryBytes(String name) {
+    return Optional.ofNullable(query.get(name)).map(Request::decode);
+  }
+
+  /** A query parameter from {@code least} to {@code most}. */
+  public Optional<Long> queryNumber(String name, long least, long most) {
+    return query(name).map(text -> number(name, text, least, most));
+  }
+
+  /** A header that the route describes. */
+  public Optional<String> header(String name) {
+    return Optional.ofNullable(headers.get(name));
+  }
+
+  public byte[] body() {
+    return body;
+  }
+
+  /** The body as a record whose required components are all there. */
+  public <T> T json(Class<T> type) {
+    return JsonBodies.read(body, type);
+  }
+
+  private static long number(String name, String text, long least, long most) {
+    long value = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : -1;
+    if (value < least || value > most) {
+      throw Problem.badRequest(
+          "'%s' must be a whole number from %d%s."
+              .formatted(name, least, most == Long.MAX_VALUE ? "" : " to " + most));
+    }
+    return value;
+  }
+
+  /** The request line arrives as ISO 8859-1, so each character is one byte. */
+  private static byte[] decode(String text) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(text.length());
+    for (int at = 0; at < text.length(); at++) {
+      if (text.charAt(at) != '%') {
+        out.write(text.charAt(at));
+      } else if (at + 2 < text.length()
+          && HexFormat.isHexDigit(text.charAt(at + 1))
+          && HexFormat.isHexDigit(text.charAt(at + 2))) {
+        out.write(HexFormat.fromHexDigits(text, at + 1, at + 3));
+        at += 2;
+      } else {
+        throw Problem.badRequest(
+            "A % in the URL lacks its two hexadecimal digits; write %25 for a percent sign.");
+      }
+    }
+    return out.toByteArray();
+  }
+}

@@ -1,0 +1,65 @@
+package dev.lockstep.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The answer to a request. Immutable. */
+@NullMarked
+public final class Response {
+  private static final byte[] NOTHING = {};
+
+  final int status;
+  final Map<String, String> headers;
+  final byte[] body;
+  final @Nullable EventStream events;
+
+  private Response(
+      int status, Map<String, String> headers, byte[] body, @Nullable EventStream events) {
+    this.status = status;
+    this.headers = headers;
+    this.body = body;
+    this.events = events;
+  }
+
+  /** Status 200 with these bytes. */
+  public static Response of(String mediaType, byte[] body) {
+    return new Response(200, Map.of("Content-Type", mediaType), body, null);
+  }
+
+  public static Response bytes(byte[] body) {
+    return of(Route.BYTES, body);
+  }
+
+  public static Response text(String text) {
+    return of("text/plain; charset=utf-8", text.getBytes(UTF_8));
+  }
+
+  /** A record as JSON, without its null components. */
+  public static Response json(Object value) {
+    return of(Route.JSON, (JsonBodies.write(value) + "\n").getBytes(UTF_8));
+  }
+
+  /** Status 204. */
+  public static Response empty() {
+    return new Response(204, Map.of(), NOTHING, null);
+  }
+
+  /** Sends the stream's events from now on, until the caller leaves. */
+  public static Response events(EventStream stream) {
+    return new Response(200, Map.of("Content-Type", "text/event-stream"), NOTHING, stream);
+  }
+
+  public Response withStatus(int other) {
+    return new Response(other, headers, body, events);
+  }
+
+  public Response withHeader(String name, String value) {
+    Map<String, String> more = new HashMap<>(headers);
+    more.put(name, value);
+    return new Response(status, more, body, events);
+  }
+}
