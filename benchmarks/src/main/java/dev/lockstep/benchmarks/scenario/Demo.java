@@ -42,6 +42,23 @@ public final class Demo {
 
     /** Now and then while the load runs. */
     void progress(double seconds, double rate);
+
+    /** The replicas in this folder run, and the load is about to start. */
+    default void beforeLoad(Path clusterFolder) throws IOException, InterruptedException {}
+
+    /**
+     * Whether it shows what the replicas see of each other. The liar then also forges messages,
+     * which they notice.
+     */
+    default boolean watchesReplicas() {
+      return false;
+    }
+
+    /** Something was done to the cluster. */
+    default void happened(String what) {}
+
+    /** All is checked, and the replicas are about to be stopped. */
+    default void beforeEnd() {}
   }
 
   /**
@@ -84,6 +101,7 @@ public final class Demo {
             .javaOptions(
                 "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-DLOCKSTEP_LOG=INFO")
             .start()) {
+      narrator.beforeLoad(cluster.directory().path());
       List<ServiceProxy> proxies = Stream.generate(cluster::newClient).limit(CLIENTS).toList();
       MapWorkload load = new MapWorkload("demo", proxies);
       completions = load.completions();
@@ -92,6 +110,7 @@ public final class Demo {
         running.stop();
         long ended = System.nanoTime();
         Optional<String> problem = judge(cluster, load);
+        narrator.beforeEnd();
         double[] rates = completions.rates(began, ended, PIECE_NANOS);
         return new Result(
             problem, new ThroughputChart(rates, PIECE_SECONDS, List.copyOf(events)), figures);
@@ -148,7 +167,8 @@ public final class Demo {
     int liar = other(cluster, leader);
     mark("replica " + liar + " lies from here on");
     cluster.kill(liar);
-    cluster.startMisbehaving(liar, "false-replies+double-vote");
+    cluster.startMisbehaving(
+        liar, "false-replies+double-vote" + (narrator.watchesReplicas() ? "+flood:1" : ""));
     narrator.say(
         "Now replica "
             + liar
@@ -243,6 +263,7 @@ public final class Demo {
 
   private void mark(String what) {
     events.add(new ThroughputChart.Event(sinceBegin(), what));
+    narrator.happened(what);
   }
 
   private double sinceBegin() {

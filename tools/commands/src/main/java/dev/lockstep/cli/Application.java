@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.web.GroupPage;
 import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
@@ -103,6 +104,11 @@ public interface Application {
    */
   default List<Route> routes(ServedGroup group) {
     return List.of();
+  }
+
+  /** Starts a web page that shows a group on a free port, if this application has one. */
+  default Optional<GroupPage> page(Path clusterFolder) throws IOException {
+    return Optional.empty();
   }
 
   /**

@@ -6,7 +6,8 @@ import org.jspecify.annotations.NullMarked;
  * What a server takes at a time.
  *
  * @param bodyBytes of one request
- * @param bufferedBytes of all bodies together; as much again is kept for idempotency keys
+ * @param bufferedBytes of all bodies together; as much again is for idempotency keys, and four
+ *     times that for unread responses
  */
 @NullMarked
 public record Bounds(int bodyBytes, long bufferedBytes, int connections, int calls, int streams) {

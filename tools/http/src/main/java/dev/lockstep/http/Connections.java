@@ -1,10 +1,14 @@
 package dev.lockstep.http;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,15 +23,22 @@ final class Connections {
 
   private final Vertx vertx;
   private final int most;
+  private final long unreadMax;
   private final Set<HttpConnection> anonymous = new LinkedHashSet<>();
   private final Set<HttpConnection> known = new HashSet<>();
 
   /** Kept for a moment, so that their first request can be answered with 429. */
   private final Set<HttpConnection> surplus = new HashSet<>();
 
-  Connections(Vertx vertx, int most) {
+  /** The bytes of responses that are not sent yet, oldest first. */
+  private final Map<HttpConnection, Integer> unread = new LinkedHashMap<>();
+
+  private long unreadBytes;
+
+  Connections(Vertx vertx, Bounds bounds) {
     this.vertx = vertx;
-    this.most = most;
+    most = bounds.connections();
+    unreadMax = 4 * bounds.bufferedBytes();
   }
 
   /** Closes at once. Vert.x's own close waits until the peer has read all that was written. */
@@ -69,7 +80,29 @@ final class Connections {
     }
   }
 
-  int count() {
+  /**
+   * Counts a response until it is sent. If too many wait, those who have left theirs unread longest
+   * are dropped.
+   */
+  void sending(HttpConnection connection, int bytes, Future<Void> sent) {
+    if (sent.isComplete()) {
+      return;
+    }
+    while (!unread.isEmpty() && unreadBytes + bytes > unreadMax) {
+      HttpConnection slowest = unread.keySet().iterator().next();
+      forget(slowest);
+      abort(slowest);
+    }
+    unread.merge(connection, bytes, Integer::sum);
+    unreadBytes += bytes;
+    sent.onComplete(result -> forget(connection));
+  }
+
+  private void forget(HttpConnection connection) {
+    unreadBytes -= Objects.requireNonNullElse(unread.remove(connection), 0);
+  }
+
+  private int count() {
     return anonymous.size() + known.size();
   }
 }

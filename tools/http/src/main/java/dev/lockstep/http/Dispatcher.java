@@ -281,7 +281,8 @@ final class Dispatcher {
       if (!isCalling) {
         drain();
       }
-      out.end(Buffer.buffer(response.body));
+      connections.sending(
+          request.connection(), response.body.length, out.end(Buffer.buffer(response.body)));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.lockstep.http;
 
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

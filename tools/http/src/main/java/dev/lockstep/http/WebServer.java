@@ -80,7 +80,7 @@ public final class WebServer implements AutoCloseable {
     HttpServerOptions options = options(access);
     WebServer server = new WebServer(access);
     Context loop = server.vertx.getOrCreateContext();
-    Connections connections = new Connections(server.vertx, bounds.connections());
+    Connections connections = new Connections(server.vertx, bounds);
     Dispatcher dispatcher =
         new Dispatcher(loop, access, bounds, routes, connections, server.workers, listener);
     try {

@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code lockstep demo} command. */
@@ -51,6 +52,11 @@ final class DemoCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print only one JSON object at the end.")
   private boolean json;
 
+  @Option(
+      names = "--console",
+      description = "Also show it on a web page, as 'lockstep console' does.")
+  private boolean console;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -58,15 +64,18 @@ final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (console && json) {
+      throw new ParameterException(
+          spec.commandLine(), "--console cannot print its address with --json");
+    }
     Links.quiet();
     long started = System.nanoTime();
     PrintWriter out = spec.commandLine().getOut();
     Path folder = Files.createTempDirectory("lockstep-demo-");
-    Demo demo =
-        new Demo(folder.resolve("cluster"), json ? new Silent() : new Story(out, isTerminal()));
+    Demo.Narrator story = json ? new Silent() : new Story(out, isTerminal());
     Demo.Result result;
-    try {
-      result = demo.run();
+    try (ConsoleNarrator withPage = new ConsoleNarrator(story)) {
+      result = new Demo(folder.resolve("cluster"), console ? withPage : story).run();
     } catch (IOException | ScenarioException e) {
       throw new CommandFailure(e.getMessage() + " (the cluster's files are in " + folder + ")");
     }

@@ -1,9 +1,15 @@
 package dev.lockstep.cli.gateway;
 
 import dev.lockstep.cli.Application;
+import dev.lockstep.cli.web.GroupPage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Registers {@code lockstep gateway}. */
+/** Registers {@code lockstep gateway} and {@code lockstep console}. */
 @NullMarked
 public final class GatewayApplication implements Application {
   /** Called by {@link java.util.ServiceLoader}. */
@@ -17,5 +23,20 @@ public final class GatewayApplication implements Application {
   @Override
   public Class<?> command() {
     return GatewayCommand.class;
+  }
+
+  @Override
+  public List<String> names() {
+    return List.of(name(), "console");
+  }
+
+  @Override
+  public Class<?> command(String name) {
+    return name.equals(name()) ? command() : ConsoleCommand.class;
+  }
+
+  @Override
+  public Optional<GroupPage> page(Path clusterFolder) throws IOException {
+    return Optional.of(new ConsolePage(clusterFolder, 0, Map.of(), Map.of()));
   }
 }

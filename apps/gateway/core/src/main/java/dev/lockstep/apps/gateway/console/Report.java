@@ -1,0 +1,93 @@
+package dev.lockstep.apps.gateway.console;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What one replica says, cut to fixed lengths. None of it is checked.
+ *
+ * @param status its {@code /status}
+ * @param metrics its {@code /metrics}, by name with labels
+ * @param nanos when it arrived
+ */
+@NullMarked
+record Report(JsonNode status, Map<String, Double> metrics, long nanos) {
+  private static final int TEXT_MAX = 400;
+  private static final int LIST_MAX = 64;
+  private static final Pattern EVENT =
+      Pattern.compile(
+          "lockstep_protocol_events_total\\{(?=.*event=\"(\\w+)\")(?=.*peer=\"(\\w+)\").*");
+
+  /** Keeps the plain metrics, and protocol events as {@code event/peer}. */
+  static Map<String, Double> parseMetrics(String text) {
+    Map<String, Double> metrics = new HashMap<>();
+    text.lines()
+        .filter(line -> line.startsWith("lockstep_") && line.length() < TEXT_MAX)
+        .forEach(
+            line -> {
+              int space = line.lastIndexOf(' ');
+              String value = line.substring(space + 1);
+              if (space > 0 && value.matches("[0-9]{1,19}(\\.[0-9]+)?(E[0-9]{1,2})?")) {
+                Matcher event = EVENT.matcher(line);
+                metrics.put(
+                    event.matches()
+                        ? event.group(1) + "/" + event.group(2)
+                        : line.split("[{ ]", 2)[0],
+                    Double.parseDouble(value));
+              }
+            });
+    return metrics;
+  }
+
+  /** Empty if it is missing. */
+  String text(String key) {
+    return cut(status.path(key));
+  }
+
+  /** -1 if it is missing or negative. */
+  long number(String key) {
+    return Math.max(-1, status.path(key).asLong(-1));
+  }
+
+  double metric(String name) {
+    return metrics.getOrDefault(name, 0.0);
+  }
+
+  List<String> texts(String key) {
+    return items(key).limit(8).map(Report::cut).toList();
+  }
+
+  List<Integer> ids(String key) {
+    return items(key).map(JsonNode::asInt).toList();
+  }
+
+  Stream<JsonNode> items(String key) {
+    return StreamSupport.stream(status.path(key).spliterator(), false).limit(LIST_MAX);
+  }
+
+  /** The members that it reaches and that keep up. Older releases report only connections. */
+  List<Integer> available() {
+    return ids(status.has("available") ? "available" : "connected");
+  }
+
+  boolean isRunning() {
+    return text("state").equals("running");
+  }
+
+  boolean hasDiverged() {
+    return metrics.entrySet().stream()
+        .anyMatch(each -> each.getKey().startsWith("diverged/") && each.getValue() > 0);
+  }
+
+  private static String cut(JsonNode value) {
+    String text = value.isNull() ? "" : value.asText();
+    return text.length() > TEXT_MAX ? text.substring(0, TEXT_MAX) + "..." : text;
+  }
+}

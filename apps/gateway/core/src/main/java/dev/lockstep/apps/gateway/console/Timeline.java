@@ -1,0 +1,104 @@
+package dev.lockstep.apps.gateway.console;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The latest changes between pictures. Not thread-safe. */
+@NullMarked
+final class Timeline {
+  private static final int KEPT = 200;
+
+  /** The kind selects the page's icon: good, bad, busy, leader, view or note. */
+  record Event(long time, String kind, String text) {}
+
+  private final Deque<Event> events = new ArrayDeque<>();
+  private final Map<Integer, Picture.State> states = new HashMap<>();
+  private final Map<Integer, Long> processes = new HashMap<>();
+  private @Nullable Picture before;
+  private @Nullable Integer leader;
+
+  /** The newest first. */
+  List<Event> events() {
+    return List.copyOf(events);
+  }
+
+  void add(String kind, String text) {
+    events.addFirst(new Event(System.currentTimeMillis(), kind, text));
+    if (events.size() > KEPT) {
+      events.removeLast();
+    }
+  }
+
+  void update(Picture now, Map<Integer, Report> reports) {
+    if (before == null) {
+      add("note", "The console began to watch, in view " + now.view() + ".");
+    } else if (before.view() != now.view()) {
+      add(
+          "view",
+          "View %d has the members %s."
+              .formatted(
+                  now.view(),
+                  now.replicas().stream()
+                      .filter(Picture.Replica::member)
+                      .map(each -> Integer.toString(each.id()))
+                      .collect(Collectors.joining(", "))));
+    }
+    for (Picture.Replica replica : now.replicas()) {
+      Report report = reports.get(replica.id());
+      Long process = report == null ? null : processes.put(replica.id(), report.number("process"));
+      if (report != null && process != null && process != report.number("process")) {
+        add("busy", "Replica " + replica.id() + " restarted.");
+      }
+      // A leader change is one event, not one for each member.
+      Picture.State state =
+          replica.state() == Picture.State.CHANGING_LEADER
+              ? Picture.State.HEALTHY
+              : replica.state();
+      Picture.State last = states.put(replica.id(), state);
+      if (last != null && last != state) {
+        addChange(replica.id(), state);
+      }
+    }
+    if (now.leader() != null && !now.leader().equals(leader)) {
+      add(
+          "leader",
+          "Replica "
+              + now.leader()
+              + (leader == null ? " leads." : " took over from replica " + leader + " as leader."));
+      leader = now.leader();
+    }
+    if (before != null && before.margin() < 0 != now.margin() < 0) {
+      add(
+          now.margin() < 0 ? "bad" : "good",
+          now.margin() < 0 ? "The group lost its quorum." : "The group has a quorum again.");
+    }
+    before = now;
+  }
+
+  private void addChange(int id, Picture.State state) {
+    String words =
+        switch (state) {
+          case HEALTHY, VOUCHED, CHANGING_LEADER -> "is healthy";
+          case BEHIND -> "is far behind";
+          case RECOVERING -> "is recovering";
+          case TRANSFERRING -> "began a state transfer";
+          case ISOLATED -> "reaches no quorum";
+          case WRONG_CLOCK -> "has a wrong clock";
+          case DIVERGED -> "has diverged";
+          case FAULTY -> "was caught breaking the protocol";
+          case STOPPED -> "has stopped";
+          case DOWN -> "is down";
+        };
+    boolean passes =
+        Set.of(Picture.State.BEHIND, Picture.State.RECOVERING, Picture.State.TRANSFERRING)
+            .contains(state);
+    add(state.counts ? "good" : passes ? "busy" : "bad", "Replica " + id + " " + words + ".");
+  }
+}

@@ -1,0 +1,327 @@
+package dev.lockstep.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.lockstep.api.InvocationException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class WebServerTest {
+  private static final String TOKEN = "0123456789abcdef";
+  private static final String HEAD = "Host: localhost\r\nAuthorization: Bearer " + TOKEN + "\r\n";
+  private static final String JSON = "Content-Type: application/json\r\n";
+
+  record Sum(List<Long> terms, @Field(value = "A remark.", optional = true) String remark) {}
+
+  private final List<Socket> sockets = new ArrayList<>();
+  private final BlockingQueue<CompletableFuture<Response>> held = new LinkedBlockingQueue<>();
+  private final EventStream events = new EventStream();
+  private WebServer server;
+
+  @BeforeEach
+  void start() throws IOException {
+    List<Route> routes =
+        List.of(
+            Route.post("/sum", "sum", "")
+                .accepts(Sum.class)
+                .blocking(
+                    call ->
+                        Response.text(
+                            ""
+                                + call.json(Sum.class).terms().stream()
+                                    .mapToLong(term -> term)
+                                    .sum())),
+            Route.post("/hold", "hold", "").accepts(byte[].class).async(call -> hold()),
+            Route.get("/read", "read", "").async(call -> hold()),
+            Route.get("/echo/{text}", "echo", "")
+                .restOfPath("text", "")
+                .async(call -> completedFuture(Response.bytes(call.pathBytes("text")))),
+            Route.get("/events", "events", "")
+                .async(call -> completedFuture(Response.events(events))));
+    server =
+        WebServer.start(
+            Access.loopback(0, TOKEN),
+            new Bounds(1000, 1500, 8, 3, 1),
+            routes,
+            (route, status, nanos) -> {});
+  }
+
+  private CompletableFuture<Response> hold() {
+    CompletableFuture<Response> result = new CompletableFuture<>();
+    held.add(result);
+    return result;
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+    server.close();
+  }
+
+  private Socket send(String request) throws IOException {
+    Socket socket = new Socket("127.0.0.1", server.address().getPort());
+    sockets.add(socket);
+    socket.setSoTimeout(20_000);
+    socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+    return socket;
+  }
+
+  private static String get(String path) {
+    return "GET " + path + " HTTP/1.1\r\n" + HEAD + "\r\n";
+  }
+
+  private static String post(String path, String headers, String body) {
+    return "POST "
+        + path
+        + " HTTP/1.1\r\n"
+        + HEAD
+        + headers
+        + "Content-Length: "
+        + body.length()
+        + "\r\n\r\n"
+        + body;
+  }
+
+  private static String readUntil(Socket socket, String end) throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (!text.toString().endsWith(end)) {
+      int next = socket.getInputStream().read();
+      assertThat(next).as("more after " + text).isNotNegative();
+      text.append((char) next);
+    }
+    return text.toString();
+  }
+
+  private static String response(Socket socket) throws IOException {
+    String head = readUntil(socket, "\r\n\r\n");
+    Matcher length = Pattern.compile("content-length: (\\d+)").matcher(head);
+    return head
+        + new String(
+            socket
+                .getInputStream()
+                .readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0),
+            ISO_8859_1);
+  }
+
+  private String ask(String request) throws IOException {
+    try (Socket socket = send(request)) {
+      return response(socket);
+    }
+  }
+
+  private void assertRefused(String request, int status, String words) throws IOException {
+    assertThat(ask(request))
+        .contains(
+            " " + status + " ", "application/problem+json", words, "\"outcome\":\"not_executed\"")
+        .doesNotContain("Exception", "java.", "jackson");
+  }
+
+  @Test
+  void badRequestsGetOneClearError() throws IOException {
+    assertThat(ask(post("/sum", JSON, "{\"terms\":[1,2]}"))).endsWith("\r\n3");
+    assertRefused(post("/sum", JSON, "{\"terms\":[1,"), 400, "line 1");
+    assertRefused(post("/sum", JSON, "[".repeat(900)), 400, "too deep");
+    assertRefused(post("/sum", JSON, ""), 400, "must be a JSON object");
+    assertRefused(post("/sum", JSON, "{}"), 400, "'terms' is missing");
+    assertRefused(post("/sum", JSON, "{\"terms\":[null]}"), 400, "must not be null");
+    assertRefused(post("/sum", JSON, "{\"terms\":{}}"), 400, "wrong type");
+    assertRefused(post("/sum", JSON, "{\"terms\":[],\"x\":1}"), 400, "no field 'x'");
+    assertRefused(post("/sum", "Content-Type: text/plain\r\n", "{}"), 415, "application/json");
+    assertRefused(get("/nowhere"), 404, "unknown-route");
+    assertRefused(get("/sum"), 405, "Allow: POST");
+    assertRefused(get("/echo/a?x=1"), 400, "no query parameter 'x'");
+    assertRefused(get("/echo/%4"), 400, "%25");
+    assertRefused(get("/" + "a".repeat(30_000)), 414, "too-large");
+    assertRefused(post("/hold", "X: " + "a".repeat(9_000) + "\r\n", ""), 431, "too-large");
+    assertRefused("nonsense\r\n\r\n", 400, "not valid HTTP");
+    assertRefused(post("/hold", "", "a".repeat(1001)), 413, "at most 1000 bytes");
+    assertRefused(
+        "POST /hold HTTP/1.1\r\n" + HEAD + "Content-Length: 99999999999\r\n\r\n", 413, "too-large");
+    assertRefused(
+        "POST /hold HTTP/1.1\r\n"
+            + HEAD
+            + "Transfer-Encoding: chunked\r\n\r\n400\r\n"
+            + "a".repeat(1024),
+        413,
+        "too-large");
+    assertThat(held).isEmpty();
+  }
+
+  @Test
+  void onlyLocalCallersWithTheTokenAreServed() throws IOException {
+    String good = get("/echo/a/../%2F%00%ff");
+    assertThat(ask(good)).endsWith("\r\na/..//\0\u00ff");
+    assertThat(ask(good.replace("localhost", "127.0.0.1:1\r\nOrigin: http://127.0.0.1:1")))
+        .contains(" 200 ");
+    assertRefused(good.replace("Authorization", "X"), 401, "missing-token");
+    assertRefused(good.replace(TOKEN, TOKEN + "0"), 401, "wrong-token");
+    assertRefused(good.replace("localhost", "localhost.example.org"), 403, "foreign-host");
+    assertRefused(
+        good.replace("localhost", "localhost\r\nOrigin: http://example.org"),
+        403,
+        "foreign-origin");
+    assertRefused(
+        good.replace("localhost", "localhost\r\nOrigin: http://localhost:1"),
+        403,
+        "foreign-origin");
+    assertRefused(good.replace("localhost", "localhost\r\nOrigin: null"), 403, "foreign-origin");
+    assertThatThrownBy(() -> new Access(new InetSocketAddress(0), TOKEN, List.of(), null))
+        .hasMessageContaining("needs TLS");
+  }
+
+  @Test
+  void statusesThatProxiesRetryMeanNotExecuted() throws Exception {
+    Map<InvocationException.Outcome, String> expected =
+        Map.of(
+            InvocationException.Outcome.NOT_EXECUTED,
+            "503 not_executed true",
+            InvocationException.Outcome.BUSY,
+            "429 not_executed true",
+            InvocationException.Outcome.REFUSED,
+            "422 not_executed true",
+            InvocationException.Outcome.EXECUTED,
+            "500 executed false",
+            InvocationException.Outcome.MAY_EXECUTE,
+            "500 may_execute false",
+            InvocationException.Outcome.MAY_HAVE_EXECUTED,
+            "500 may_have_executed false");
+    for (InvocationException.Outcome outcome : InvocationException.Outcome.values()) {
+      assertThat(failed(post("/hold", "", ""), new InvocationException(outcome, "why")))
+          .isEqualTo(expected.get(outcome));
+    }
+    assertThat(failed(post("/hold", "", ""), new IllegalStateException()))
+        .isEqualTo("500 may_execute false");
+    assertThat(
+            failed(
+                get("/read"),
+                new InvocationException(InvocationException.Outcome.MAY_EXECUTE, "why")))
+        .isEqualTo("503 not_executed true");
+  }
+
+  private String failed(String request, RuntimeException failure) throws Exception {
+    try (Socket socket = send(request)) {
+      held.take().completeExceptionally(failure);
+      JsonNode problem = new ObjectMapper().readTree(response(socket).split("\r\n\r\n")[1]);
+      return problem.get("status")
+          + " "
+          + problem.get("outcome").asText()
+          + " "
+          + problem.get("retrySafe");
+    }
+  }
+
+  @Test
+  void aKeyReturnsTheFirstResultAlsoInFlight() throws Exception {
+    String request = post("/hold", "Idempotency-Key: k\r\n", "a");
+    assertThat(failed(request, new InvocationException(InvocationException.Outcome.BUSY, "why")))
+        .startsWith("429");
+    Socket first = send(request);
+    CompletableFuture<Response> call = held.take();
+    first.close();
+    Socket second = send(request);
+    assertRefused(post("/hold", "Idempotency-Key: k\r\n", "b"), 422, "key-reused");
+    call.complete(Response.text("once"));
+    assertThat(response(second)).contains("Idempotent-Replayed: true").endsWith("once");
+    assertThat(ask(request)).endsWith("once");
+    assertThat(held).isEmpty();
+  }
+
+  @Test
+  void fullMemoryRefusesNewKeysUntilOldOnesExpire() {
+    AtomicLong now = new AtomicLong();
+    AtomicInteger calls = new AtomicInteger();
+    IdempotencyKeys keys = new IdempotencyKeys(1, now::get);
+    Consumer<String> call =
+        key ->
+            keys.once(
+                key,
+                "",
+                new byte[0],
+                () -> completedFuture(Response.text("" + calls.incrementAndGet())));
+    call.accept("a");
+    now.set(IdempotencyKeys.KEPT.toNanos() - 1);
+    assertThatThrownBy(() -> call.accept("b")).hasMessageContaining("full");
+    call.accept("a");
+    assertThat(calls).hasValue(1);
+    now.incrementAndGet();
+    call.accept("b");
+    assertThat(calls).hasValue(2);
+  }
+
+  @Test
+  void callsAndTheirBodiesAreBoundedAndASlowSenderHoldsNothing() throws Exception {
+    send("POST /hold HTTP/1.1\r\n" + HEAD + "Content-Length: 1000\r\n\r\n");
+    Socket large = send(post("/hold", "", "a".repeat(1000)));
+    CompletableFuture<Response> first = held.take();
+    assertRefused(post("/hold", "", "a".repeat(600)), 429, "memory");
+    for (int i = 0; i < 2; i++) {
+      send(get("/read"));
+      held.take();
+    }
+    assertRefused(get("/echo/a"), 429, "3 calls");
+    first.complete(Response.empty());
+    assertThat(response(large)).contains(" 204 ");
+    assertThat(ask(post("/sum", JSON, "{\"terms\":[7]}" + " ".repeat(900)))).endsWith("7");
+  }
+
+  @Test
+  void connectionsWithoutATokenMakeRoomAndOthersDoNot() throws Exception {
+    Socket silent = send("");
+    for (int i = 0; i < 8; i++) {
+      assertThat(response(send(get("/echo/a")))).contains(" 200 ");
+    }
+    assertThat(silent.getInputStream().read()).isNegative();
+    assertRefused(get("/echo/a"), 429, "8 open connections");
+  }
+
+  @Test
+  void anUnreadStreamIsDroppedAndFreesItsPlace() throws Exception {
+    Socket listener = send(get("/events"));
+    readUntil(listener, ": listening\n\n");
+    events.publish("push", Map.of("n", 1));
+    assertThat(readUntil(listener, "}\n\n")).endsWith("event: push\ndata: {\"n\":1}\n\n");
+    assertRefused(get("/events"), 429, "event streams");
+    int sent = 0;
+    while (ask(get("/events")).contains(" 429 ")) {
+      assertThat(sent++).isLessThan(200);
+      events.publish("push", "a".repeat(400_000));
+    }
+  }
+
+  @Test
+  void theOldestUnreadResponseIsDroppedForANewerOne() throws Exception {
+    int size = 16 << 20;
+    List<Socket> readers = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      readers.add(send(get("/read")));
+      held.take().complete(Response.bytes(new byte[size]));
+      readUntil(readers.get(i), "\r\n\r\n");
+    }
+    assertThat(readers.get(0).getInputStream().readNBytes(size).length).isLessThan(size);
+    assertThat(readers.get(1).getInputStream().readNBytes(size).length).isEqualTo(size);
+  }
+}
