@@ -63,5 +63,9 @@
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-sql-wire</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -38,7 +38,17 @@
         <artifactId>jline-reader</artifactId>
         <version>3.21.0</version>
       </dependency>
-    </dependencies>
+      <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-sql-wire</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
   </dependencyManagement>
 
   <dependencies>

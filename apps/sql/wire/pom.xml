@@ -16,5 +16,9 @@
   <description>Serves a replicated database through the protocol of PostgreSQL</description>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-sql-driver</artifactId>
+    </dependency>
   </dependencies>
 </project>

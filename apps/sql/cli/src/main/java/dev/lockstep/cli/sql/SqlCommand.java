@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
       SqlInitCommand.class,
       SqlUpCommand.class,
       SqlShellCommand.class,
+      SqlServeCommand.class,
       SqlImportCommand.class,
       SqlExportCommand.class,
       SqlStatusCommand.class,

@@ -16,20 +16,25 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Values as PostgreSQL prints and parses them, for a session in the program's time zone. */
+/** Values as PostgreSQL prints and parses them, for this driver and the PostgreSQL front. */
 @NullMarked
-final class PostgresText {
+public final class PostgresText {
   private static final Pattern NEEDS_QUOTES = Pattern.compile("(?i)\\A(null)?\\z|[{},\"\\\\\\s]");
 
   private PostgresText() {}
 
   static String of(Object value) throws SQLException {
+    return of(value, ZoneId.systemDefault());
+  }
+
+  /** The text of a value for a session in this time zone. */
+  public static String of(Object value, ZoneId zone) throws SQLException {
     if (value instanceof Boolean truth) {
       return truth ? "t" : "f";
     } else if (value instanceof byte[] bytes) {
       return "\\x" + HexFormat.of().formatHex(bytes);
     } else if (value instanceof Object[] elements) {
-      return array(elements);
+      return array(elements, zone);
     } else if (value instanceof Float || value instanceof Double) {
       return floating((Number) value);
     } else if (Temporals.infinity(value) != 0) {
@@ -39,17 +44,17 @@ final class PostgresText {
     } else if (value instanceof LocalDateTime time) {
       return date(time.toLocalDate(), " " + Conversions.text(time.toLocalTime()));
     } else if (value instanceof OffsetDateTime point) {
-      OffsetDateTime time = point.atZoneSameInstant(ZoneId.systemDefault()).toOffsetDateTime();
+      OffsetDateTime time = point.atZoneSameInstant(zone).toOffsetDateTime();
       OffsetTime clock = time.toOffsetTime();
       return date(time.toLocalDate(), " " + Conversions.text(clock));
     }
     return Conversions.text(value);
   }
 
-  private static String array(@Nullable Object[] elements) throws SQLException {
+  private static String array(@Nullable Object[] elements, ZoneId zone) throws SQLException {
     StringJoiner text = new StringJoiner(",", "{", "}");
     for (Object element : elements) {
-      String each = element == null ? "NULL" : of(element);
+      String each = element == null ? "NULL" : of(element, zone);
       boolean quoted =
           element != null && !(element instanceof Object[]) && NEEDS_QUOTES.matcher(each).find();
       text.add(quoted ? '"' + each.replace("\\", "\\\\").replace("\"", "\\\"") + '"' : each);

@@ -1,9 +1,6 @@
 package dev.lockstep.cli.sql.script;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import dev.lockstep.sql.wire.CopyText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -24,8 +21,6 @@ final class CopyBlock {
 
   private static final Pattern TEXT_FORMAT =
       Pattern.compile("(?i)(?:(?:WITH\\s*)?\\(\\s*FORMAT\\s+'?text'?\\s*\\))?");
-
-  private static final Pattern BYTE = Pattern.compile("\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2}))");
 
   private final String table;
   private final String columns;
@@ -73,16 +68,8 @@ final class CopyBlock {
 
   /** The INSERT for a line of the block. */
   Insert row(String text, long rowLine) throws SQLException {
-    List<@Nullable Object> values = new ArrayList<>();
-    int end = text.endsWith("\r") ? text.length() - 1 : text.length();
-    for (int from = 0, at = 0; at <= end; at++) {
-      if (at == end || text.charAt(at) == '\t') {
-        values.add(value(text.substring(from, at)));
-        from = at + 1;
-      } else if (text.charAt(at) == '\\' && at + 1 < end) {
-        at++;
-      }
-    }
+    String fields = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
+    List<@Nullable Object> values = new ArrayList<>(CopyText.fields(fields, '\t', "\\N"));
     if (values.size() != columnCount) {
       throw new SQLException(
           "COPY takes "
@@ -103,49 +90,5 @@ final class CopyBlock {
             + ")",
         values,
         rowLine);
-  }
-
-  private static @Nullable String value(String field) throws SQLException {
-    if (field.indexOf('\\') < 0) {
-      return field;
-    } else if (field.equals("\\N")) {
-      return null;
-    }
-    StringBuilder value = new StringBuilder(field.length());
-    Matcher escapedByte = BYTE.matcher(field);
-    for (int at = 0; at < field.length(); ) {
-      char c = field.charAt(at);
-      if (c != '\\') {
-        value.append(c);
-        at++;
-      } else if (at + 1 == field.length()) {
-        throw new SQLException("the row ends with a backslash; write a line break as \\n", "22P04");
-      } else if (escapedByte.region(at, field.length()).lookingAt()) {
-        at = appendBytes(escapedByte, field.length(), value);
-      } else {
-        int known = "bfnrtv".indexOf(field.charAt(at + 1));
-        value.append(known < 0 ? field.charAt(at + 1) : "\b\f\n\r\t\013".charAt(known));
-        at += 2;
-      }
-    }
-    return value.toString();
-  }
-
-  /** Decodes a run of escaped bytes, and returns the position after it. */
-  private static int appendBytes(Matcher found, int length, StringBuilder to) throws SQLException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    int end;
-    do {
-      String octal = found.group(1);
-      bytes.write(
-          octal == null ? Integer.parseInt(found.group(2), 16) : Integer.parseInt(octal, 8));
-      end = found.end();
-    } while (found.region(end, length).lookingAt());
-    try {
-      to.append(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray())));
-    } catch (CharacterCodingException e) {
-      throw new SQLException("the escaped bytes of a value are not UTF-8", "22021", e);
-    }
-    return end;
   }
 }

@@ -1,0 +1,103 @@
+package dev.lockstep.cli.sql;
+
+import dev.lockstep.cli.ClientFolders;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.web.LocalSecret;
+import dev.lockstep.cli.web.Serving;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.wire.WireServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep sql serve} command. */
+@Command(
+    name = "serve",
+    description = {
+      "Serve a PostgreSQL-backed group to psql and other PostgreSQL clients.",
+      "It listens on 127.0.0.1 only, because it acts with the client's key."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true)
+@NullMarked
+final class SqlServeCommand implements Callable<Integer> {
+  private static final int MAX_TIMEOUT_SECONDS = 3600;
+
+  @Parameters(
+      paramLabel = "DIR",
+      description = "The folder of 'lockstep sql init', or of one of its clients.")
+  private Path directory;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      defaultValue = "5432",
+      description = "The port; 0 takes a free one (default: ${DEFAULT-VALUE}).")
+  private int port;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "120",
+      description = "How long a statement may take (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  SqlServeCommand() {}
+
+  @Override
+  public Integer call() throws IOException {
+    if (port < 0 || port > 65_535) {
+      throw new ParameterException(
+          spec.commandLine(), "--port is " + port + " but must be 0 to 65535");
+    } else if (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--timeout is " + timeout + " but must be 1 to " + MAX_TIMEOUT_SECONDS);
+    }
+    return Serving.run(this::serve);
+  }
+
+  private void serve(Serving serving) throws IOException, InterruptedException {
+    ClientDirectory folder = ClientFolders.open(directory);
+    Path passwordFile = folder.path().resolve("sql.password");
+    Path passFile = folder.path().resolve("sql.pgpass");
+    try (SqlClient client = SqlClient.open(folder.path())) {
+      String password = LocalSecret.in(passwordFile);
+      LocalSecret.write(passFile, "127.0.0.1:*:*:*:" + password);
+      try (WireServer server =
+          new WireServer(
+              client,
+              new WireServer.Options(
+                  port,
+                  password,
+                  folder.cluster().limits().requestBytes(),
+                  Duration.ofSeconds(timeout)))) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.printf(
+            "The front listens on 127.0.0.1:%d. Its password is in %s. Try:%n",
+            server.port(), passwordFile);
+        out.printf("  PGPASSFILE=%s psql -h 127.0.0.1 -p %d%n", passFile, server.port());
+        out.flush();
+        serving.await();
+      }
+    } catch (SQLException e) {
+      throw new CommandFailure(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package dev.lockstep.sql.tests.wire;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+
+/** The front's own rules, on one replica. */
+@Timeout(120)
+class WireTest {
+  @TempDir static Path folder;
+  private static Front group;
+
+  @BeforeAll
+  static void start() throws Exception {
+    group = new Front(folder, 1);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (group != null) {
+      group.close();
+    }
+  }
+
+  private static String psql(String script) throws Exception {
+    Files.writeString(folder.resolve("script.sql"), script);
+    return group.run(
+        group.front, "psql", "-X", "-At", "-v", "VERBOSITY=verbose", "-f", "script.sql");
+  }
+
+  @Test
+  void ddlNeverCommitsAWriteAndARollbackSaysWhatStays() throws Exception {
+    assertThat(
+            psql(
+                """
+        CREATE TABLE a (id int PRIMARY KEY);
+        CREATE FUNCTION add_one() RETURNS int LANGUAGE sql AS 'INSERT INTO a VALUES (5) RETURNING id';
+        BEGIN; INSERT INTO a VALUES (1); CREATE TABLE b (id int); COMMIT;
+        BEGIN; SELECT add_one(); CREATE TABLE b (id int); COMMIT;
+        BEGIN; SAVEPOINT s; CREATE TABLE c (id int); INSERT INTO a VALUES (2); ROLLBACK TO s; COMMIT;
+        BEGIN; DROP TABLE c; ROLLBACK;
+        SELECT 'rows', count(*), to_regclass('b') FROM a;
+        """))
+        .containsSubsequence(
+            "25001: CREATE TABLE cannot follow",
+            "ROLLBACK",
+            "25001: CREATE TABLE cannot follow",
+            "stays: CREATE TABLE c",
+            "COMMIT",
+            "stays: DROP TABLE c",
+            "rows|0|\n");
+  }
+
+  @Test
+  void whatWouldChangeResultsIsRefused() throws Exception {
+    Files.writeString(folder.resolve("large.txt"), ("x".repeat(999) + "\n").repeat(2000));
+    assertThat(
+            psql(
+                """
+        SET DateStyle = 'German';
+        SET enable_seqscan = off;
+        BEGIN ISOLATION LEVEL SERIALIZABLE;
+        VACUUM;
+        SET statement_timeout = '200ms';
+        SELECT pg_advisory_lock(1);
+        DISCARD ALL;
+        SELECT 'held', current_setting('statement_timeout'), pg_backend_pid() > 0;
+        SELECT pg_advisory_unlock(1);
+        CREATE TABLE large (line text);
+        \\copy large from large.txt
+        \\copy large to stdout (format binary)
+        SELECT 'rows', count(*) FROM large;
+        """))
+        .containsSubsequence(
+            "0A000: \"DateStyle\"",
+            "0A000: the setting \"enable_seqscan\"",
+            "0A000: transactions work on snapshots",
+            "VACUUM does nothing",
+            "held|0|t\nf\n",
+            "54000",
+            "lockstep sql import",
+            "0A000: COPY supports",
+            "rows|0");
+  }
+
+  @Test
+  void aWrongPasswordKeyOrMessageHarmsNoOtherConnection() throws Exception {
+    try (Connection holder = group.front.connect();
+        Connection waiter = group.front.connect()) {
+      Front.value(holder, "SELECT pg_advisory_lock(7)");
+      FutureTask<String> waiting =
+          new FutureTask<>(() -> Front.value(waiter, "SELECT pg_advisory_lock(7)"));
+      new Thread(waiting).start();
+      assertThatThrownBy(() -> DriverManager.getConnection(group.front.url() + "x"))
+          .extracting("SQLState")
+          .isEqualTo("28P01");
+      int processId = waiter.unwrap(PGConnection.class).getBackendPID();
+      assertThat(answerTo(ints(16, 80_877_102, processId, 0))).isEmpty();
+      assertThat(answerTo(ints(Integer.MAX_VALUE))).contains("FATAL", "08P01");
+      assertThat(answerTo(ints(-1))).contains("FATAL", "08P01");
+      assertThat(answerTo(ints(12, 3 << 16, 0x61616161))).contains("shorter than its fields");
+      assertThat(answerTo(ints(8, 2 << 16))).contains("supports 3.0");
+      for (byte[] message :
+          List.of(
+              typed('Q', ints(1 << 30)),
+              typed('Q', ints(8, 0x61616161)),
+              typed('B', ints(4)),
+              typed('?', ints(4)))) {
+        assertThat(answerAfterLogin(message)).contains("FATAL", "08P01");
+      }
+      assertThat(waiting.isDone()).isFalse();
+      Front.value(holder, "SELECT pg_advisory_unlock(7)");
+      assertThat(waiting.get()).isNullOrEmpty();
+    }
+  }
+
+  private static byte[] ints(int... values) {
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * values.length);
+    bytes.asIntBuffer().put(values);
+    return bytes.array();
+  }
+
+  private static byte[] typed(char type, byte[] rest) {
+    return ByteBuffer.allocate(1 + rest.length).put((byte) type).put(rest).array();
+  }
+
+  /** All that the front sends until it closes the connection. */
+  private static String answerTo(byte[] bytes) throws IOException {
+    try (Socket socket = new Socket("127.0.0.1", group.front.port())) {
+      socket.getOutputStream().write(bytes);
+      return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+    }
+  }
+
+  /** Lets the driver log in on a socket that the test then takes over. */
+  public static final class Sockets extends SocketFactory {
+    static Socket last;
+
+    @Override
+    public Socket createSocket() {
+      last = new Socket();
+      return last;
+    }
+
+    @Override
+    public Socket createSocket(String host, int port) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Socket createSocket(String host, int port, InetAddress local, int localPort) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  private static String answerAfterLogin(byte[] bytes) throws Exception {
+    try (Connection connection =
+        DriverManager.getConnection(
+            group.front.url() + "&socketFactory=" + Sockets.class.getName())) {
+      assertThat(connection.isValid(10)).isTrue();
+      Sockets.last.getOutputStream().write(bytes);
+      return new String(Sockets.last.getInputStream().readAllBytes(), ISO_8859_1);
+    }
+  }
+}

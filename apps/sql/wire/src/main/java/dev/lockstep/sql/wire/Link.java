@@ -1,0 +1,141 @@
+package dev.lockstep.sql.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The messages of one connection. What is sent waits in a buffer until {@link #flush}. */
+@NullMarked
+final class Link {
+  static final int STARTUP_BYTES_MAX = 10_000;
+
+  private final DataInputStream in;
+  private final DataOutputStream out;
+  private final List<Message> ahead = new ArrayList<>();
+  private int mostBytes = STARTUP_BYTES_MAX;
+
+  Link(Socket socket) throws IOException {
+    in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+    out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+  }
+
+  void allow(int messageBytes) {
+    mostBytes = messageBytes;
+  }
+
+  /** The first message, which has no type. */
+  Message startup() throws IOException, SQLException {
+    return read(' ');
+  }
+
+  Message next() throws IOException, SQLException {
+    peek();
+    return ahead.remove(0);
+  }
+
+  /**
+   * The next message, which stays to be read. A client that wants an answer first must send Flush
+   * or Sync, so waiting for it is safe.
+   */
+  Message peek() throws IOException, SQLException {
+    if (ahead.isEmpty()) {
+      ahead.add(read((char) in.readUnsignedByte()));
+    }
+    return new Message(ahead.get(0).type(), ahead.get(0).body().duplicate());
+  }
+
+  private Message read(char type) throws IOException, SQLException {
+    int length = in.readInt();
+    if (length < Integer.BYTES || length > mostBytes) {
+      throw Errors.malformed(
+          "a message has the length "
+              + Integer.toUnsignedString(length)
+              + ", but must have 4 to "
+              + mostBytes
+              + " bytes");
+    }
+    // It allocates as the bytes arrive.
+    byte[] body = in.readNBytes(length - Integer.BYTES);
+    if (body.length < length - Integer.BYTES) {
+      throw new EOFException();
+    }
+    return new Message(type, ByteBuffer.wrap(body));
+  }
+
+  /** Declines TLS and GSSAPI encryption. */
+  void decline() throws IOException {
+    out.write('N');
+    flush();
+  }
+
+  void flush() throws IOException {
+    out.flush();
+  }
+
+  Outgoing begin(char type) {
+    return new Outgoing(type);
+  }
+
+  /** An error ({@code E}) or a notice ({@code N}). */
+  void report(char type, Map<Character, String> fields) throws IOException {
+    Outgoing message = begin(type);
+    fields.forEach((code, text) -> message.int8(code).string(text));
+    message.int8(0).send();
+  }
+
+  void notice(String severity, String state, String text) throws IOException {
+    report('N', Errors.notice(severity, state, text));
+  }
+
+  /** A message for the client, while it is written. */
+  final class Outgoing {
+    private final char type;
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    private Outgoing(char type) {
+      this.type = type;
+    }
+
+    Outgoing int8(int value) {
+      body.write(value);
+      return this;
+    }
+
+    Outgoing int16(int value) {
+      return int8(value >> 8).int8(value);
+    }
+
+    Outgoing int32(int value) {
+      return int16(value >> 16).int16(value);
+    }
+
+    Outgoing bytes(byte[] bytes) {
+      body.writeBytes(bytes);
+      return this;
+    }
+
+    /** A zero byte in a replica's text would end the field early. */
+    Outgoing string(String text) {
+      return bytes(text.replace('\0', ' ').getBytes(UTF_8)).int8(0);
+    }
+
+    void send() throws IOException {
+      out.write(type);
+      out.writeInt(body.size() + Integer.BYTES);
+      body.writeTo(out);
+    }
+  }
+}

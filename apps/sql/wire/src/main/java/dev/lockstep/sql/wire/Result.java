@@ -1,0 +1,78 @@
+package dev.lockstep.sql.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.lockstep.sql.jdbc.PostgresText;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a statement gave.
+ *
+ * @param columns null for a statement without rows
+ */
+@NullMarked
+record Result(String tag, @Nullable List<Result.Column> columns, List<@Nullable Object[]> rows) {
+  /** The modifier is PostgreSQL's {@code atttypmod}. */
+  record Column(String name, PgType type, int modifier) {}
+
+  static Result of(String tag) {
+    return new Result(tag, null, List.of());
+  }
+
+  /** Sends RowDescription, or NoData. */
+  static void describe(Link link, @Nullable List<Column> columns, Formats formats)
+      throws IOException, SQLException {
+    if (columns == null) {
+      link.begin('n').send();
+      return;
+    }
+    formats.require(columns.size());
+    Link.Outgoing message = link.begin('T').int16(columns.size());
+    for (int i = 0; i < columns.size(); i++) {
+      Column column = columns.get(i);
+      message
+          .string(column.name)
+          .int32(0)
+          .int16(0)
+          .int32(column.type.oid())
+          .int16(column.type.length())
+          .int32(column.modifier)
+          .int16(formats.isBinary(i) ? 1 : 0);
+    }
+    message.send();
+  }
+
+  void sendRows(Link link, int from, int to, Formats formats, ZoneId zone)
+      throws IOException, SQLException {
+    List<Column> all = Objects.requireNonNullElse(columns, List.of());
+    for (@Nullable Object[] row : rows.subList(from, to)) {
+      formats.require(all.size());
+      Link.Outgoing message = link.begin('D').int16(all.size());
+      for (int i = 0; i < all.size(); i++) {
+        Object value = row[i];
+        if (value == null) {
+          message.int32(-1);
+        } else {
+          byte[] bytes =
+              formats.isBinary(i)
+                  ? BinaryValues.encode(all.get(i).type, value)
+                  : text(value, zone).getBytes(UTF_8);
+          message.int32(bytes.length).bytes(bytes);
+        }
+      }
+      message.send();
+    }
+  }
+
+  static String text(Object value, ZoneId zone) throws SQLException {
+    // The engine's driver has no other value for the end of the day.
+    return value.equals(LocalTime.MAX) ? "24:00:00" : PostgresText.of(value, zone);
+  }
+}

@@ -1,0 +1,171 @@
+package dev.lockstep.sql.wire;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code SET}, {@code RESET}, {@code SHOW} and the functions for settings, which the front answers
+ * itself.
+ */
+@NullMarked
+final class SettingCommands {
+  private final Settings settings;
+  private final Transactions transactions;
+  private final Link link;
+  private final PgType text;
+  private final int processId;
+
+  SettingCommands(
+      Settings settings, Transactions transactions, Link link, PgType text, int processId) {
+    this.settings = settings;
+    this.transactions = transactions;
+    this.link = link;
+    this.text = text;
+    this.processId = processId;
+  }
+
+  Result set(Sql sql) throws IOException, SQLException {
+    if (sql.has(1, "TRANSACTION")) {
+      Transactions.accessMode(sql, 2).ifPresent(transactions::setReadOnly);
+      return Result.of("SET");
+    } else if (sql.has(1, "SESSION CHARACTERISTICS AS TRANSACTION")) {
+      Optional<Boolean> readOnly = Transactions.accessMode(sql, 5);
+      if (readOnly.isPresent()) {
+        settings.set("default_transaction_read_only", readOnly.get().toString(), false);
+      }
+      return Result.of("SET");
+    }
+    int at = sql.has(1, "LOCAL") || sql.has(1, "SESSION") ? 2 : 1;
+    String name = name(sql, at);
+    at += sql.has(at, "TIME ZONE") ? 2 : 1;
+    at += sql.has(at, "TO") || sql.has(at, "=") ? 1 : 0;
+    boolean isDefault =
+        sql.has(at, "DEFAULT") || (name.equals(Settings.TIME_ZONE) && sql.has(at, "LOCAL"));
+    StringBuilder value = new StringBuilder();
+    do {
+      String part = sql.value(at);
+      boolean isQuoted =
+          name.equals(Settings.SEARCH_PATH)
+              && !sql.is(at, Sql.Kind.SYMBOL)
+              && !part.matches("[a-z_][a-z0-9_]*");
+      value.append(
+          isQuoted ? '"' + part.replace("\"", "\"\"") + '"' : sql.has(at, ",") ? ", " : part);
+    } while (++at < sql.size());
+    change(name, isDefault ? null : value.toString(), sql.has(1, "LOCAL"));
+    return Result.of("SET");
+  }
+
+  private void change(String name, @Nullable String value, boolean isLocal)
+      throws IOException, SQLException {
+    settings.set(name, value, isLocal);
+    if (name.equalsIgnoreCase(Settings.TIME_ZONE) && !settings.zone().equals(ZoneOffset.UTC)) {
+      link.notice(
+          "NOTICE",
+          "00000",
+          "the time zone applies to parameters and results; literals, casts and functions use UTC");
+    } else if (name.equalsIgnoreCase(Settings.SEARCH_PATH)
+        && Settings.schemas(settings.get(name)).stream().distinct().count() > 1) {
+      link.notice("WARNING", "01000", "only the first schema of search_path is searched");
+    }
+  }
+
+  private static String name(Sql sql, int at) throws SQLException {
+    if (sql.has(at, "TRANSACTION ISOLATION LEVEL")) {
+      return "transaction_isolation";
+    }
+    return switch (sql.word(at)) {
+      case "TIME" -> Settings.TIME_ZONE;
+      case "SCHEMA" -> Settings.SEARCH_PATH;
+      case "NAMES" -> "client_encoding";
+      default -> sql.has(at + 1, ".") ? sql.value(at) + "." + sql.value(at + 2) : sql.value(at);
+    };
+  }
+
+  Result reset(Sql sql) throws SQLException {
+    if (sql.has(1, "ALL")) {
+      settings.resetAll();
+    } else {
+      settings.set(name(sql, 1), null, false);
+    }
+    return Result.of("RESET");
+  }
+
+  Result show(Sql sql) throws SQLException {
+    return single("SHOW", settings.spelling(name(sql, 1)), get(name(sql, 1)));
+  }
+
+  private String get(String name) throws SQLException {
+    return name.equalsIgnoreCase("transaction_read_only")
+        ? (transactions.isReadOnly() ? "on" : "off")
+        : settings.get(name);
+  }
+
+  /** Whether the statement is one call of {@code set_config} with constants or parameters. */
+  static boolean isSetConfig(Sql sql) {
+    int name = sql.size() - 8;
+    return sql.has(0, "SELECT") && sql.has(name, "SET_CONFIG (") && sql.startOfName(name) == 1;
+  }
+
+  Result setConfig(Sql sql, List<Argument> arguments) throws IOException, SQLException {
+    List<@Nullable String> values = new ArrayList<>();
+    for (int at = sql.size() - 6; at < sql.size(); at += 2) {
+      values.add(
+          sql.is(at, Sql.Kind.PARAMETER)
+              ? arguments.get(sql.parameter(at)).text()
+              : sql.has(at, "NULL") ? null : sql.value(at));
+    }
+    String name = String.valueOf(values.get(0));
+    change(name, values.get(1), String.valueOf(values.get(2)).matches("(?i)t|true|on|1"));
+    return setConfigResult(settings.get(name));
+  }
+
+  Result setConfigResult(String value) {
+    return single("SELECT 1", "set_config", value);
+  }
+
+  private Result single(String tag, String column, String value) {
+    return new Result(
+        tag,
+        List.of(new Result.Column(column, text, -1)),
+        Collections.singletonList(new Object[] {value}));
+  }
+
+  /**
+   * The statement with the values of {@code current_setting('name')} and {@code pg_backend_pid()}
+   * in their places.
+   */
+  Sql withValues(Sql given) throws SQLException {
+    Sql sql = given;
+    for (int at = sql.size() - 1; at >= 0; at--) {
+      String value;
+      if (sql.has(at, "PG_BACKEND_PID ( )")) {
+        value = Integer.toString(processId);
+      } else if (sql.has(at, "CURRENT_SETTING (")
+          && sql.is(at + 2, Sql.Kind.STRING)
+          && (sql.has(at + 3, ")") || sql.has(at + 3, ", TRUE )"))) {
+        String name = sql.value(at + 2);
+        value =
+            (sql.has(at + 3, ",") && settings.find(name).isEmpty()
+                    ? "NULL"
+                    : Sql.literal(get(name)))
+                + "::text";
+      } else {
+        continue;
+      }
+      // A subquery keeps the function's name as the name of the column.
+      int start = sql.startOfName(at);
+      sql =
+          sql.replacing(
+              start, sql.closing(at + 1) + 1, "(SELECT " + value + " AS " + sql.value(at) + ")");
+      at = start;
+    }
+    return sql;
+  }
+}

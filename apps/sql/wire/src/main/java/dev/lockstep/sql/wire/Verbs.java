@@ -1,0 +1,76 @@
+package dev.lockstep.sql.wire;
+
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** What a statement does, as far as its words tell. */
+@NullMarked
+final class Verbs {
+  private static final Set<String> DEFINING =
+      Set.of("CREATE", "ALTER", "DROP", "COMMENT", "TRUNCATE");
+  private static final Set<String> MAIN =
+      Set.of("SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "VALUES", "TABLE");
+  private static final Set<String> MODIFIERS =
+      Set.of("OR", "REPLACE", "UNIQUE", "UNLOGGED", "RECURSIVE");
+
+  private Verbs() {}
+
+  static boolean defines(Sql sql) {
+    return DEFINING.contains(sql.word(0));
+  }
+
+  /** Whether it changes or locks rows, other than through a function of the user's. */
+  static boolean writes(Sql sql) {
+    return Stream.of(
+            "INSERT INTO",
+            "UPDATE",
+            "DELETE FROM",
+            "MERGE INTO",
+            "FOR SHARE",
+            "KEY SHARE",
+            "SETVAL (")
+        .anyMatch(sql::contains);
+  }
+
+  /** The names before opening parentheses, which include those of all functions that it calls. */
+  static Set<String> calls(Sql sql) throws SQLException {
+    Set<String> names = new HashSet<>();
+    for (int i = 0; i < sql.size(); i++) {
+      if ((sql.is(i, Sql.Kind.WORD) || sql.is(i, Sql.Kind.NAME)) && sql.word(i + 1).equals("(")) {
+        names.add(sql.value(i));
+      }
+    }
+    return names;
+  }
+
+  /** Whether it is a call of an advisory lock function, which the session handles itself. */
+  static boolean isAdvisory(Sql sql) {
+    return sql.has(0, "SELECT") && sql.word(1).matches("PG_(TRY_)?ADVISORY_\\w+");
+  }
+
+  /** The command tag without its count. */
+  static String tag(Sql sql) throws SQLException {
+    String verb = sql.word(0);
+    if (defines(sql)) {
+      int object = 1;
+      while (MODIFIERS.contains(sql.word(object))) {
+        object++;
+      }
+      return verb.equals("COMMENT")
+          ? verb
+          : verb + " " + (verb.equals("TRUNCATE") ? "TABLE" : sql.word(object));
+    }
+    for (int at = 1; sql.has(0, "WITH") && !MAIN.contains(verb) && at < sql.size(); at++) {
+      at = sql.word(at).equals("(") ? sql.closing(at) : at;
+      verb = sql.word(at);
+    }
+    return switch (verb) {
+      case "INSERT" -> "INSERT 0";
+      case "UPDATE", "DELETE", "MERGE" -> verb;
+      default -> "SELECT";
+    };
+  }
+}
