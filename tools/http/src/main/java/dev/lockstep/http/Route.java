@@ -1,5 +1,7 @@
 package dev.lockstep.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 
 import java.util.ArrayList;
 import java.util.Arrays;

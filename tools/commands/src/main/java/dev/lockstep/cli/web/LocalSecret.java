@@ -29,10 +29,7 @@ public final class LocalSecret {
     return HexFormat.of().formatHex(bytes);
   }
 
-  /**
-   * Reads the secret, after writing a new one if there is no file. Several processes may do so at
-   * once.
-   */
+  /** Reads the secret, after writing a new one if there is no file. */
   public static String in(Path file) throws IOException {
     if (!Files.exists(file)) {
       Path draft = draft(file, random());

@@ -1,5 +1,7 @@
 package dev.lockstep.cli.gateway;
 
+import dev.lockstep.cli.fixtures.ServingCommand;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -374,6 +376,19 @@ class GatewayTest extends GroupTest {
       callers.shutdownNow();
       for (Socket socket : idle) {
         socket.close();
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void otherCommandsLoadNoVertx() throws Exception {
+    group.init("--replicas 1");
+    for (String line : List.of("--help", "status @g")) {
+      try (ServingCommand command =
+          ServingCommand.inJvm(group.path(""), List.of("-verbose:class"), group.arguments(line))) {
+        command.await("(Usage: lockstep|rules version)");
+        assertThat(command.output()).contains("GatewayApplication").doesNotContain("] io.vertx.");
       }
     }
   }
