@@ -137,7 +137,9 @@ final class Assessment {
     Map<Integer, Picture.State> states = new TreeMap<>();
     view.everybody().forEach(each -> states.put(each.replica(), state(each.replica())));
     List<Integer> voting =
-        GroupSession.ids(view.members()).stream().filter(id -> states.get(id).counts).toList();
+        GroupSession.ids(view.members()).stream()
+            .filter(id -> Objects.requireNonNull(states.get(id)).counts)
+            .toList();
     long liars =
         view.members().stream()
             .map(each -> states.get(each.replica()))
