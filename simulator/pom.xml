@@ -27,5 +27,9 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-histories</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-storage</artifactId>
+    </dependency>
   </dependencies>
 </project>

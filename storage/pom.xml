@@ -23,5 +23,9 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-api</artifactId>
+    </dependency>
   </dependencies>
 </project>

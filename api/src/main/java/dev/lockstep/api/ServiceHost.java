@@ -36,6 +36,20 @@ public interface ServiceHost {
   Path directory();
 
   /**
+   * The replicated store of this service; always the same object. The first call must be in the
+   * service's constructor. Each checkpoint then holds the store beside the service's own snapshot,
+   * and the store is restored before {@link Recoverable#restore} is called.
+   */
+  default SortedStore store() {
+    throw new UnsupportedOperationException("this host has no store");
+  }
+
+  /** Whether the group keeps its {@link #store} on disk. The same on all replicas. */
+  default boolean isStoreOnDisk() {
+    return false;
+  }
+
+  /**
    * For each restore of the group from a backup, the backup's instance; ascending. Restores under
    * rules version 1 are left out. An ordered command may depend on the entries below its own
    * instance only, because the others were not there when it first ran.

@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig.Member;
 import dev.lockstep.protocol.view.Domains;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,6 +29,16 @@ final class ClusterCopies {
       List<Domains.Restored> generations,
       List<X509Certificate> authorities,
       List<Member> joined) {
+    return with(cluster, members, generations, authorities, joined, cluster.parameters());
+  }
+
+  static ClusterConfig with(
+      ClusterConfig cluster,
+      List<Member> members,
+      List<Domains.Restored> generations,
+      List<X509Certificate> authorities,
+      List<Member> joined,
+      SortedMap<String, String> parameters) {
     return new ClusterConfig(
         cluster.name(),
         cluster.id(),
@@ -43,6 +54,6 @@ final class ClusterCopies {
         cluster.managers(),
         joined,
         cluster.legacyRules(),
-        cluster.parameters());
+        parameters);
   }
 }

@@ -42,6 +42,10 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
     Durability durability = top.oneOf("durability", DURABILITY);
     Timing timing = top.has("timing") ? timing(top.section("timing")) : Timing.defaults();
     Budgets budgets = top.has("budgets") ? budgets(top.section("budgets")) : Budgets.defaults();
+    long cache =
+        top.has("store")
+            ? storeCache(top.section("store"))
+            : ReplicaSettings.DEFAULT_STORE_CACHE_BYTES;
     top.end();
     return new ReplicaFile(
         cluster,
@@ -55,7 +59,16 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
                     adminPort,
                     durability,
                     timing,
-                    budgets)));
+                    budgets,
+                    RevokedClients.NONE,
+                    cache)));
+  }
+
+  private static long storeCache(Section store) throws IOException {
+    long bytes =
+        store.quantity("cache-bytes", Units.SIZE, ReplicaSettings.DEFAULT_STORE_CACHE_BYTES);
+    store.end();
+    return bytes;
   }
 
   private static Timing timing(Section timing) throws IOException {
@@ -90,15 +103,33 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
   String effective(Limits limits) {
     RequestBudgets room = RequestBudgets.of(limits, 0, 0);
     String note = "deprecated and ignored; this follows from the cluster's limits";
-    return write()
+    return withoutStore()
         + line("  client-requests", room.clientRequests(), note)
         + "\n"
         + line("  client-bytes", Units.SIZE.format(room.clientBytes()), note)
+        + "\n"
+        + store();
+  }
+
+  /**
+   * With the paths as they are. Earlier releases refuse the key {@code store}, so it has no default
+   * line.
+   */
+  String write() {
+    return withoutStore()
+        + (settings.storeCacheBytes() == ReplicaSettings.DEFAULT_STORE_CACHE_BYTES ? "" : store());
+  }
+
+  private String store() {
+    return "\nstore:\n"
+        + line(
+            "  cache-bytes",
+            Units.SIZE.format(settings.storeCacheBytes()),
+            "caches and write buffers of a store on disk")
         + "\n";
   }
 
-  /** With the paths as they are. */
-  String write() {
+  private String withoutStore() {
     Path data =
         settings
             .data()

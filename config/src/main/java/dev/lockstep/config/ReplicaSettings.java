@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param adminHost the address of the admin endpoint
  * @param adminPort the port of the admin endpoint; 0 for any free one, {@link #NO_ADMIN} for none
  * @param revoked clients that it does not let in
+ * @param storeCacheBytes what a store on disk may take outside the heap, for caches and write
+ *     buffers
  */
 public record ReplicaSettings(
     int id,
@@ -23,7 +25,14 @@ public record ReplicaSettings(
     Durability durability,
     ReplicaConfig.Timing timing,
     ReplicaConfig.Budgets budgets,
-    RevokedClients revoked) {
+    RevokedClients revoked,
+    long storeCacheBytes) {
+
+  /** The default of {@link #storeCacheBytes}. */
+  public static final long DEFAULT_STORE_CACHE_BYTES = 128L << 20;
+
+  private static final long MIN_STORE_CACHE_BYTES = 8L << 20;
+  private static final long MAX_STORE_CACHE_BYTES = 1L << 40;
 
   /** An admin port that is none. */
   public static final int NO_ADMIN = -1;
@@ -53,12 +62,37 @@ public record ReplicaSettings(
             + " us but must be 0 to a quarter of timing.request-timeout");
     Rule.range("budgets.peer-requests", budgets.peerRequests(), 1, Integer.MAX_VALUE);
     Rule.range("budgets.peer-bytes", budgets.peerBytes(), 1, Long.MAX_VALUE);
+    Rule.range("store.cache-bytes", storeCacheBytes, MIN_STORE_CACHE_BYTES, MAX_STORE_CACHE_BYTES);
     Rule.range("budgets.log-bytes", budgets.logBytes(), 1, Long.MAX_VALUE);
     Rule.range(
         "budgets.transfer-rate", budgets.transferBytes(), MIN_TRANSFER_RATE, MAX_TRANSFER_RATE);
     Rule.require(
         data.isPresent() || durability == Durability.MEMORY,
         "durability must be memory when there is no folder for data");
+  }
+
+  /** With the default cache for a store on disk. */
+  public ReplicaSettings(
+      int id,
+      Optional<Path> data,
+      String bind,
+      String adminHost,
+      int adminPort,
+      Durability durability,
+      ReplicaConfig.Timing timing,
+      ReplicaConfig.Budgets budgets,
+      RevokedClients revoked) {
+    this(
+        id,
+        data,
+        bind,
+        adminHost,
+        adminPort,
+        durability,
+        timing,
+        budgets,
+        revoked,
+        DEFAULT_STORE_CACHE_BYTES);
   }
 
   /** With nobody revoked. */
@@ -93,7 +127,16 @@ public record ReplicaSettings(
   /** The same, but these clients are not let in. */
   ReplicaSettings withRevoked(RevokedClients clients) {
     return new ReplicaSettings(
-        id, data, bind, adminHost, adminPort, durability, timing, budgets, clients);
+        id,
+        data,
+        bind,
+        adminHost,
+        adminPort,
+        durability,
+        timing,
+        budgets,
+        clients,
+        storeCacheBytes);
   }
 
   private static void micros(String key, long value) {

@@ -26,6 +26,7 @@ public final class ReplicaSettingsBuilder {
   private long peerBytes;
   private long logBytes;
   private long transferBytes;
+  private long storeCacheBytes;
 
   ReplicaSettingsBuilder(ReplicaSettings from) {
     id = from.id();
@@ -44,6 +45,7 @@ public final class ReplicaSettingsBuilder {
     peerBytes = from.budgets().peerBytes();
     logBytes = from.budgets().logBytes();
     transferBytes = from.budgets().transferBytes();
+    storeCacheBytes = from.storeCacheBytes();
   }
 
   /** Keeps the log and the checkpoints in this folder. */
@@ -125,6 +127,12 @@ public final class ReplicaSettingsBuilder {
     return this;
   }
 
+  /** Bytes outside the heap for the caches and write buffers of a store on disk. */
+  public ReplicaSettingsBuilder storeCacheBytes(long value) {
+    storeCacheBytes = value;
+    return this;
+  }
+
   /**
    * Makes the settings.
    *
@@ -145,6 +153,7 @@ public final class ReplicaSettingsBuilder {
             fetchPeriodMicros,
             batchPauseMicros),
         new ReplicaConfig.Budgets(peerRequests, peerBytes, logBytes, transferBytes),
-        revoked);
+        revoked,
+        storeCacheBytes);
   }
 }

@@ -20,13 +20,41 @@ public final class ReservedParameters {
   /** The first state quota of a service that has none of its own, in bytes. */
   public static final String QUOTA = "lockstep.quota";
 
+  /**
+   * Has the value {@code disk} if the group keeps its service's store there, and is absent
+   * otherwise.
+   */
+  public static final String STORE = "lockstep.store";
+
+  /** The one value of {@link #STORE}. */
+  public static final String DISK = "disk";
+
   private ReservedParameters() {}
+
+  /** Whether the group keeps its service's store on disk. */
+  public static boolean isStoreOnDisk(Map<String, String> parameters) {
+    return parameters.containsKey(STORE);
+  }
+
+  /** The same cluster with its store on disk or on the heap. Only a restore may change that. */
+  public static ClusterConfig withStoreOnDisk(ClusterConfig cluster, boolean onDisk) {
+    SortedMap<String, String> parameters = new TreeMap<>(cluster.parameters());
+    parameters.compute(STORE, (key, old) -> onDisk ? DISK : null);
+    return ClusterCopies.with(
+        cluster,
+        cluster.members(),
+        cluster.restored(),
+        cluster.clientAuthorities(),
+        cluster.joined(),
+        parameters);
+  }
 
   /** The parameters without the reserved ones. Unmodifiable. */
   public static SortedMap<String, String> forService(Map<String, String> parameters) {
     SortedMap<String, String> rest = new TreeMap<>(parameters);
     rest.remove(RULES);
     rest.remove(QUOTA);
+    rest.remove(STORE);
     return Collections.unmodifiableSortedMap(rest);
   }
 
@@ -50,6 +78,9 @@ public final class ReservedParameters {
     Rule.require(
         rules.equals("2"),
         RULES + " is '" + rules + "', but this release knows only '2'; upgrade it");
+    String store = parameters.getOrDefault(STORE, DISK);
+    Rule.require(
+        store.equals(DISK), STORE + " is '" + store + "', but this release knows only 'disk'");
     String quota = parameters.get(QUOTA);
     if (quota != null) {
       Rule.require(

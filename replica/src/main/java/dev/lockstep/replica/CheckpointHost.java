@@ -7,11 +7,13 @@ import dev.lockstep.protocol.port.CheckpointStorage;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.rolling.Index;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -44,6 +46,9 @@ final class CheckpointHost {
   /** Those that are being taken, and those that are complete but not published. */
   private final Map<Long, OwnCheckpoint> own = new HashMap<>();
 
+  /** Of the service's store; null without one. */
+  private Index index;
+
   /**
    * @param threads makes the checkpoint thread
    * @param reader runs what reads for others, one at a time
@@ -73,6 +78,18 @@ final class CheckpointHost {
     foreign = new ForeignCheckpoint(self, store, thread, counters, protocol, events, onFatal);
   }
 
+  /** The service uses a store. Before anything else is asked. */
+  void attach(StoredState state) {
+    index = state.index();
+    state.start(thread, onFatal);
+  }
+
+  private void dropImages(LongPredicate instances) {
+    if (index != null) {
+      thread.later("dropping an image of the index", () -> index.dropImages(instances));
+    }
+  }
+
   static Checkpoint checkpoint(CheckpointManifest manifest) {
     return new Checkpoint(
         manifest.instance(), manifest.head(), manifest.totalBytes(), manifest.pieces());
@@ -97,6 +114,9 @@ final class CheckpointHost {
 
   private void onWritten(OwnCheckpoint taking, Checkpoint checkpoint, boolean provisional) {
     long instance = taking.instance();
+    if (!provisional) {
+      dropImages(each -> each < instance);
+    }
     Manifest manifest = CheckpointHead.manifestOfOwn(checkpoint, CheckpointManifest.PIECE_BYTES);
     protocol.execute(
         () -> {
@@ -147,9 +167,11 @@ final class CheckpointHost {
           }
           protocol.execute(() -> events.onPublished(instance));
         });
+    dropImages(each -> each < instance);
   }
 
   void release(long instance) {
+    dropImages(each -> each == instance);
     OwnCheckpoint taking = own.remove(instance);
     if (taking != null) {
       taking.giveUp();

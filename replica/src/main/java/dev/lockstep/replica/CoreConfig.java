@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class CoreConfig {
   private CoreConfig() {}
 
-  static ReplicaConfig of(ClusterConfig cluster, ReplicaSettings settings) {
+  static ReplicaConfig of(ClusterConfig cluster, ReplicaSettings settings, boolean usesStore) {
     return new ReplicaConfig(
         settings.id(),
         cluster.domains(),
@@ -27,7 +27,9 @@ final class CoreConfig {
             CodecLimits.PIECE_BYTES,
             cluster.legacyRules()
                 ? CheckpointSchedule.NO_BYTE_LIMIT
-                : ReplicaConfig.Checkpointing.LOG_BYTES));
+                : ReplicaConfig.Checkpointing.LOG_BYTES,
+            // A store's checkpoints are cheap, and without a disk a long log has no place.
+            !usesStore && settings.data().isPresent()));
   }
 
   private static Digest randomDigest() {

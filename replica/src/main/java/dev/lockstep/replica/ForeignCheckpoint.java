@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.Recoverable;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.storage.CheckpointManifest;
@@ -8,7 +9,6 @@ import dev.lockstep.storage.CheckpointReceiver;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.BitSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -72,11 +72,20 @@ final class ForeignCheckpoint {
                   checkpoint.head(),
                   checkpoint.contentBytes(),
                   checkpoint.pieces());
-          if (receiver == null || !receiver.manifest().equals(manifest)) {
+          // A shared piece may have turned out to be damaged since the last attempt.
+          if (receiver == null || store.isSharing() || !receiver.manifest().equals(manifest)) {
             close();
             receiver = store.receive(manifest);
           }
           BitSet present = receiver.present();
+          if (!present.isEmpty()) {
+            LOG.info(
+                "replica {} instance {}: has {} of the checkpoint's {} pieces already",
+                self,
+                checkpoint.instance(),
+                present.cardinality(),
+                manifest.pieces().size());
+          }
           protocol.execute(() -> events.onReceiving(checkpoint.instance(), present));
         });
   }
@@ -108,6 +117,7 @@ final class ForeignCheckpoint {
           } catch (IOException | OutOfMemoryError e) {
             LOG.warn("replica {} instance {}: {} failed", self, of, what, e);
             discard();
+            store.sweep();
             protocol.execute(() -> events.onReceiveFailed(of));
           }
         });
@@ -130,7 +140,10 @@ final class ForeignCheckpoint {
     instance = 0;
   }
 
-  /** Nothing of what was received of others stays. On the checkpoint thread. */
+  /**
+   * What was received goes, but for shared pieces, which the next transfer may need. On the
+   * checkpoint thread.
+   */
   private void discard() throws IOException {
     close();
     store.discardParts();
@@ -145,20 +158,12 @@ final class ForeignCheckpoint {
     }
   }
 
-  /** Takes up a state. */
-  interface Restoring {
-    /**
-     * @throws IOException if the content is no state of the service, or cannot be read
-     */
-    void from(InputStream content) throws IOException;
-  }
-
   /**
    * Lets the service take up what was received. On the service's thread, when all pieces are there
    * and before the core asks for anything else. Returns whether it could; stops the replica if the
    * disk failed.
    */
-  boolean restore(Restoring service) {
+  boolean restore(Recoverable service) {
     try (CheckpointReader checkpoint = receiver.read()) {
       return restore(checkpoint, service);
     } catch (IOException e) {
@@ -169,11 +174,15 @@ final class ForeignCheckpoint {
   }
 
   /** False if it is not a state of the service, or damaged. */
-  private boolean restore(CheckpointReader checkpoint, Restoring service) throws IOException {
+  private boolean restore(CheckpointReader checkpoint, Recoverable service) throws IOException {
     CheckpointContent content = new CheckpointContent(checkpoint.content());
     long at = checkpoint.manifest().instance();
     try {
-      service.from(content);
+      if (service instanceof StoredState stored) {
+        stored.restore(checkpoint);
+        return true;
+      }
+      service.restore(content);
       if (content.read() >= 0) {
         LOG.warn(
             "replica {} instance {}: the service did not read the whole transferred state",

@@ -63,7 +63,11 @@ final class OwnCheckpoint {
   /** The service has fixed its state. On the service's thread. */
   void onFixed(Snapshot snapshot) {
     since = System.nanoTime();
-    thread.later("writing the checkpoint at instance " + instance, () -> write(snapshot));
+    if (snapshot instanceof StoredState.Marked marked) {
+      marked.capture(instance, this::onFixed);
+    } else {
+      thread.later("writing the checkpoint at instance " + instance, () -> write(snapshot));
+    }
   }
 
   private boolean isUnwanted() {
@@ -79,6 +83,9 @@ final class OwnCheckpoint {
       Content content = new Content(writer.content());
       try {
         snapshot.writeTo(content);
+        if (snapshot instanceof StoredState.Captured captured) {
+          writer.append(captured.segments());
+        }
         written = true;
       } catch (Throwable e) {
         // Whatever it was, half a state must be found by nobody, nor the log be cut behind it.

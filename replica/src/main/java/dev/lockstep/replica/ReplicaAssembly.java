@@ -55,6 +55,10 @@ final class ReplicaAssembly {
   private final StatusReport status;
   private final VoteLog log;
   private final CheckpointStore store;
+
+  /** Null if the service uses no store. */
+  private final StoredState stored;
+
   private final CheckpointHost checkpoints;
   private final ServiceExecutor executor;
   private final SignatureWorker signatures;
@@ -119,7 +123,8 @@ final class ReplicaAssembly {
 
     try {
       log = openLog(given.first);
-      store = openStore();
+      store = ReplicaStorage.checkpoints(cluster, settings);
+      stored = ReplicaStorage.state(given, store);
       checkpoints =
           new CheckpointHost(
               self,
@@ -129,8 +134,11 @@ final class ReplicaAssembly {
               threads.reader(),
               loop,
               protocol,
-              new ReadBack(given.another),
+              new ReadBack(stored == null ? given.another : null),
               failStop::stop);
+      if (stored != null) {
+        checkpoints.attach(stored);
+      }
       Executable decorated = given.decorator.apply(given.service);
       // No rollback undoes what a decorator or a replier has seen.
       boolean canRunAhead =
@@ -141,7 +149,7 @@ final class ReplicaAssembly {
           new ServiceExecutor(
               self,
               decorated,
-              given.state,
+              stored == null ? given.state : stored,
               given.replier,
               view.limits().replyCacheBytes(),
               counters,
@@ -221,6 +229,7 @@ final class ReplicaAssembly {
     if (signatures != null) {
       ending("signatures", signatures::end);
     }
+    closeIndex();
     closeLog();
     threads.end(0);
     metrics.close();
@@ -243,14 +252,6 @@ final class ReplicaAssembly {
           }
         };
     return new DiskLog(self, settings.data().get(), settings.durability(), cluster, listener);
-  }
-
-  /** After the log, whose lock guards the checkpoints too. */
-  private CheckpointStore openStore() throws IOException {
-    if (settings.data().isEmpty()) {
-      return CheckpointStore.inMemory(cluster.clusterDigest());
-    }
-    return CheckpointStore.open(settings.data().get(), cluster.clusterDigest());
   }
 
   /**
@@ -276,7 +277,7 @@ final class ReplicaAssembly {
           asked);
       Replica core =
           new Replica(
-              CoreConfig.of(cluster, settings),
+              CoreConfig.of(cluster, settings, stored != null),
               cluster.legacyRules() ? Rules.standard().withLegacyDelivery() : Rules.standard(),
               signer,
               verifier,
@@ -289,8 +290,8 @@ final class ReplicaAssembly {
       protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
       new Upkeep(self, cluster, settings, space, network.trust(), clients, status, threads.reader())
           .begin(protocol.loop());
-      new ReplicaWatch(self, given.innermost(), status, metrics.registry())
-          .begin(protocol.loop(), threads.reader());
+      ReplicaWatch watch = new ReplicaWatch(given, stored, space, status, metrics.registry());
+      watch.begin(protocol.loop(), threads.reader());
       metrics.watch(clients.certificates());
       peerAddress = peers.start().join();
       protocol.loop().execute(contacts::connect);
@@ -310,7 +311,7 @@ final class ReplicaAssembly {
                 status::group,
                 metrics::scrape,
                 given.innermost() instanceof StateSize size ? size : null,
-                () -> warnings(given.service));
+                () -> warnings(given.service, watch));
         admin.bindTo(metrics.registry());
       }
       hosts.stream().limit(1).forEach(host -> host.start(asked, threads.named("background")));
@@ -327,8 +328,9 @@ final class ReplicaAssembly {
     }
   }
 
-  private List<String> warnings(Executable service) {
+  private List<String> warnings(Executable service, ReplicaWatch watch) {
     List<String> all = new ArrayList<>(clients.certificates().warnings());
+    all.addAll(watch.warnings());
     if (service instanceof ServiceWarnings own) {
       all.addAll(own.warnings());
     }
@@ -443,6 +445,7 @@ final class ReplicaAssembly {
     ending("checkpoints", checkpoints::end);
     hosts.forEach(host -> ending("background tasks", host::stop));
     if (checkpoints.hasEnded()) {
+      closeIndex();
       hosts.forEach(ReplicaHost::release);
       closeLog();
     } else {
@@ -458,7 +461,7 @@ final class ReplicaAssembly {
   }
 
   private interface End {
-    void end() throws InterruptedException;
+    void end() throws InterruptedException, IOException;
   }
 
   private void ending(String part, End of) {
@@ -466,6 +469,12 @@ final class ReplicaAssembly {
       of.end();
     } catch (Throwable e) {
       LOG.error("replica {}: its {} cannot be stopped cleanly", self, part, e);
+    }
+  }
+
+  private void closeIndex() {
+    if (stored != null) {
+      ending("index", stored.index()::close);
     }
   }
 

@@ -5,8 +5,10 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,6 +42,8 @@ final class ReplicaHost implements ServiceHost {
 
   private final boolean scratch;
   private @Nullable Path created;
+  private @Nullable RollingStore store;
+  private boolean constructed;
   private final List<Runnable> tasks = new ArrayList<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
@@ -95,6 +99,29 @@ final class ReplicaHost implements ServiceHost {
       delete(place);
     }
     return Files.createDirectories(place);
+  }
+
+  @Override
+  public synchronized RollingStore store() {
+    if (store == null) {
+      if (constructed) {
+        throw new IllegalStateException(
+            "the replica has started without a store; call this in the constructor");
+      }
+      store = new RollingStore(CodecLimits.PIECE_BYTES);
+    }
+    return store;
+  }
+
+  /** Whether the service has taken the store. From now on it cannot any more. */
+  synchronized boolean usesStore() {
+    constructed = true;
+    return store != null;
+  }
+
+  @Override
+  public boolean isStoreOnDisk() {
+    return ReservedParameters.isStoreOnDisk(cluster.parameters());
   }
 
   @Override

@@ -2,8 +2,10 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.StateSize;
+import dev.lockstep.config.ReservedParameters;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,9 +23,27 @@ final class ReplicaWatch {
   private final StatusReport status;
   private final CatchUpProgress catchUp;
   private final @Nullable StateWatch state;
+  private final @Nullable StoreWatch store;
+  private final boolean onDisk;
   private final boolean canHaveQuota;
 
-  ReplicaWatch(int self, Object service, StatusReport status, MeterRegistry registry) {
+  ReplicaWatch(
+      ServiceReplica.Builder given,
+      @Nullable StoredState stored,
+      FreeSpace space,
+      StatusReport status,
+      MeterRegistry registry) {
+    int self = given.settings.id();
+    Object service = given.innermost();
+    onDisk = ReservedParameters.isStoreOnDisk(given.cluster.parameters());
+    if (stored == null) {
+      store = null;
+    } else {
+      store =
+          new StoreWatch(
+              self, stored, service instanceof StateSize sized ? sized : null, space::bytes);
+      store.bindTo(registry);
+    }
     this.status = status;
     canHaveQuota = service instanceof ManagedService && status.view().managers().needed() > 0;
     catchUp =
@@ -49,13 +69,21 @@ final class ReplicaWatch {
         () -> worker.execute(this::look), PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
   }
 
+  /** Any thread. */
+  List<String> warnings() {
+    return store == null ? List.of() : store.warnings();
+  }
+
   private void look() {
     ReplicaStatus now = status.ask();
     if (now.isLive()) {
       boolean transferring = now.state() == ReplicaStatus.State.TRANSFERRING;
       catchUp.look(now.lastDelivered(), now.lag(), transferring, System.nanoTime());
     }
-    if (state != null) {
+    if (store != null) {
+      store.look();
+    }
+    if (state != null && !onDisk) {
       state.look();
       // A replica that is behind may not have reached the command that set the quota.
       if (canHaveQuota && now.isHealthy() && now.lag() == 0) {

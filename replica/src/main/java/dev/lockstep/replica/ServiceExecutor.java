@@ -13,7 +13,6 @@ import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.storage.CheckpointReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -367,11 +366,7 @@ final class ServiceExecutor {
 
   private void begin(Restore restore) {
     try {
-      InputStream content = restore.checkpoint().content();
-      state.restore(content);
-      if (content.read() >= 0) {
-        throw new IOException("it did not read to the end");
-      }
+      StartCheckpoint.load(restore.checkpoint(), state);
       startAfter(restore.checkpoint().manifest().instance(), restore.timeMicros());
       restore.done().complete(null);
     } catch (IOException | RuntimeException | Error e) {
@@ -409,7 +404,7 @@ final class ServiceExecutor {
       reads.dropAll(); // they were admitted for the state that is being replaced
       thrown.setVerified(false);
       state.onUnverified();
-      boolean installed = install.from().restore(state::restore);
+      boolean installed = install.from().restore(state);
       startAfter(install.instance(), install.timeMicros());
       return new Installed(install.instance(), installed);
     }

@@ -1,11 +1,13 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.Recoverable;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,19 @@ final class StartCheckpoint {
      */
     void from(CheckpointReader checkpoint, long timeMicros)
         throws IOException, InterruptedException;
+  }
+
+  /** Gives the service a checkpoint of this replica. On the service's thread. */
+  static void load(CheckpointReader checkpoint, Recoverable state) throws IOException {
+    if (state instanceof StoredState stored) {
+      stored.restore(checkpoint);
+      return;
+    }
+    InputStream content = checkpoint.content();
+    state.restore(content);
+    if (content.read() >= 0) {
+      throw new IOException("it did not read to the end");
+    }
   }
 
   /**
@@ -57,8 +72,14 @@ final class StartCheckpoint {
         } catch (DecodeException e) {
           throw new IOException("checkpoint " + below + " has no head that can be read: " + e, e);
         } catch (IOException e) {
-          LOG.error("replica {}: {}", self, e.getMessage());
-          refused = refused == null ? e : refused;
+          if (next.isShared() && !store.hasPiecesOf(next)) {
+            LOG.error(
+                "replica {}: a piece of the checkpoint at instance {} is damaged", self, below);
+            below++; // the next round sets it aside
+          } else {
+            LOG.error("replica {}: {}", self, e.getMessage());
+            refused = refused == null ? e : refused;
+          }
         }
       }
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.services;
 
 import dev.lockstep.api.Service;
+import dev.lockstep.api.ServiceHost;
 import dev.lockstep.services.counter.CounterService;
 import dev.lockstep.services.echo.EchoService;
 import dev.lockstep.services.kv.KeyValueService;
@@ -24,6 +25,14 @@ public final class Services {
   /** All names, sorted. */
   public static SortedSet<String> names() {
     return new TreeSet<>(BY_NAME.keySet());
+  }
+
+  /**
+   * As {@link #create(String)}, for a replica: {@code kv} then uses a store on disk, if the group
+   * has one.
+   */
+  public static Service create(String name, ServiceHost host) {
+    return name.equals("kv") ? new KeyValueService(host) : create(name);
   }
 
   /**

@@ -11,11 +11,11 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *  0  8    "LSTPCKP" and a zero byte
- *  8  u32  format version, 1
+ *  8  u32  format version: 1, or 2 if the content is in {@link PieceFiles}
  * 12  32   digest that names the cluster
  * 44  i64  instance
  * 52  u32  CRC32C of bytes 0 to 51
- * 56  ..   content
+ * 56  ..   content, in version 1 only
  *     ..   manifest, written last
  *     u32  length of the manifest
  *     u32  CRC32C of the manifest
@@ -28,22 +28,29 @@ final class CheckpointFile {
   private static final long MAGIC = 0x4c53_5450_434b_5000L;
   private static final long END_MAGIC = 0x4c53_5450_454e_4400L;
   private static final int VERSION = 1;
+  private static final int SHARED_VERSION = 2;
   private static final int CRC_COVERS = 52;
   private static final int TRAILER = 16;
 
   private CheckpointFile() {}
 
-  static void writeHeader(DiskFile file, Digest cluster, long instance) throws IOException {
+  static void writeHeader(DiskFile file, Digest cluster, long instance, boolean shared)
+      throws IOException {
     ByteBuffer out = ByteBuffer.allocate(CONTENT);
-    out.putLong(MAGIC).putInt(VERSION);
+    out.putLong(MAGIC).putInt(shared ? SHARED_VERSION : VERSION);
     SegmentHeader.putDigest(out, cluster);
     out.putLong(instance).putInt(Frame.crc(out.array(), 0, CRC_COVERS));
     file.write(out.flip(), 0);
   }
 
+  /** Whether the header says that the content is in {@link PieceFiles}. */
+  static boolean isShared(DiskFile file) throws IOException {
+    return read(file, Long.BYTES, Integer.BYTES).getInt() == SHARED_VERSION;
+  }
+
   /** Afterwards the file only needs to be forced. */
   static void writeManifest(DiskFile file, CheckpointManifest manifest) throws IOException {
-    long start = CONTENT + manifest.totalBytes();
+    long start = CONTENT + (isShared(file) ? 0 : manifest.totalBytes());
     int length = 0;
     CRC32C crc = new CRC32C();
     for (byte[] part : manifest.encodeInParts()) {
@@ -68,14 +75,16 @@ final class CheckpointFile {
     }
     ByteBuffer header = read(file, 0, CONTENT);
     String name = "the checkpoint at instance " + instance;
-    if (header.getLong(0) == MAGIC
+    boolean shared = isShared(file);
+    if (!shared
+        && header.getLong(0) == MAGIC
         && header.getInt(CRC_COVERS) == Frame.crc(header.array(), 0, CRC_COVERS)) {
-      FormatVersion.check(name, header.getInt(Long.BYTES), VERSION);
+      FormatVersion.check(name, header.getInt(Long.BYTES), VERSION, SHARED_VERSION);
     }
     ByteBuffer trailer = read(file, size - TRAILER, TRAILER);
     int length = trailer.getInt();
     if (header.getLong() != MAGIC
-        || header.getInt() != VERSION
+        || header.getInt() != (shared ? SHARED_VERSION : VERSION)
         || !SegmentHeader.getDigest(header).equals(cluster)
         || header.getLong() != instance
         || header.getInt() != Frame.crc(header.array(), 0, CRC_COVERS)
@@ -94,7 +103,7 @@ final class CheckpointFile {
       CheckpointManifest manifest = CheckpointManifest.decode(bytes);
       boolean fits =
           manifest.instance() == instance
-              && CONTENT + manifest.totalBytes() + length + TRAILER == size;
+              && CONTENT + (shared ? 0 : manifest.totalBytes()) + length + TRAILER == size;
       return fits ? LegacyHead.convert(manifest) : null;
     } catch (DecodeException e) {
       return null;

@@ -5,14 +5,19 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * An open checkpoint. It can be read to its end even when the store drops it meanwhile; so a
- * transfer holds one of these, and must close it at its end or deadline. Thread-safe.
+ * An open checkpoint. It can be read to its end even when the store drops it meanwhile, unless it
+ * {@linkplain #isShared is shared}; so a transfer holds one of these, and must close it at its end
+ * or deadline. Thread-safe.
  */
 public final class CheckpointReader implements Closeable {
   private final DiskFile file;
   private final CheckpointManifest manifest;
 
-  CheckpointReader(DiskFile file, CheckpointManifest manifest) {
+  /** Null if the content is in the file itself. */
+  private final PieceFiles shared;
+
+  CheckpointReader(DiskFile file, CheckpointManifest manifest, PieceFiles shared) {
+    this.shared = shared;
     this.file = file;
     this.manifest = manifest;
   }
@@ -27,7 +32,7 @@ public final class CheckpointReader implements Closeable {
    * @throws IOException also if the piece was damaged on the disk
    */
   public byte[] piece(int index) throws IOException {
-    byte[] piece = CheckpointFile.readPiece(file, manifest, index);
+    byte[] piece = pieceOrNull(index);
     if (piece == null) {
       throw new LogException(
           "piece "
@@ -40,7 +45,18 @@ public final class CheckpointReader implements Closeable {
   }
 
   boolean isWhole(int index) throws IOException {
-    return CheckpointFile.readPiece(file, manifest, index) != null;
+    return pieceOrNull(index) != null;
+  }
+
+  private byte[] pieceOrNull(int index) throws IOException {
+    return shared == null
+        ? CheckpointFile.readPiece(file, manifest, index)
+        : shared.read(manifest.pieces().get(index));
+  }
+
+  /** Whether its pieces are files that it shares with other checkpoints. */
+  public boolean isShared() {
+    return shared != null;
   }
 
   /** The content from its beginning, piece by piece, each verified before it is given out. */

@@ -53,7 +53,12 @@ public final class CheckpointReceiver implements Closeable {
         || !Digest.hash(piece).equals(manifest.pieces().get(index))) {
       return false;
     }
-    if (!has(index)) {
+    if (!has(index) && store.isSharing()) {
+      store.files().store(manifest.pieces().get(index), piece);
+      synchronized (this) {
+        present.set(index);
+      }
+    } else if (!has(index)) {
       file.write(ByteBuffer.wrap(piece), CheckpointFile.offset(index));
       boolean due;
       synchronized (this) {

@@ -2,6 +2,7 @@ package dev.lockstep.storage;
 
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.rolling.Pieces;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +22,7 @@ import java.util.List;
  *   checkpoint-INSTANCE.tmp            being taken, or not published; worthless after a crash
  *   checkpoint-INSTANCE.part           being received, with its manifest in .part.manifest
  *   checkpoint-INSTANCE.ckpt.damaged   refused by {@link #openNewest}, until the next is published
+ *   pieces/DIGEST                      a piece of the content, if the store {@linkplain #share shares} them
  * </pre>
  *
  * <p>Thread-safe. After an exception from writing, the disk cannot be trusted and the replica must
@@ -37,18 +39,23 @@ public final class CheckpointStore {
    */
   static final int PIECES_PER_FORCE = 16;
 
+  /** What a transfer of shared pieces leaves free on the disk, for the log. */
+  private static final long RESERVE_BYTES = 256L << 20;
+
   private static final String PREFIX = "checkpoint-";
   private static final String COMPLETE = ".ckpt";
 
   private final Disk disk;
   private final Path directory;
   private final Digest cluster;
+  private final PieceFiles files;
 
   /** Touches nothing: for offline reading. */
   CheckpointStore(Disk disk, Path directory, Digest cluster) {
     this.disk = disk;
     this.directory = directory;
     this.cluster = cluster;
+    files = new PieceFiles(disk, directory);
   }
 
   public static CheckpointStore open(Path directory, Digest cluster) throws IOException {
@@ -80,6 +87,41 @@ public final class CheckpointStore {
     return new CheckpointStore(disk, directory, cluster);
   }
 
+  /**
+   * From now on checkpoints are written and received as pieces that they share. Call it before any
+   * is begun.
+   */
+  public synchronized Pieces share() throws IOException {
+    if (!isSharing()) {
+      files.own();
+      disk.syncDirectory(directory);
+      for (long instance : instances()) {
+        try (CheckpointReader checkpoint = open(instance)) {
+          if (checkpoint != null && checkpoint.isShared()) {
+            hold(checkpoint.manifest(), COMPLETE);
+          }
+        }
+      }
+    }
+    return files;
+  }
+
+  /** Whether {@link #share} was called. */
+  public boolean isSharing() {
+    return files.isOwned();
+  }
+
+  PieceFiles files() {
+    return files;
+  }
+
+  /** Keeps the shared pieces of a checkpoint for as long as its file is there. */
+  void hold(CheckpointManifest manifest, String suffix) {
+    if (isSharing()) {
+      files.hold(path(manifest.instance(), suffix), manifest.pieces());
+    }
+  }
+
   private Path path(long instance, String suffix) {
     return directory.resolve(String.format("%s%019d%s", PREFIX, instance, suffix));
   }
@@ -108,7 +150,7 @@ public final class CheckpointStore {
   public synchronized CheckpointWriter begin(long instance) throws IOException {
     DiskFile file = disk.create(path(instance, TEMPORARY));
     try {
-      CheckpointFile.writeHeader(file, cluster, instance);
+      CheckpointFile.writeHeader(file, cluster, instance, isSharing());
       return new CheckpointWriter(this, instance, file);
     } catch (IOException | RuntimeException e) {
       file.close();
@@ -122,6 +164,15 @@ public final class CheckpointStore {
    * be closed.
    */
   public synchronized CheckpointReceiver receive(CheckpointManifest manifest) throws IOException {
+    if (isSharing()) {
+      discardParts();
+      hold(manifest, PART);
+      // What an abandoned transfer left stays only if this one needs it.
+      files.sweep();
+      BitSet present = files.present(manifest.pieces());
+      requireRoom(manifest.pieces().size() - present.cardinality());
+      return beginPart(manifest, present);
+    }
     CheckpointReceiver before = resume();
     if (before != null) {
       if (before.manifest().contentDigest().equals(manifest.contentDigest())) {
@@ -132,12 +183,30 @@ public final class CheckpointStore {
     }
     discardParts();
     writePartManifest(manifest);
+    return beginPart(manifest, new BitSet());
+  }
+
+  private void requireRoom(long pieces) throws IOException {
+    long needed = pieces * CheckpointManifest.PIECE_BYTES + RESERVE_BYTES;
+    long free = disk.usableBytes(directory);
+    if (pieces > 0 && needed > free) {
+      throw new LogException(
+          "the checkpoint needs "
+              + (needed >> 20)
+              + " MiB of disk space, and "
+              + (free >> 20)
+              + " MiB are free");
+    }
+  }
+
+  private CheckpointReceiver beginPart(CheckpointManifest manifest, BitSet present)
+      throws IOException {
     DiskFile file = disk.create(path(manifest.instance(), PART));
     try {
-      CheckpointFile.writeHeader(file, cluster, manifest.instance());
+      CheckpointFile.writeHeader(file, cluster, manifest.instance(), isSharing());
       file.force();
       disk.syncDirectory(directory);
-      return new CheckpointReceiver(this, manifest, file, new BitSet());
+      return new CheckpointReceiver(this, manifest, file, present);
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
@@ -178,7 +247,7 @@ public final class CheckpointStore {
           present.set(i);
         }
       }
-      CheckpointFile.writeHeader(file, cluster, manifest.instance());
+      CheckpointFile.writeHeader(file, cluster, manifest.instance(), isSharing());
       return new CheckpointReceiver(this, manifest, file, present);
     } catch (IOException | RuntimeException e) {
       file.close();
@@ -208,8 +277,14 @@ public final class CheckpointStore {
     }
   }
 
-  /** Gives up what is being received; its receiver must be closed. */
+  /** Deletes the shared pieces that nothing refers to, such as those of an abandoned transfer. */
+  public void sweep() throws IOException {
+    files.sweep();
+  }
+
+  /** Gives up what is being received, but for its shared pieces; its receiver must be closed. */
   public synchronized void discardParts() throws IOException {
+    files.abandonAll(PART);
     for (String name : disk.list(directory)) {
       if (name.startsWith(PREFIX) && (name.endsWith(PART) || name.endsWith(PART_MANIFEST))) {
         disk.delete(directory.resolve(name));
@@ -219,8 +294,13 @@ public final class CheckpointStore {
 
   /** Gives a forced file its name. */
   synchronized void publish(long instance, String from) throws IOException {
+    if (isSharing()) {
+      files.sync();
+    }
     disk.rename(path(instance, from), path(instance, COMPLETE));
     disk.syncDirectory(directory);
+    files.move(path(instance, from), path(instance, COMPLETE));
+    files.sweep();
     boolean damaged = false;
     for (String name : disk.list(directory)) {
       if (name.startsWith(PREFIX) && name.endsWith(LogRecovery.DAMAGED)) {
@@ -235,7 +315,7 @@ public final class CheckpointStore {
 
   /** The published checkpoint is not needed any more. One that is open can still be read. */
   public synchronized void release(long instance) throws IOException {
-    disk.delete(path(instance, COMPLETE));
+    discard(instance, COMPLETE);
   }
 
   /**
@@ -290,11 +370,12 @@ public final class CheckpointStore {
 
   synchronized void discard(long instance, String suffix) throws IOException {
     disk.delete(path(instance, suffix));
+    files.drop(path(instance, suffix));
   }
 
   /**
-   * The newest checkpoint whose content is what its manifest says, or null. Reads all of it; those
-   * that are damaged are renamed, so that they count no more.
+   * The newest checkpoint whose content is what its manifest says, or null. Reads all of it, but of
+   * shared pieces only the names; those that are damaged are renamed, so that they count no more.
    */
   public CheckpointReader openNewest() throws IOException {
     return openNewest(Long.MAX_VALUE);
@@ -308,15 +389,25 @@ public final class CheckpointStore {
       }
       CheckpointReader reader = open(instance);
       if (reader != null) {
-        if (isWhole(reader)) {
+        if (reader.isShared() ? hasPiecesOf(reader) : isWhole(reader)) {
           return reader;
         }
         reader.close();
       }
       Path path = path(instance, COMPLETE);
       disk.rename(path, directory.resolve(path.getFileName() + LogRecovery.DAMAGED));
+      files.abandon(path);
     }
     return null;
+  }
+
+  /** Whether this store has a file for each piece of a shared checkpoint. */
+  public boolean hasPiecesOf(CheckpointReader checkpoint) {
+    return checkpoint.manifest().pieces().stream().allMatch(files::has);
+  }
+
+  private CheckpointReader reader(DiskFile file, CheckpointManifest manifest) throws IOException {
+    return new CheckpointReader(file, manifest, CheckpointFile.isShared(file) ? files : null);
   }
 
   static boolean isWhole(CheckpointReader reader) throws IOException {
@@ -330,11 +421,11 @@ public final class CheckpointStore {
 
   /** What is complete, but has no name yet. */
   CheckpointReader openTemporary(CheckpointManifest manifest) throws IOException {
-    return new CheckpointReader(disk.openReadOnly(path(manifest.instance(), TEMPORARY)), manifest);
+    return reader(disk.openReadOnly(path(manifest.instance(), TEMPORARY)), manifest);
   }
 
   CheckpointReader openPart(CheckpointManifest manifest) throws IOException {
-    return new CheckpointReader(disk.openReadOnly(path(manifest.instance(), PART)), manifest);
+    return reader(disk.openReadOnly(path(manifest.instance(), PART)), manifest);
   }
 
   /**
@@ -351,7 +442,7 @@ public final class CheckpointStore {
     try {
       CheckpointManifest manifest = CheckpointFile.readManifest(file, cluster, instance);
       if (manifest != null) {
-        return new CheckpointReader(file, manifest);
+        return reader(file, manifest);
       }
       file.close();
       return null;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -61,11 +62,31 @@ public final class CheckpointWriter implements Closeable {
     }
   }
 
+  /**
+   * Continues the content with whole pieces that the store has already.
+   *
+   * @throws IllegalStateException unless the store shares pieces and the content ends with a whole
+   *     one
+   */
+  public void append(List<Digest> stored) throws IOException {
+    requireOpen();
+    if (!store.isSharing() || filled > 0) {
+      throw new IllegalStateException("shared pieces cannot follow here");
+    }
+    store.files().retain(stored);
+    digests.addAll(stored);
+    total += (long) stored.size() * CheckpointManifest.PIECE_BYTES;
+  }
+
   private void writePiece() throws IOException {
-    digests.add(Digest.hash(piece, filled));
-    file.write(ByteBuffer.wrap(piece, 0, filled), CheckpointFile.CONTENT + total);
-    if (digests.size() % CheckpointStore.PIECES_PER_FORCE == 0) {
-      file.force();
+    if (store.isSharing()) {
+      digests.add(store.files().put(Arrays.copyOf(piece, filled)));
+    } else {
+      digests.add(Digest.hash(piece, filled));
+      file.write(ByteBuffer.wrap(piece, 0, filled), CheckpointFile.CONTENT + total);
+      if (digests.size() % CheckpointStore.PIECES_PER_FORCE == 0) {
+        file.force();
+      }
     }
     total += filled;
     filled = 0;
@@ -91,8 +112,17 @@ public final class CheckpointWriter implements Closeable {
     CheckpointFile.writeManifest(file, whole);
     file.force();
     file.close();
+    store.hold(whole, CheckpointStore.TEMPORARY);
+    releasePieces();
     manifest = whole;
     return whole;
+  }
+
+  private void releasePieces() throws IOException {
+    if (store.isSharing()) {
+      store.files().release(digests);
+    }
+    digests.clear();
   }
 
   /**
@@ -128,6 +158,7 @@ public final class CheckpointWriter implements Closeable {
       closed = true;
       file.close();
       store.discard(instance, CheckpointStore.TEMPORARY);
+      releasePieces();
     }
   }
 }

@@ -49,6 +49,20 @@ interface Disk {
     Files.deleteIfExists(path);
   }
 
+  default boolean exists(Path path) {
+    return Files.exists(path);
+  }
+
+  /** Creates a directory unless it is there. */
+  default void createDirectory(Path directory) throws IOException {
+    Files.createDirectories(directory);
+  }
+
+  /** The free space of the file system that holds a directory. */
+  default long usableBytes(Path directory) throws IOException {
+    return Files.getFileStore(directory).getUsableSpace();
+  }
+
   /** Names of the files in a directory, sorted. */
   default List<String> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {

@@ -8,13 +8,18 @@ final class FormatVersion {
   private FormatVersion() {}
 
   static void check(String what, int found, int known) throws LogException {
-    if (found != known) {
+    check(what, found, known, known);
+  }
+
+  static void check(String what, int found, int oldest, int newest) throws LogException {
+    if (found < oldest || found > newest) {
       throw new LogException(
           what
               + " has format version "
               + found
               + ", but this program reads version "
-              + known
+              + (oldest == newest ? "" : oldest + " to ")
+              + newest
               + "; start the release of Lockstep that wrote it");
     }
   }

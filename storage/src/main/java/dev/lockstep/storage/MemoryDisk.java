@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Files that are nowhere but in memory, all in one directory. Thread-safe. */
+/** Files that are nowhere but in memory. Thread-safe. */
 final class MemoryDisk implements Disk {
   private final Map<Path, MemoryFile> files = new TreeMap<>();
 
@@ -51,7 +51,26 @@ final class MemoryDisk implements Disk {
 
   @Override
   public synchronized List<String> list(Path directory) {
-    return files.keySet().stream().map(path -> path.getFileName().toString()).sorted().toList();
+    return files.keySet().stream()
+        .filter(path -> directory.equals(path.getParent()))
+        .map(path -> path.getFileName().toString())
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public synchronized boolean exists(Path path) {
+    return files.containsKey(path);
+  }
+
+  @Override
+  public void createDirectory(Path directory) {
+    // A directory is only the first part of its files' paths.
+  }
+
+  @Override
+  public long usableBytes(Path directory) {
+    return Long.MAX_VALUE;
   }
 
   @Override

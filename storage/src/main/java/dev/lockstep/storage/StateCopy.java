@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -46,6 +47,14 @@ public final class StateCopy {
    */
   public record Result(long checkpoint, long checkpointBytes, long lastDecision, long signatures) {}
 
+  /** Hears how far the pieces of a rolling checkpoint are copied. */
+  public interface Progress {
+    /** So many pieces of 1 MiB are there, and {@code reused} of them came from an earlier copy. */
+    void onPieces(long done, long reused, long total);
+  }
+
+  private Progress progress = (done, reused, total) -> {};
+  private PieceFiles earlierOrNull;
   private final Path source;
   private final Digest cluster;
   private final Digest configuration;
@@ -73,6 +82,18 @@ public final class StateCopy {
     this.views = views;
     cluster = views.domains().founding();
     limits = views.first().codecLimits();
+  }
+
+  /** Reports the progress of the copy. */
+  public StateCopy reporting(Progress listener) {
+    progress = listener;
+    return this;
+  }
+
+  /** Links the pieces that an earlier copy in this data directory has, and leaves it unchanged. */
+  public StateCopy reusing(Path earlier) {
+    earlierOrNull = new PieceFiles(Disk.SYSTEM, earlier);
+    return this;
   }
 
   /**
@@ -146,8 +167,8 @@ public final class StateCopy {
 
   /** After the log was closed: nothing of a copy that failed is left, and it can be tried again. */
   private void undo(Path target, int replica) throws IOException {
-    try (Stream<Path> files = Files.list(target)) {
-      for (Path file : files.toList()) {
+    try (Stream<Path> files = Files.walk(target).skip(1)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
     }
@@ -184,17 +205,21 @@ public final class StateCopy {
   }
 
   private Result fill(Path target, Writer log) throws IOException {
+    CheckpointStore from = new CheckpointStore(Disk.SYSTEM, source, cluster);
+    CheckpointStore to = CheckpointStore.open(target, cluster);
+    // First, because it takes long and a running replica truncates its log meanwhile.
+    new PieceCopy(from, to, earlierOrNull, progress).run();
     LogReader reader = new LogReader(source, limits);
     views.extend(reader.certifiedViews());
     views.chain().forEach(view -> log.append(new Record.Certified(view)));
     copyServiceRecord(target);
     long checkpoint = 0;
     long bytes = 0;
-    try (CheckpointReader newest = newest()) {
+    try (CheckpointReader newest = newest(from, to)) {
       if (newest != null) {
         checkpoint = newest.manifest().instance();
         bytes = newest.manifest().totalBytes();
-        copy(newest, CheckpointStore.open(target, cluster));
+        copy(newest, to);
       }
     }
     log.next = checkpoint + 1;
@@ -226,12 +251,11 @@ public final class StateCopy {
     }
   }
 
-  private CheckpointReader newest() throws IOException {
-    CheckpointStore store = new CheckpointStore(Disk.SYSTEM, source, cluster);
+  private CheckpointReader newest(CheckpointStore store, CheckpointStore to) throws IOException {
     for (long instance : store.instances()) {
       CheckpointReader reader = store.open(instance);
       if (reader != null) {
-        if (CheckpointStore.isWhole(reader)
+        if ((reader.isShared() ? to.hasPiecesOf(reader) : CheckpointStore.isWhole(reader))
             && CheckpointViews.areProven(reader.manifest().head(), views)) {
           return reader;
         }
@@ -244,7 +268,16 @@ public final class StateCopy {
   private void copy(CheckpointReader from, CheckpointStore to) throws IOException {
     try (CheckpointWriter writer = to.begin(from.manifest().instance());
         InputStream content = from.content()) {
-      content.transferTo(writer.content());
+      if (from.isShared()) {
+        // The last piece is copied, because it may be a short one.
+        List<Digest> pieces = from.manifest().pieces();
+        if (!pieces.isEmpty()) {
+          writer.append(pieces.subList(0, pieces.size() - 1));
+          writer.content().write(to.files().get(pieces.get(pieces.size() - 1)));
+        }
+      } else {
+        content.transferTo(writer.content());
+      }
       writer.complete(CheckpointViews.withRestoredView(from.manifest().head(), views));
       writer.publish();
     }

@@ -46,10 +46,10 @@ class UnknownVersionTest {
       Path file, int versionAt, int from, int to, int checksumAt, ThrowingCallable open)
       throws Exception {
     byte[] bytes = Files.readAllBytes(file);
-    bytes[versionAt] = 2;
+    bytes[versionAt] = 3;
     ByteBuffer.wrap(bytes).putInt(checksumAt, Frame.crc(bytes, from, to - from));
     Files.write(file, bytes);
-    assertThatThrownBy(open).hasMessageContaining("has format version 2, but this program reads");
+    assertThatThrownBy(open).hasMessageContaining("has format version 3, but this program reads");
     assertThat(file).hasBinaryContent(bytes);
   }
 

@@ -40,19 +40,31 @@ final class CheckedService<S extends Executable & Recoverable> {
   /** What a call of the service came to; after an exception, all replies are empty. */
   private record Result(List<byte[]> replies, @Nullable Throwable thrown) {}
 
-  private interface CopyCheck<S> {
-    void run(S copy) throws IOException;
+  private interface CopyCheck<S extends Recoverable> {
+    void run(Copy<S> copy) throws IOException;
+  }
+
+  /** A service with its host, whose store is part of its state. */
+  private record Copy<S extends Recoverable>(S service, WatchedHost host) {
+    byte[] state() throws IOException {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      host.writeStore(out);
+      try (Snapshot snapshot = service.snapshot()) {
+        snapshot.writeTo(out);
+      }
+      return out.toByteArray();
+    }
   }
 
   private final S service;
-  private final ServiceHost host;
+  private final WatchedHost host;
   private final Function<ServiceHost, S> factory;
   private final ManagedService.Approvals approvals;
   private final Findings findings;
 
   CheckedService(
       S service,
-      ServiceHost host,
+      WatchedHost host,
       Function<ServiceHost, S> factory,
       ManagedService.Approvals approvals,
       Findings findings) {
@@ -134,9 +146,12 @@ final class CheckedService<S extends Executable & Recoverable> {
       return execute(service, commands, contexts);
     }
     Result result = null;
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
     try (Snapshot early = service.snapshot()) {
+      host.writeStore(written);
       result = execute(service, commands, contexts);
-      if (!Arrays.equals(bytes(early), before)) {
+      early.writeTo(written);
+      if (!Arrays.equals(written.toByteArray(), before)) {
         findings.add(
             SNAPSHOTS,
             step,
@@ -151,9 +166,9 @@ final class CheckedService<S extends Executable & Recoverable> {
   }
 
   private void repeat(
-      byte[][] commands, List<MessageContext> contexts, Result result, byte[] after, S copy)
+      byte[][] commands, List<MessageContext> contexts, Result result, byte[] after, Copy<S> copy)
       throws IOException {
-    Result again = execute(copy, commands, contexts);
+    Result again = execute(copy.service, commands, contexts);
     String cause = "; the snapshot omits part of the state, or the service is not deterministic";
     for (int i = 0; i < commands.length; i++) {
       Step step = new Step(commands[i], contexts.get(i));
@@ -164,7 +179,7 @@ final class CheckedService<S extends Executable & Recoverable> {
             "a restored copy replies %s instead of %s%s"
                 .formatted(show(again.replies.get(i)), show(result.replies.get(i)), cause),
             again.thrown);
-      } else if (i == commands.length - 1 && !Arrays.equals(stateOf(copy), after)) {
+      } else if (i == commands.length - 1 && !Arrays.equals(copy.state(), after)) {
         findings.add(
             SNAPSHOTS, step, "a restored copy has another state after it" + cause, again.thrown);
       }
@@ -195,14 +210,14 @@ final class CheckedService<S extends Executable & Recoverable> {
   }
 
   /** At the read's own time and instance, so that only the way of calling differs. */
-  private void orderRead(Step step, byte[] answer, byte[] before, S copy) throws IOException {
+  private void orderRead(Step step, byte[] answer, byte[] before, Copy<S> copy) throws IOException {
     MessageContext read = step.context();
     MessageContext.BatchContext batch =
         new MessageContext.BatchContext(
             read.instance(), read.regency(), read.leader(), read.timestampMicros(), 0);
     Result ordered =
         execute(
-            copy,
+            copy.service,
             new byte[][] {step.command()},
             List.of(new MessageContext(batch, read.client(), 1, 1, 0)));
     String why = "; a read is ordered whenever the replicas' answers differ";
@@ -213,7 +228,7 @@ final class CheckedService<S extends Executable & Recoverable> {
           "executeUnordered answers %s, but executeOrdered answers %s%s"
               .formatted(show(answer), show(ordered.replies.get(0)), why),
           ordered.thrown);
-    } else if (!Arrays.equals(stateOf(copy), before)) {
+    } else if (!Arrays.equals(copy.state(), before)) {
       findings.add(
           READS_CAN_BE_ORDERED, step, "it changes the state in executeOrdered" + why, null);
     }
@@ -224,15 +239,17 @@ final class CheckedService<S extends Executable & Recoverable> {
     try (TestHost scratch =
         new TestHost(host.cluster(), host.replica(), host.parameters())
             .restoredAfter(host.restores())) {
-      S copy = factory.apply(scratch);
+      WatchedHost watched = new WatchedHost(scratch, host.isStoreOnDisk());
+      S copy = factory.apply(watched);
       try {
         if (copy instanceof ManagedService managed) {
           managed.setApprovals(approvals);
         }
         copy.onUnverified();
         ByteArrayInputStream in = new ByteArrayInputStream(state);
+        watched.readStore(in);
         copy.restore(in);
-        byte[] again = stateOf(copy);
+        byte[] again = new Copy<>(copy, watched).state();
         if (in.available() > 0) {
           findings.add(
               SNAPSHOTS, step, "restore() leaves " + in.available() + " bytes unread", null);
@@ -245,7 +262,7 @@ final class CheckedService<S extends Executable & Recoverable> {
                   + " on",
               null);
         } else {
-          check.run(copy);
+          check.run(new Copy<>(copy, watched));
         }
       } finally {
         if (copy instanceof AutoCloseable closeable) {
@@ -260,23 +277,11 @@ final class CheckedService<S extends Executable & Recoverable> {
   /** Null if the snapshot fails. */
   private byte @Nullable [] state(Step step) {
     try {
-      return stateOf(service);
+      return new Copy<>(service, host).state();
     } catch (IOException | RuntimeException e) {
       findings.add(SNAPSHOTS, step, "the snapshot cannot be written: " + e, e);
       return null;
     }
-  }
-
-  private static byte[] stateOf(Recoverable state) throws IOException {
-    try (Snapshot snapshot = state.snapshot()) {
-      return bytes(snapshot);
-    }
-  }
-
-  private static byte[] bytes(Snapshot snapshot) throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    snapshot.writeTo(out);
-    return out.toByteArray();
   }
 
   private static Result execute(

@@ -13,6 +13,7 @@ import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.ReplicaCredentials;
@@ -105,15 +106,15 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
 
   private ServiceReplica start(int id, UnaryOperator<Actions> interceptor, boolean again) {
     try {
-      List<ServiceHost> hosts = new ArrayList<>();
+      List<WatchedHost> hosts = new ArrayList<>();
       ServiceReplica.Builder builder =
           ServiceReplica.hosting(
                   config,
                   replicaSettings(id, again),
                   credentials.get(id),
                   host -> {
-                    hosts.add(host);
-                    services.put(id, settings.service.apply(host));
+                    hosts.add(new WatchedHost(host, host.isStoreOnDisk()));
+                    services.put(id, settings.service.apply(hosts.get(0)));
                     return services.get(id);
                   })
               .another(null)
@@ -160,7 +161,7 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     return Optional.ofNullable(settings.disk).map(disk -> disk.resolve("replica-" + replica));
   }
 
-  private void check(ServiceReplica.Builder builder, S service, ServiceHost host) {
+  private void check(ServiceReplica.Builder builder, S service, WatchedHost host) {
     CheckedService<S> checked =
         new CheckedService<>(service, host, settings.service, builder.approvals(), findings);
     builder.decorator(plain -> checked.executable());
@@ -304,6 +305,13 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     public Builder<S> onDisk(Path folder) {
       disk = folder;
       return this;
+    }
+
+    /**
+     * Keeps the service's store on disk, as {@code init --store disk} does. Needs lockstep-rocksdb.
+     */
+    public Builder<S> storeOnDisk() {
+      return parameter(ReservedParameters.STORE, ReservedParameters.DISK);
     }
 
     /**

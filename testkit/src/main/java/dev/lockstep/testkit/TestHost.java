@@ -1,7 +1,10 @@
 package dev.lockstep.testkit;
 
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.SortedStore;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +28,7 @@ public final class TestHost implements ServiceHost, AutoCloseable {
   private final SortedMap<String, String> parameters = new TreeMap<>();
   private List<Long> restores = List.of();
   private @Nullable Path directory;
+  private @Nullable SortedStore store;
 
   /** Replica 0 of a cluster whose digest is all zeros. */
   public TestHost(Map<String, String> parameters) {
@@ -69,6 +73,21 @@ public final class TestHost implements ServiceHost, AutoCloseable {
       }
     }
     return directory;
+  }
+
+  /** A store on the heap. It gives the same answers as one on disk. */
+  @Override
+  public synchronized SortedStore store() {
+    if (store == null) {
+      store = RollingStore.onHeap();
+    }
+    return store;
+  }
+
+  /** As the parameter {@code lockstep.store} says, although the store stays on the heap. */
+  @Override
+  public boolean isStoreOnDisk() {
+    return ReservedParameters.isStoreOnDisk(parameters);
   }
 
   @Override

@@ -41,7 +41,9 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
     /** What no replica had synced is lost, as when the power fails. */
     LOSE_UNSYNCED,
     /** One replica lies while the others come back: always the same, since it counts as faulty. */
-    WITH_LIAR
+    WITH_LIAR,
+    /** The service keeps its state in a store on disk. */
+    STORE_ON_DISK
   }
 
   private static final List<String> LIES = List.of("equivocate", "double-vote", "false-replies");
@@ -51,6 +53,9 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
   private static final int LEAST_MILLIS = 300;
   private static final int MOST_MILLIS = 2500;
   private static final int FLIPPED_MOST = 8;
+
+  /** So short that most kills find some replica in a checkpoint. */
+  private static final int STORE_CHECKPOINT_PERIOD = 40;
 
   /**
    * How one round went.
@@ -72,7 +77,7 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Round> played = new ArrayList<>();
     try (ProcessCluster cluster =
-        ProcessCluster.builder(folder, MapListService.class)
+        builder()
             .durability(Durability.DURABLE)
             .javaOptions(
                 "-Dlockstep.lose-unsynced=" + forms.contains(Form.LOSE_UNSYNCED),
@@ -98,6 +103,14 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
       }
     }
     return played;
+  }
+
+  private ProcessCluster.Builder builder() {
+    return forms.contains(Form.STORE_ON_DISK)
+        ? ProcessCluster.builder(folder, StoredMapList.class)
+            .storeOnDisk()
+            .checkpointPeriod(STORE_CHECKPOINT_PERIOD)
+        : ProcessCluster.builder(folder, MapListService.class);
   }
 
   private Round play(

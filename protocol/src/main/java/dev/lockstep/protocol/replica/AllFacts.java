@@ -109,7 +109,10 @@ abstract class AllFacts {
         });
     held = new ReplyCache(view.limits());
     schedule =
-        new CheckpointSchedule(config.checkpointing().period(), config.checkpointing().logBytes());
+        new CheckpointSchedule(
+            config.checkpointing().period(),
+            config.checkpointing().logBytes(),
+            config.checkpointing().grows());
     List<ReplicatedPart> delivered = List.of(sessions, schedule, views);
     protocolState = new ReplicatedState(genesis.window(), log, views, delivered, List.of(held));
     pool =

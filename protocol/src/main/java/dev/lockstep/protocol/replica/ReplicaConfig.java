@@ -57,8 +57,15 @@ public record ReplicaConfig(
    *     0 for none
    * @param pieceBytes size of the pieces into which states are cut
    * @param logBytes bytes of requests between two, at most: logs are cut by checkpoints only
+   * @param grows whether a replica leaves out turns while its log is short beside its state (RULES
+   *     46)
    */
-  public record Checkpointing(long period, int pieceBytes, long logBytes) {
+  public record Checkpointing(long period, int pieceBytes, long logBytes, boolean grows) {
+    /** With a fixed interval. */
+    public Checkpointing(long period, int pieceBytes, long logBytes) {
+      this(period, pieceBytes, logBytes, false);
+    }
+
     /** Of full batches a log holds three times as much. */
     public static final long LOG_BYTES = 1L << 30;
 

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.bytes.ReplicatedPart;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 
 /**
@@ -23,8 +24,15 @@ public final class CheckpointSchedule implements ReplicatedPart {
   /** What a request takes in the log beside its operation, roughly. */
   private static final int OVERHEAD_BYTES = 128;
 
+  /** What an instance takes in the log beside its requests, roughly. */
+  private static final int INSTANCE_BYTES = 512;
+
+  /** A checkpoint may be this many times as large as the log since the one before. */
+  private static final int STATE_PER_LOG = 4;
+
   private final long period;
   private final long logBytes;
+  private final boolean grows;
   private long lastInstance;
   private long total;
 
@@ -36,6 +44,12 @@ public final class CheckpointSchedule implements ReplicatedPart {
    * @param logBytes bytes of requests between two, at most
    */
   public CheckpointSchedule(long period, long logBytes) {
+    this(period, logBytes, false);
+  }
+
+  /** The same, and with {@code grows} a replica may leave out turns (RULES 46). */
+  public CheckpointSchedule(long period, long logBytes, boolean grows) {
+    this.grows = grows;
     this.period = period;
     this.logBytes = logBytes;
   }
@@ -65,6 +79,26 @@ public final class CheckpointSchedule implements ReplicatedPart {
         || Math.floorDiv(total - mark, logBytes) > Math.floorDiv(before - mark, logBytes);
   }
 
+  /**
+   * Whether turns may be left out in this view. Replicas under the first rules expect every turn.
+   */
+  public boolean growsIn(View view) {
+    return grows && view.rulesVersion() > RulesVersion.FIRST;
+  }
+
+  /** Roughly how much was logged up to the last instance. */
+  public long loggedBytes() {
+    return total + INSTANCE_BYTES * lastInstance;
+  }
+
+  /**
+   * Whether the log since a checkpoint, taken at these {@link #loggedBytes}, is worth another one.
+   */
+  public boolean isWorthAnother(long loggedAtCheckpoint, long checkpointBytes) {
+    return loggedBytes() - loggedAtCheckpoint
+        >= Math.min(logBytes, checkpointBytes / STATE_PER_LOG);
+  }
+
   @Override
   public Bytes snapshot() {
     return new Bytes(new Encoder(32).u8(VERSION).i64(lastInstance).i64(total).toByteArray());
@@ -87,7 +121,7 @@ public final class CheckpointSchedule implements ReplicatedPart {
 
   @Override
   public ReplicatedPart blank() {
-    return new CheckpointSchedule(period, logBytes);
+    return new CheckpointSchedule(period, logBytes, grows);
   }
 
   @Override

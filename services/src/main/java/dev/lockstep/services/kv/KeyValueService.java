@@ -1,5 +1,6 @@
 package dev.lockstep.services.kv;
 
+import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -8,12 +9,14 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.command.SnapshotOutput;
 import dev.lockstep.services.command.Status;
-import dev.lockstep.services.tree.CowTree;
+import dev.lockstep.services.kv.Entries.Stored;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * A sorted map from byte strings to byte strings. Keys are ordered byte by byte, unsigned. Each
@@ -38,15 +41,29 @@ public final class KeyValueService extends QuotaService {
   /** What an entry counts towards the quota beside its key and value. Must never change. */
   private static final int ENTRY_HEAP_BYTES = 96;
 
-  /** A value as the tree holds it. Never changes. */
-  private record Stored(byte[] value, long version) {}
-
-  private Object edition = new Object();
-  private CowTree<byte[], Stored> entries = new CowTree<>(Arrays::compareUnsigned, edition);
+  private final Entries entries;
   private long lastVersion;
 
+  /** A service that keeps its entries on the heap. */
   public KeyValueService() {
+    this(new HeapEntries());
+  }
+
+  /**
+   * A service that keeps its entries in the host's store if that is on disk, and else on the heap.
+   */
+  public KeyValueService(ServiceHost host) {
+    this(host.isStoreOnDisk() ? new StoreEntries(host.store()) : new HeapEntries());
+  }
+
+  private KeyValueService(Entries entries) {
     super(FORMAT, NAME);
+    this.entries = entries;
+  }
+
+  /** Whether the entries are on disk, where {@link #rank} and {@link #entryAt} must scan them. */
+  public boolean isOnDisk() {
+    return entries instanceof StoreEntries;
   }
 
   @Override
@@ -81,7 +98,7 @@ public final class KeyValueService extends QuotaService {
     Stored stored = entries.get(key);
     reply.flag(stored != null);
     if (stored != null) {
-      reply.bytes(stored.value).i64(stored.version);
+      reply.bytes(stored.value()).i64(stored.version());
     }
   }
 
@@ -99,13 +116,13 @@ public final class KeyValueService extends QuotaService {
 
   private boolean remove(byte[] key) throws RefusedException {
     Stored removed = entries.remove(key);
-    resize(removed == null ? 0 : -cost(key, removed.value));
+    resize(removed == null ? 0 : -cost(key, removed.value()));
     return removed != null;
   }
 
   private long write(byte[] key, byte[] value) throws RefusedException {
     Stored before = entries.get(key);
-    resize(before == null ? cost(key, value) : value.length - before.value.length);
+    resize(before == null ? cost(key, value) : value.length - before.value().length);
     lastVersion++;
     entries.put(key, new Stored(value, lastVersion));
     return lastVersion;
@@ -133,10 +150,10 @@ public final class KeyValueService extends QuotaService {
     boolean met =
         switch (KINDS[kind]) {
           case ABSENT -> stored == null;
-          case VALUE -> stored != null && Arrays.equals(stored.value, expectedValue);
-          case VERSION -> stored != null && stored.version == expectedVersion;
+          case VALUE -> stored != null && Arrays.equals(stored.value(), expectedValue);
+          case VERSION -> stored != null && stored.version() == expectedVersion;
         };
-    long version = stored == null ? 0 : stored.version;
+    long version = stored == null ? 0 : stored.version();
     if (met && value != null) {
       version = write(key, value);
     } else if (met) {
@@ -153,14 +170,22 @@ public final class KeyValueService extends QuotaService {
 
   /** How many keys are less than this one. */
   public long rank(byte[] key) {
-    return entries.rank(key);
+    return entries.count(null, key);
+  }
+
+  /** Visits the entries from a key on, until the visitor returns false. It must change nothing. */
+  public void scan(byte[] from, Predicate<KeyValueStore.Entry> visitor) {
+    entries.scan(
+        from,
+        (key, stored) ->
+            visitor.test(new KeyValueStore.Entry(key, stored.value(), stored.version())));
   }
 
   /** The entry with this many keys before it. Its arrays must not be changed. */
   public KeyValueStore.Entry entryAt(long rank) {
     Map.Entry<byte[], Stored> found = entries.entryAt(rank);
     return new KeyValueStore.Entry(
-        found.getKey(), found.getValue().value, found.getValue().version);
+        found.getKey(), found.getValue().value(), found.getValue().version());
   }
 
   /** The version of the latest write. */
@@ -185,7 +210,7 @@ public final class KeyValueService extends QuotaService {
   /** Removes the entry of a key, if there is one. */
   public void discard(byte[] key) {
     Stored removed = entries.remove(key);
-    restored(removed == null ? 0 : -cost(key, removed.value));
+    restored(removed == null ? 0 : -cost(key, removed.value()));
   }
 
   private static byte[] bound(ByteReader command) throws RefusedException {
@@ -203,16 +228,12 @@ public final class KeyValueService extends QuotaService {
           Status.MALFORMED, "A range read asks for at least 1 entry, not " + most + ".");
     }
     Page page = new Page(reply, to, most);
-    if (from == null) {
-      entries.scan(page);
-    } else {
-      entries.scanFrom(from, page);
-    }
+    entries.scan(from, page);
     page.finish();
   }
 
   /** Collects entries into a reply, up to a key, a number and a size. */
-  private static final class Page implements CowTree.Visitor<byte[], Stored, RuntimeException> {
+  private static final class Page implements BiPredicate<byte[], Stored> {
     private final ByteWriter reply;
     private final byte[] to;
     private final int most;
@@ -229,16 +250,16 @@ public final class KeyValueService extends QuotaService {
     }
 
     @Override
-    public boolean visit(byte[] key, Stored stored) {
+    public boolean test(byte[] key, Stored stored) {
       if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
         return false;
       }
-      int size = key.length + stored.value.length + ENTRY_OVERHEAD_BYTES;
+      int size = key.length + stored.value().length + ENTRY_OVERHEAD_BYTES;
       if (count == most || count > 0 && reply.size() + size > REPLY_BYTES_MAX) {
         more = true;
         return false;
       }
-      reply.bytes(key).bytes(stored.value).i64(stored.version);
+      reply.bytes(key).bytes(stored.value()).i64(stored.version());
       count++;
       return true;
     }
@@ -253,20 +274,12 @@ public final class KeyValueService extends QuotaService {
     byte[] from = bound(command);
     byte[] to = bound(command);
     command.end();
-    long below = from == null ? 0 : entries.rank(from);
-    long end = to == null ? entries.size() : entries.rank(to);
-    reply.i64(Math.max(0, end - below));
+    reply.i64(entries.count(from, to));
   }
 
-  /**
-   * {@inheritDoc}
-   *
-   * <p>Takes constant time. i64 last version, i64 number of entries, then the entries in the order
-   * of their keys: bytes key, bytes value, i64 version.
-   */
   @Override
   public boolean isQuick() {
-    return true;
+    return !isOnDisk();
   }
 
   @Override
@@ -274,32 +287,28 @@ public final class KeyValueService extends QuotaService {
     return true;
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Takes constant time. i64 last version, i64 number of entries, then the entries in the order
+   * of their keys: bytes key, bytes value, i64 version. Entries in a store are not listed.
+   */
   @Override
   public Snapshot snapshot() {
-    CowTree<byte[], Stored> frozen = entries;
+    Entries.Frozen frozen = entries.freeze();
     long frozenVersion = lastVersion;
-    edition = new Object();
-    entries = frozen.in(edition);
     SnapshotHeader header = snapshotHeader();
     Runnable quota = quotaReverter();
     Snapshot content =
         stream -> {
           SnapshotOutput out = header.writeTo(stream);
           out.i64(frozenVersion);
-          out.i64(frozen.size());
-          frozen.<IOException>scan(
-              (key, stored) -> {
-                out.bytes(key);
-                out.bytes(stored.value);
-                out.i64(stored.version);
-                return true;
-              });
+          frozen.writeTo(out);
           out.flush();
         };
     return content.revertedBy(
         () -> {
-          edition = new Object();
-          entries = frozen.in(edition);
+          frozen.revert();
           lastVersion = frozenVersion;
           quota.run();
         });
@@ -308,9 +317,10 @@ public final class KeyValueService extends QuotaService {
   @Override
   public void restore(InputStream stream) throws IOException {
     SnapshotInput in = beginRestore(stream);
-    // The old state goes first: the two need not fit into memory together.
-    edition = new Object();
-    entries = new CowTree<>(Arrays::compareUnsigned, edition);
+    entries.beginRestore();
+    if (entries instanceof StoreEntries kept) {
+      restored(kept.cost(ENTRY_HEAP_BYTES));
+    }
     lastVersion = in.count();
     long count = in.count();
     byte[] before = null;

@@ -61,6 +61,11 @@ public interface Flaw {
     return true;
   }
 
+  /** Whether the slice of a restored segment replaces what older segments say about its range. */
+  default boolean slicesAreAuthoritative() {
+    return true;
+  }
+
   /** What leaves instead of what the core sends; null for nothing. */
   default Message.ReplicaMessage sends(Replica core, int to, Message.ReplicaMessage message) {
     return message;

@@ -78,7 +78,10 @@ public final class ReplicaNode {
         new SimService(
             world.config().network().stateBytes(),
             world.config().view().limits().replyCacheBytes(),
-            world.config().workload().pushes());
+            world.config().workload().pushes(),
+            world.config().rolls()
+                ? new SimStore(world.config().checkpointing().pieceBytes(), world.flaw())
+                : null);
     if (newest != null && !service.restore(newest.content())) {
       throw new IllegalStateException("a checkpoint of replica " + id + " cannot be read");
     }

@@ -45,7 +45,11 @@ final class SimService {
   /** Of the longest result that can be sent. */
   private final int resultBytes;
 
-  SimService(int ballast, int resultBytes, boolean pushes) {
+  /** Null unless the run has rolling checkpoints. */
+  private final SimStore store;
+
+  SimService(int ballast, int resultBytes, boolean pushes, SimStore storeOrNull) {
+    store = storeOrNull;
     copies = pushes ? 1 : 0;
     this.resultBytes = resultBytes;
     this.ballast = ballast;
@@ -66,9 +70,15 @@ final class SimService {
       note(command.session());
       note(command.sequence());
       note(command.index());
+      if (store != null) {
+        store.change(history);
+      }
       results.add(
           Bundle.execute(
               command.request(), each -> apply(new Bytes(each), pushes).array(), resultBytes));
+    }
+    if (store != null) {
+      store.change(history);
     }
     return results;
   }
@@ -138,7 +148,7 @@ final class SimService {
     out.u8(copies).i64(history).i64(contents).i64(executed).i32(registers.size());
     out.raw(ballast());
     new TreeMap<>(registers).forEach((key, value) -> out.i64(key).i64(value));
-    return out.toByteArray();
+    return store == null ? out.toByteArray() : store.checkpoint(out.toByteArray());
   }
 
   /** Other bytes in each state. */
@@ -151,7 +161,8 @@ final class SimService {
   }
 
   /** Takes up a state; returns false if these are no bytes of one. */
-  boolean restore(byte[] snapshot) {
+  boolean restore(byte[] content) {
+    byte[] snapshot = store == null ? content : store.restore(content);
     ByteBuffer in = ByteBuffer.wrap(snapshot);
     registers.clear();
     if (snapshot.length < 29) {
@@ -177,6 +188,10 @@ final class SimService {
   }
 
   Digest stateHash() {
-    return new Digest(history, contents, executed, (long) copies << 32 | registers.size());
+    return new Digest(
+        history,
+        contents ^ (store == null ? 0 : store.hash()),
+        executed,
+        (long) copies << 32 | registers.size());
   }
 }

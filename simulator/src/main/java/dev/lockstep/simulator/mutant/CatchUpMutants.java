@@ -69,6 +69,17 @@ final class CatchUpMutants {
                   }
                 })
             .huntedIn(FULL_BFT.withAdversary("forged-state")),
+        breaks(
+                "slice-not-authoritative",
+                "an entry of an old segment outlives the slice that covers its key")
+            .at(
+                new Flaw() {
+                  @Override
+                  public boolean slicesAreAuthoritative() {
+                    return false;
+                  }
+                })
+            .huntedIn(FULL_BFT.withStore().withAdversary("forged-segments")),
         breaks("unverified-state-attested", "notes are signed from a state that is not verified")
             .at(
                 new Flaw() {

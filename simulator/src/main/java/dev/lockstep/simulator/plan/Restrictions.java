@@ -16,6 +16,7 @@ import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
  * @param changes a manager changes the group
  * @param bundles clients make many calls at a time, and send them together
  * @param geo groups span the world, and use the options that are meant for that
+ * @param store the service has rolling checkpoints, or the interval between checkpoints grows
  */
 public record Restrictions(
     Integer replicas,
@@ -27,13 +28,14 @@ public record Restrictions(
     boolean small,
     boolean changes,
     boolean bundles,
-    boolean geo) {
+    boolean geo,
+    boolean store) {
 
   /** In {@link #adversary} and {@link #fault}: none at all. */
   public static final String NONE = "none";
 
   private static final Restrictions FREE =
-      new Restrictions(null, null, null, null, null, null, false, false, false, false);
+      new Restrictions(null, null, null, null, null, null, false, false, false, false, false);
 
   public Restrictions {
     if (fault != null && !fault.equals(NONE) && Fault.byLabelOrNull(fault) == null) {
@@ -54,47 +56,52 @@ public record Restrictions(
   }
 
   public static Restrictions smallRuns() {
-    return new Restrictions(null, null, null, null, null, null, true, false, false, false);
+    return new Restrictions(null, null, null, null, null, null, true, false, false, false, false);
   }
 
   public Restrictions withAdversary(String name) {
     return new Restrictions(
-        replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo);
+        replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo, store);
   }
 
   public Restrictions withFault(String name) {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, name, small, changes, bundles, geo);
+        replicas, tolerate, mode, window, adversary, name, small, changes, bundles, geo, store);
   }
 
   public Restrictions withMode(View.Mode newMode) {
     return new Restrictions(
-        replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles, geo);
+        replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles, geo, store);
   }
 
   public Restrictions withWindow(int newWindow) {
     return new Restrictions(
-        replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles, geo);
+        replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles, geo, store);
   }
 
   public Restrictions withReplicas(int number, int faults) {
     return new Restrictions(
-        number, faults, mode, window, adversary, fault, small, changes, bundles, geo);
+        number, faults, mode, window, adversary, fault, small, changes, bundles, geo, store);
   }
 
   public Restrictions withChanges() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, true, bundles, geo);
+        replicas, tolerate, mode, window, adversary, fault, small, true, bundles, geo, store);
   }
 
   public Restrictions withBundles() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, changes, true, geo);
+        replicas, tolerate, mode, window, adversary, fault, small, changes, true, geo, store);
   }
 
   public Restrictions withGeo() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, true);
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, true, store);
+  }
+
+  public Restrictions withStore() {
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, true);
   }
 
   /** As options of {@code ./lockstep sim}, with a leading space if there are any. */
@@ -111,6 +118,9 @@ public record Restrictions(
     }
     if (geo) {
       out.append(" --geo");
+    }
+    if (store) {
+      out.append(" --store");
     }
     if (replicas != null) {
       out.append(" --replicas ").append(replicas);

@@ -147,7 +147,13 @@ public record RunConfig(
 
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
-    return QuietDraw.apply(StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw()));
+    return StoreDraw.apply(
+        QuietDraw.apply(StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw())));
+  }
+
+  /** Whether the service has a store with rolling checkpoints. */
+  public boolean rolls() {
+    return origin != null && origin.store() && !checkpointing.grows();
   }
 
   public int replicas() {
@@ -255,6 +261,9 @@ public record RunConfig(
     labels.add(durable ? "durable" : "memory");
     if (checkpointing.period() > 0) {
       labels.add("checkpoints");
+    }
+    if (rolls() || checkpointing.grows()) {
+      labels.add(rolls() ? "rolling" : "growing-interval");
     }
     labels.add(network.distance().name().toLowerCase(java.util.Locale.ROOT));
     if (network.codec()) {

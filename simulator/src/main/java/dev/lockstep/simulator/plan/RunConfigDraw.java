@@ -187,6 +187,7 @@ public final class RunConfigDraw {
   private static final Set<String> ON_TRANSFER =
       Set.of(
           "forged-state",
+          "forged-segments",
           "forged-view",
           "withhold-certify",
           "forged-pushes",
@@ -377,7 +378,7 @@ public final class RunConfigDraw {
     int number = room > 0 && chance(random, 90) ? between(random, 1, room) : 0;
     boolean together = chance(random, 50);
     boolean wrongClock = chance(random, 12);
-    List<String> names = Adversaries.names();
+    List<String> names = Adversaries.usualNames();
     SplittableRandom fate = stream(seed, "gone");
     boolean goes =
         restrictions.fault() == null
@@ -392,6 +393,8 @@ public final class RunConfigDraw {
       names = List.of(restrictions.adversary());
     } else if (restrictions.adversary() != null || restrictions.fault() != null) {
       number = 0;
+    } else if (restrictions.store() && chance(stream(seed, "forger"), 25)) {
+      names = List.of(Adversaries.FORGED_SEGMENTS);
     } else if (restrictions.changes() && chance(stream(seed, "focus"), 30)) {
       // These need more time than a turn among other behaviours gives them.
       names = List.of(inTurn(List.of("forged-view", "withhold-certify", "old-keys"), "focus"));

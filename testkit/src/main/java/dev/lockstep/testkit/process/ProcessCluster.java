@@ -8,6 +8,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.launch.JavaCommand;
@@ -25,7 +26,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -107,6 +110,7 @@ public final class ProcessCluster implements AutoCloseable {
             .tls(builder.tls)
             .checkpointPeriod(builder.checkpointPeriod)
             .clientAuthority(keys.authority().certificate());
+    builder.parameters.forEach(config::parameter);
     if (builder.faults != null) {
       config.faults(builder.faults);
     }
@@ -142,6 +146,7 @@ public final class ProcessCluster implements AutoCloseable {
   public static final class Builder {
     private final Path folder;
     private final Class<? extends Service> service;
+    private final Map<String, String> parameters = new HashMap<>();
     private int replicas = 4;
     private View.Mode mode = View.Mode.BYZANTINE;
     private Integer faults;
@@ -217,6 +222,12 @@ public final class ProcessCluster implements AutoCloseable {
     /** What one client or peer can make a replica hold. */
     public Builder budgets(ReplicaConfig.Budgets each) {
       budgets = each;
+      return this;
+    }
+
+    /** Keeps the service's store on disk. Needs lockstep-rocksdb. */
+    public Builder storeOnDisk() {
+      parameters.put(ReservedParameters.STORE, ReservedParameters.DISK);
       return this;
     }
 

@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cli.managers.QuotaOptions;
+import dev.lockstep.cli.options.DiskQuota;
 import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.cli.view.WeightsCommand;
 import dev.lockstep.config.ClusterConfig;
@@ -109,6 +110,13 @@ public class InitCommand implements Callable<Integer> {
   private String heap;
 
   @Option(
+      names = "--disk",
+      paramLabel = "SIZE",
+      description =
+          "With --store disk: the disk space of the smallest replica, like 500GiB. The first state quota is an eighth of it (default: the free space here, divided among the replicas).")
+  private String disk;
+
+  @Option(
       names = "--ledger",
       description = "Record every command and result in a ledger that gives verifiable receipts.")
   private boolean ledger;
@@ -167,11 +175,14 @@ public class InitCommand implements Callable<Integer> {
   private ClusterDirectory create() throws IOException {
     options.refuseWithJoin("--replicas");
     int rules = options.rulesVersion();
+    options.allowStoreOnDisk();
+    int count = options.joins() ? 0 : count(mode());
+    Map<String, String> quota = quota(options.joins() ? options.owners().size() : count);
     return options.create(
         name,
-        options.joins() ? 0 : count(mode()),
+        count,
         (builder, keys) -> {
-          configure(builder, rules);
+          configure(builder, rules, quota);
           check(builder.build(), options.durability());
         });
   }
@@ -185,6 +196,24 @@ public class InitCommand implements Callable<Integer> {
   protected Map<String, String> firstQuota(OptionalLong heapBytes) {
     return Map.of(
         ReservedParameters.QUOTA, "" + heapBytes.orElse(LEAST_HEAP_BYTES) / HEAP_PER_QUOTA);
+  }
+
+  /** The same for a group with its store on disk, where a state of this size has room. */
+  protected Map<String, String> firstQuotaOnDisk(long stateBytes) {
+    return Map.of(ReservedParameters.QUOTA, "" + stateBytes);
+  }
+
+  private Map<String, String> quota(int count) throws IOException {
+    if (options.isStoreOnDisk() ? heap != null : disk != null) {
+      throw bad("the quota is fitted to --disk with --store disk, and to --heap without it");
+    } else if (!options.isStoreOnDisk()) {
+      return firstQuota(heapBytes());
+    }
+    try {
+      return firstQuotaOnDisk(DiskQuota.of(disk, options.directory(), count));
+    } catch (IllegalArgumentException e) {
+      throw bad(e.getMessage());
+    }
   }
 
   private OptionalLong heapBytes() {
@@ -237,7 +266,7 @@ public class InitCommand implements Callable<Integer> {
     return count;
   }
 
-  private void configure(ClusterConfig.Builder builder, int rules) {
+  private void configure(ClusterConfig.Builder builder, int rules, Map<String, String> quota) {
     builder.mode(mode()).window(window).limits(limits()).tls(!noTls);
     if (faults != null) {
       builder.faults(faults);
@@ -264,14 +293,16 @@ public class InitCommand implements Callable<Integer> {
     if (named.containsKey(ReservedParameters.RULES)) {
       throw bad("--parameter cannot name " + ReservedParameters.RULES + "; use --rules");
     }
-    firstQuota(heapBytes())
-        .forEach(
-            (key, value) -> {
-              // Replicas of earlier releases would ignore the reserved one.
-              if (rules > RulesVersion.FIRST || !key.equals(ReservedParameters.QUOTA)) {
-                named.putIfAbsent(key, value);
-              }
-            });
+    if (named.containsKey(ReservedParameters.STORE)) {
+      throw bad("--parameter cannot name " + ReservedParameters.STORE + "; use --store");
+    }
+    quota.forEach(
+        (key, value) -> {
+          // Replicas of earlier releases would ignore the reserved one.
+          if (rules > RulesVersion.FIRST || !key.equals(ReservedParameters.QUOTA)) {
+            named.putIfAbsent(key, value);
+          }
+        });
     if (named.containsKey(GroupExtension.LEDGER)
         && (crashOnly || options.durability() != Durability.DURABLE)) {
       throw bad("a ledger needs a Byzantine group with durability 'durable': no other one signs");
@@ -369,7 +400,10 @@ public class InitCommand implements Callable<Integer> {
         .ifPresent(
             bytes ->
                 out.printf(
-                    "kv and map start with a state quota of %s; 'lockstep kv DIR quota SIZE' changes it.%n",
+                    "%s with a state quota of %s; 'lockstep kv DIR quota SIZE' changes it.%n",
+                    options.isStoreOnDisk()
+                        ? "The store is on disk. kv starts"
+                        : "kv and map start",
                     QuotaOptions.format(bytes)));
     if (cluster.faults() == 0) {
       out.printf(

@@ -1,11 +1,13 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cli.options.RulesOption;
+import dev.lockstep.cli.options.StoreKind;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
 import dev.lockstep.config.Hosts;
 import dev.lockstep.config.Owner;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,9 +54,29 @@ public final class InitOptions extends PlacementOptions {
               + " replicas in --join (default: ${DEFAULT-VALUE}).")
   private Managers managers = Managers.SINGLE;
 
+  @Option(
+      names = "--store",
+      paramLabel = "heap|disk",
+      defaultValue = "heap",
+      description =
+          "Where the service keeps its state. disk is for kv, shards, the notary, and services that use the sorted store (default: ${DEFAULT-VALUE}).")
+  private StoreKind store = StoreKind.HEAP;
+
+  private boolean allowsDisk;
+
   /** Called by picocli. */
   public InitOptions() {
     super(DEFAULT_BASE_PORT);
+  }
+
+  /** Says that the command's service can keep its state on disk. Otherwise that is refused. */
+  public void allowStoreOnDisk() {
+    allowsDisk = true;
+  }
+
+  /** Whether {@code --store disk} is given. */
+  public boolean isStoreOnDisk() {
+    return store == StoreKind.DISK;
   }
 
   /** Whether the replicas exist already, so that their folders are not written. */
@@ -100,6 +122,14 @@ public final class InitOptions extends PlacementOptions {
   public ClusterDirectory create(
       String name, int replicas, BiConsumer<ClusterConfig.Builder, ClusterKeys> settings)
       throws IOException {
+    if (isStoreOnDisk()) {
+      if (!allowsDisk) {
+        throw bad(
+            "'" + spec.qualifiedName() + "' does not support --store disk; leave that option out");
+      }
+      StoreKind.requireDisk(
+          rulesVersion(), "leave out --rules, and upgrade all replicas in --join");
+    }
     List<Owner> owners = owners();
     if (ownersManage() && owners.size() < 2) {
       throw bad("--managers members needs --join with the files of at least 2 replicas");
@@ -109,6 +139,9 @@ public final class InitOptions extends PlacementOptions {
         replicas,
         settings.andThen(
             (builder, keys) -> {
+              if (isStoreOnDisk()) {
+                builder.parameter(ReservedParameters.STORE, ReservedParameters.DISK);
+              }
               if (ownersManage()) {
                 builder.managers(Owner.asManagers(owners, builder.build().faults()));
               } else {

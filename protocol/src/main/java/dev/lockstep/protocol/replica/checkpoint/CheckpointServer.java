@@ -66,6 +66,7 @@ public final class CheckpointServer {
     if (!costs.charge(from, Cost.QUESTION)) {
       return;
     }
+    checkpoints.onSought();
     List<Message.Offer> offers = new ArrayList<>();
     for (KeptCheckpoint each : checkpoints.kept()) {
       if (each.instance <= views.lastInstanceOf(from)) {

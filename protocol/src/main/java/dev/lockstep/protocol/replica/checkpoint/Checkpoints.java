@@ -68,6 +68,14 @@ public final class Checkpoints implements DeliveryListener {
   private CheckpointHead noted;
 
   /**
+   * What the schedule had counted when the last one was taken; -1 before the first of this process.
+   */
+  private long loggedAtLast = -1;
+
+  /** When a peer last asked which checkpoints there are, in microseconds. */
+  private long soughtAt = Long.MIN_VALUE / 2;
+
+  /**
    * @param pinnedMicros how long a checkpoint is kept after somebody asked for a piece of it,
    *     microseconds
    */
@@ -115,14 +123,36 @@ public final class Checkpoints implements DeliveryListener {
    * @param wanted take one although it is not due: to compare it with another replica's
    */
   public void onDelivered(long instance, boolean wanted) {
-    boolean own = !voice.isTentative() && isDue(self) && rule.mayCheckpoint(views);
+    boolean own =
+        !voice.isTentative() && isDue(self) && !leavesOutTurn() && rule.mayCheckpoint(views);
     if (taking != 0 || !(wanted || own)) {
       return;
     }
     taking = instance;
+    loggedAtLast = schedule.loggedBytes();
     provisional = voice.isTentative();
     noted = protocolState.delivered();
     execution.snapshot(instance);
+  }
+
+  /** Whether replicas may leave out turns of their schedule (RULES 46). */
+  public boolean mayLeaveOutTurns() {
+    return schedule.growsIn(views.at(log.last()));
+  }
+
+  /** Never while a peer transfers a state: it waits for this replica's next turn to verify that. */
+  private boolean leavesOutTurn() {
+    return mayLeaveOutTurns()
+        && loggedAtLast >= 0
+        && !kept.isEmpty()
+        && clock.now() - soughtAt >= pinnedMicros
+        && !schedule.isWorthAnother(
+            loggedAtLast, kept.lastEntry().getValue().manifest.contentBytes());
+  }
+
+  /** A peer is in a state transfer. */
+  void onSought() {
+    soughtAt = clock.now();
   }
 
   /** Whether one is under way; the next one has to wait. */

@@ -30,6 +30,9 @@ final class StateProof {
     boolean agrees;
 
     boolean differs;
+
+    /** What it had delivered when it first answered in this transfer; -1 until then. */
+    long answeredAt = -1;
   }
 
   private final ViewHistory views;
@@ -182,11 +185,31 @@ final class StateProof {
       }
     }
     for (int peer : out.others()) {
-      if (!isJudged(peer) && checkpoints.isDue(peer)) {
+      if (!isJudged(peer) && checkpoints.isDue(peer) && takesTurn(peer, instance)) {
         return instance > known();
       }
     }
     return false;
+  }
+
+  /** A transfer begins. */
+  void begin() {
+    judged.forEachState(each -> each.answeredAt = -1);
+  }
+
+  /**
+   * The peer has heard of this transfer, and leaves out no turn after what it has delivered now.
+   */
+  void onAnswered(int peer, long lastDelivered) {
+    if (judged.of(peer).answeredAt < 0) {
+      judged.of(peer).answeredAt = lastDelivered;
+    }
+  }
+
+  /** Of its earlier turns it may have left out any number, and it offers those that it took. */
+  private boolean takesTurn(int peer, long instance) {
+    long answeredAt = judged.of(peer).answeredAt;
+    return !checkpoints.mayLeaveOutTurns() || (answeredAt >= 0 && instance > answeredAt);
   }
 
   private boolean isJudged(int peer) {

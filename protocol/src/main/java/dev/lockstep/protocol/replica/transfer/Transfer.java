@@ -182,6 +182,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       out.count(Event.TRANSFER_BEGUN);
       out.trace("transfer", "begins");
       candidates.begin();
+      proof.begin();
       look("the decisions of others do not reach back");
     } else if (phases.is(Phase.PROVING) && decisions.isGone()) {
       giveUp("whoever had what comes after the state has dropped it");
@@ -290,6 +291,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       return; // an answer to a question of a transfer that is over
     }
     sources.onHeard(from);
+    proof.onAnswered(from, message.lastDelivered());
     candidates.onOffers(from, message.offers(), this::isClaimOfUse);
     if (phases.is(Phase.ASKING)) {
       if (out.others().stream().allMatch(other -> sources.heardAt(other) >= since)) {

@@ -59,6 +59,7 @@ import dev.lockstep.simulator.adversary.transfer.Dripping;
 import dev.lockstep.simulator.adversary.transfer.EndlessTransfer;
 import dev.lockstep.simulator.adversary.transfer.FalseOffers;
 import dev.lockstep.simulator.adversary.transfer.ForgedPushes;
+import dev.lockstep.simulator.adversary.transfer.ForgedSegments;
 import dev.lockstep.simulator.adversary.transfer.ForgedState;
 import dev.lockstep.simulator.adversary.transfer.ForgedView;
 import dev.lockstep.simulator.adversary.transfer.InconsistentState;
@@ -77,6 +78,9 @@ import java.util.function.Supplier;
 
 /** All Byzantine behaviours by name. */
 public final class Adversaries {
+  /** The one behaviour that only runs with a store draw. */
+  public static final String FORGED_SEGMENTS = "forged-segments";
+
   /** Where in a combination a behaviour belongs. */
   enum Stage {
     /** Changes what is said. */
@@ -419,6 +423,11 @@ public final class Adversaries {
         () -> new Lurker(ATTACKS_ON_SYNCHRONIZATION.stream().map(Adversaries::create).toList()));
     add("crash-mute", "silent from some time on", Stage.DELIVERY, CrashMute::new);
     Obstructers.register();
+    add(
+        FORGED_SEGMENTS,
+        "with --store: offers rolling checkpoints with forged segments",
+        Stage.CONTENT,
+        ForgedSegments::new);
   }
 
   private Adversaries() {}
@@ -443,6 +452,11 @@ public final class Adversaries {
   /** All names, in an order that does not change. */
   public static List<String> names() {
     return List.copyOf(ALL.keySet());
+  }
+
+  /** The names that any run can draw. */
+  public static List<String> usualNames() {
+    return names().stream().filter(name -> !name.equals(FORGED_SEGMENTS)).toList();
   }
 
   /** One line for a list. */

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogVerifier;
+import dev.lockstep.storage.rolling.RollingContent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
  * @param cluster the configuration when the backup was made
  * @param views the chain of views in the backup
  * @param instance the last instance of its state
+ * @param checkpoint the instance of its checkpoint, or 0
  * @param manifest empty in a backup of an earlier release
  */
 @NullMarked
@@ -31,12 +33,18 @@ record Backup(
     ClusterConfig cluster,
     ProvenViews views,
     long instance,
+    long checkpoint,
     Optional<BackupManifest> manifest) {
   /** The data folder inside a backup. */
   static final String STATE = "state";
 
   /** The service's own folder, in a backup and in a data folder. */
   static final String SERVICE = "service";
+
+  /** The folder of a backup that holds the pieces of a rolling checkpoint. */
+  static Path pieces(Path backup) {
+    return backup.resolve(STATE).resolve("pieces");
+  }
 
   /** Works on the service's part of a checkpoint. */
   interface SnapshotUse {
@@ -50,7 +58,7 @@ record Backup(
       try (CheckpointReader newest =
           CheckpointStore.readNewest(backup.resolve(STATE), cluster.clusterDigest())) {
         if (newest != null) {
-          use.accept(extension, newest.content());
+          use.accept(extension, RollingContent.ownSnapshot(newest.content()));
         }
       }
     }
@@ -83,7 +91,7 @@ record Backup(
       throw new IOException(path + " holds no checkpoint and no decision");
     }
     withSnapshot(path, cluster, (extension, in) -> extension.checkFiles(in, path.resolve(SERVICE)));
-    return new Backup(path, cluster, views, instance, manifest);
+    return new Backup(path, cluster, views, instance, checkpoint, manifest);
   }
 
   /** Whether the folder looks like a backup, and not like a replica's. */

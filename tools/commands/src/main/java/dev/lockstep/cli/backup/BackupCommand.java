@@ -3,12 +3,10 @@ package dev.lockstep.cli.backup;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.config.ClusterConfig;
-import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +34,11 @@ public final class BackupCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "DIR", description = "The folder of a replica.")
   private Path folder;
 
-  @Parameters(index = "1", paramLabel = "OUT", description = "A folder that does not exist yet.")
+  @Parameters(
+      index = "1",
+      paramLabel = "OUT",
+      description =
+          "A folder that does not exist yet. If the service uses the sorted store, it may hold an earlier backup of the group: only what has changed is copied, and that backup is replaced.")
   private Path target;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -52,26 +54,24 @@ public final class BackupCommand implements Callable<Integer> {
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
-    if (Files.exists(target)) {
-      throw new IOException(target + " exists already; choose a new folder");
-    }
-    ClusterDirectory.createPrivate(target);
+    BackupFolder out = new BackupFolder(target, cluster);
+    Path work = out.work();
     StateCopy.Result made;
     try {
-      made =
+      StateCopy copy =
           new StateCopy(data, cluster.storageDigest(), LogCommand.views(replica))
-              .backUpTo(target.resolve(Backup.STATE), replica.settings().id());
+              .reporting(new CopyProgress(spec.commandLine().getErr()));
+      out.earlierState().ifPresent(copy::reusing);
+      made = copy.backUpTo(work.resolve(Backup.STATE), replica.settings().id());
       Backup.withSnapshot(
-          target,
+          work,
           cluster,
           (extension, in) ->
-              extension.copyFiles(
-                  in, data.resolve(Backup.SERVICE), target.resolve(Backup.SERVICE)));
-      BackupManifest.write(target, replica.clusterFile(), made.lastDecision());
+              extension.copyFiles(in, data.resolve(Backup.SERVICE), work.resolve(Backup.SERVICE)));
+      BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
+      out.commit(made.lastDecision());
     } catch (IOException | RuntimeException e) {
-      if (!Files.exists(target.resolve(Backup.STATE))) {
-        Files.deleteIfExists(target);
-      }
+      out.abort();
       throw e;
     }
     print(spec.commandLine().getOut(), json, made, "Copied to " + target);

@@ -53,7 +53,8 @@ record BackupManifest(long instance, String made) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
           channel.force(true);
         }
-        if (Files.size(file) > 0) {
+        // A piece is named by its SHA-256, and its checkpoint lists it.
+        if (Files.size(file) > 0 && !file.startsWith(Backup.pieces(backup))) {
           String name = backup.relativize(file).toString().replace(File.separatorChar, '/');
           text.append("  %s: \"%s\"\n".formatted(TextNode.valueOf(name), sha256(file)));
         }

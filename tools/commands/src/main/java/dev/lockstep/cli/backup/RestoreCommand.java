@@ -137,6 +137,10 @@ public final class RestoreCommand implements Callable<Integer> {
               + " belong to the group, the file 'views' here is out of date.%n",
           plan.unknownReplicas());
     }
+    if (plan.movesToDisk()) {
+      out.println(
+          "The state moves to disk when the replicas start. Its quota stays as it is, until the managers raise it.");
+    }
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
     if (!confirmed) {
       out.printf(
@@ -232,6 +236,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 backup.resolve(Backup.STATE),
                 replica.cluster().storageDigest(),
                 LogCommand.views(replica))
+            .reporting(new CopyProgress(spec.commandLine().getErr()))
             .to(data, id);
     Backup.withSnapshot(
         backup,

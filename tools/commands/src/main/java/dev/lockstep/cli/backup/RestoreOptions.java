@@ -1,5 +1,6 @@
 package dev.lockstep.cli.backup;
 
+import dev.lockstep.cli.options.StoreKind;
 import dev.lockstep.cli.view.ViewSetManagersCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +56,13 @@ final class RestoreOptions {
       description = "Continue under rules version 2. All replicas must run this release.")
   boolean upgradesRules;
 
+  @Option(
+      names = "--store",
+      paramLabel = "heap|disk",
+      description =
+          "Where the service keeps its state from now on (default: as before). A backup of a store on disk cannot move to the heap.")
+  @Nullable StoreKind store;
+
   /** Made by picocli. */
   RestoreOptions() {}
 
@@ -68,6 +76,7 @@ final class RestoreOptions {
         || !managers.isEmpty()
         || needed != null
         || !revoked.isEmpty()
-        || upgradesRules;
+        || upgradesRules
+        || store != null;
   }
 }

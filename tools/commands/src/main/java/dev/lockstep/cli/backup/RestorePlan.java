@@ -1,11 +1,16 @@
 package dev.lockstep.cli.backup;
 
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.options.StoreKind;
 import dev.lockstep.cli.view.ViewDifference;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.KnownViews;
+import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
@@ -14,6 +19,7 @@ import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.services.Services;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -56,7 +62,7 @@ final class RestorePlan {
     joins = joinCode != null;
     ClusterConfig cluster = target.cluster();
     ClusterConfig saved = backup.cluster();
-    if (!cluster
+    if (!ReservedParameters.withStoreOnDisk(cluster, isOnDisk(saved))
         .withRestored(saved.restored())
         .configurationDigest()
         .equals(saved.configurationDigest())) {
@@ -86,6 +92,44 @@ final class RestorePlan {
               target.clusterFile(), unknownReplicas(), target.path()));
     }
     group = new RestoredGroup(target, known, options);
+    checkStore();
+  }
+
+  private static boolean isOnDisk(ClusterConfig cluster) {
+    return ReservedParameters.isStoreOnDisk(cluster.parameters());
+  }
+
+  private boolean continuesOnDisk() {
+    return options.store == null ? isOnDisk(target.cluster()) : options.store == StoreKind.DISK;
+  }
+
+  /** Whether the backup is of a state on the heap, and the group continues on disk. */
+  boolean movesToDisk() {
+    return continuesOnDisk() && !isOnDisk(backup.cluster());
+  }
+
+  private void checkStore() throws IOException {
+    if (continuesOnDisk()) {
+      StoreKind.requireDisk(group.group().rulesVersion(), "add --upgrade-rules");
+    } else if (isOnDisk(backup.cluster())) {
+      throw new IOException(
+          backup.path()
+              + " holds a store on disk, which cannot move to the heap; use --store disk");
+    }
+    if (movesToDisk()) {
+      String service =
+          ServiceRecord.read(backup.path().resolve(Backup.STATE))
+              .map(ServiceRecord::service)
+              .orElse("");
+      boolean cannot = Services.names().contains(service) && !service.equals("kv");
+      for (Application application : Applications.all()) {
+        cannot |= application.owns(target.path());
+      }
+      if (cannot) {
+        throw new IOException(
+            "this group's service cannot keep its state on disk; leave out --store disk");
+      }
+    }
   }
 
   private boolean isOfBackupsGeneration() {
@@ -121,7 +165,8 @@ final class RestorePlan {
         || !code.strip().equalsIgnoreCase(joinCode())) {
       throw new IOException(
           target.clusterFile()
-              + " names no restore with that code; copy it from the machine that printed the code");
+              + " names no restore with that code; copy it from the machine that printed the code"
+              + (movesToDisk() ? ", and use the very same backup" : ""));
     } else if (!followsBackup()) {
       throw new IOException(
           "%s was restored to instance %d, and %s holds instance %d: use the same backup on all machines"
@@ -134,7 +179,10 @@ final class RestorePlan {
 
   /** Shows that the operator has just begun this restore. An old command line has another code. */
   String joinCode() {
-    Digest hash = new Encoder().label("LOCKSTEP-RESTORE-CODE").digest(last().id()).hash();
+    Encoder code = new Encoder().label("LOCKSTEP-RESTORE-CODE").digest(last().id());
+    // The segments of all replicas are equal only if they move the same checkpoint into their
+    // stores.
+    Digest hash = (movesToDisk() ? code.i64(backup.checkpoint()) : code).hash();
     return HexFormat.of().toHexDigits(hash.a(), CODE_DIGITS);
   }
 
@@ -220,7 +268,10 @@ final class RestorePlan {
               && today().rulesVersion() == target.cluster().view().rulesVersion();
       List<Domains.Restored> all = new ArrayList<>(backup.cluster().restored());
       all.add(new Domains.Restored(backup.instance(), id, same ? null : group.view(backup)));
-      target = target.with(target.cluster().withRestored(all));
+      target =
+          target.with(
+              ReservedParameters.withStoreOnDisk(target.cluster(), continuesOnDisk())
+                  .withRestored(all));
     }
     target = ClusterDirectory.open(target.path());
     target.views().replace(ViewProofs.of(target.cluster()).extend(backup.views().chain()).chain());

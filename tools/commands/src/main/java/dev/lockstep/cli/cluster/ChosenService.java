@@ -100,7 +100,7 @@ public record ChosenService(ServiceRecord named, boolean isChange) {
         directory,
         host -> {
           Executable service = create(host);
-          if (isFounding) {
+          if (isFounding && !host.isStoreOnDisk()) {
             requireRoom(firstQuota(service, directory.cluster(), extension));
           }
           return (Executable & Recoverable) extension.wrap(host, service);
@@ -129,7 +129,9 @@ public record ChosenService(ServiceRecord named, boolean isChange) {
   }
 
   public Executable create(ServiceHost host) {
-    return isBuiltIn(named.service()) ? Services.create(named.service()) : loadAnew().create(host);
+    return isBuiltIn(named.service())
+        ? Services.create(named.service(), host)
+        : loadAnew().create(host);
   }
 
   /** The command retires the folder itself, to report a failure. */

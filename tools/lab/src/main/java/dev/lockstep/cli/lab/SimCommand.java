@@ -109,6 +109,11 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--geo", description = "Spread the groups over the world.")
   private boolean geo;
 
+  @Option(
+      names = "--store",
+      description = "Use rolling checkpoints, or a growing checkpoint interval.")
+  private boolean store;
+
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
   private Integer replicas;
 
@@ -205,7 +210,7 @@ final class SimCommand implements Callable<Integer> {
     }
     try {
       return new Restrictions(
-          replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles, geo);
+          replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles, geo, store);
     } catch (IllegalArgumentException e) {
       throw bad(e.getMessage() + "; 'lockstep sim --list' names all");
     }

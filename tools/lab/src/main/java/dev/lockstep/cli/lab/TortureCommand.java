@@ -3,6 +3,8 @@ package dev.lockstep.cli.lab;
 import dev.lockstep.benchmarks.scenario.Torture;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.StoreKind;
+import dev.lockstep.storage.rolling.DiskIndexes;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -67,6 +69,13 @@ final class TortureCommand implements Callable<Integer> {
   private boolean withLiar;
 
   @Option(
+      names = "--store",
+      paramLabel = "heap|disk",
+      defaultValue = "heap",
+      description = "Where the service keeps its state (default: ${DEFAULT-VALUE}).")
+  private StoreKind store;
+
+  @Option(
       names = "--seed",
       paramLabel = "N",
       description = "The random seed (default: a new one each time).")
@@ -91,6 +100,9 @@ final class TortureCommand implements Callable<Integer> {
           spec.commandLine(),
           "--with-liar cannot be combined with --wipe-one or --flip-bytes: only one"
               + " of four replicas may be faulty");
+    }
+    if (store == StoreKind.DISK) {
+      DiskIndexes.find().requireUsable();
     }
     Links.quiet();
     PrintWriter out = spec.commandLine().getOut();
@@ -118,10 +130,16 @@ final class TortureCommand implements Callable<Integer> {
   private Set<Torture.Form> forms() {
     Set<Torture.Form> forms = EnumSet.noneOf(Torture.Form.class);
     Map.of(
-            Torture.Form.WIPE_ONE, wipeOne,
-            Torture.Form.FLIP_BYTES, flipBytes,
-            Torture.Form.LOSE_UNSYNCED, loseUnsynced,
-            Torture.Form.WITH_LIAR, withLiar)
+            Torture.Form.WIPE_ONE,
+            wipeOne,
+            Torture.Form.FLIP_BYTES,
+            flipBytes,
+            Torture.Form.LOSE_UNSYNCED,
+            loseUnsynced,
+            Torture.Form.WITH_LIAR,
+            withLiar,
+            Torture.Form.STORE_ON_DISK,
+            store == StoreKind.DISK)
         .forEach(
             (form, chosen) -> {
               if (chosen) {

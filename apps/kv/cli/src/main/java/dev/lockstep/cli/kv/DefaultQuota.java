@@ -59,7 +59,7 @@ final class DefaultQuota {
     }
     String service = status == null ? null : nameOrNull(status);
     OptionalLong first = ReservedParameters.quota(directory.cluster().parameters());
-    if (service == null || first.orElse(FOR_ANY_HEAP) != FOR_ANY_HEAP) {
+    if (service == null || isOnDisk(directory) || first.orElse(FOR_ANY_HEAP) != FOR_ANY_HEAP) {
       return;
     }
     String unchanged =
@@ -103,7 +103,9 @@ final class DefaultQuota {
         && directory.view().managers().needed() > 0
         && sized.stream().allMatch(each -> each.path("quotaBytes").asLong() == 0)) {
       out.println(
-          "The group has no state quota, so clients can fill the heap of all replicas; "
+          "The group has no state quota, so clients can fill the "
+              + (isOnDisk(directory) ? "disk" : "heap")
+              + " of all replicas; "
               + command(service)
               + " sets one.");
     }
@@ -111,7 +113,7 @@ final class DefaultQuota {
 
   /** Prints a line if a replica in the folder has too small a heap for the quota. */
   static void warnIfAboveHeap(Path folder, long quotaBytes, PrintWriter err) throws IOException {
-    if (!Files.exists(folder.resolve("cluster.yaml"))) {
+    if (!Files.exists(folder.resolve("cluster.yaml")) || isOnDisk(ClusterDirectory.open(folder))) {
       return;
     }
     for (LocalReplica replica : LocalReplicas.ifAny(ClusterDirectory.open(folder))) {
@@ -128,6 +130,10 @@ final class DefaultQuota {
         return;
       }
     }
+  }
+
+  private static boolean isOnDisk(ClusterDirectory directory) {
+    return ReservedParameters.isStoreOnDisk(directory.cluster().parameters());
   }
 
   /** The name of the replica's service, if that has a quota. */

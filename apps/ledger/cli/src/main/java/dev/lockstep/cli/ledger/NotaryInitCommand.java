@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
     name = "init",
     description = {
       "Create a notary's cluster, as 'lockstep init --ledger' does. 'lockstep up' starts it.",
-      "--parameter notary.states=N sets its quota (default: what fits the heap), and --parameter"
+      "--parameter notary.states=N sets its quota (default: what fits the heap or the disk), and --parameter"
           + " notary.clients=ID,ID:QUOTA the clients that may commit (default: all)."
           + " --request-bytes defaults to 512KiB, which holds the largest transaction."
     })
@@ -25,6 +25,13 @@ final class NotaryInitCommand extends InitCommand {
   /** Made by picocli. */
   NotaryInitCommand() {
     super(Map.of(GroupExtension.LEDGER, "1", NotaryApplication.PARAMETER, "1"), "512KiB");
+  }
+
+  @Override
+  protected Map<String, String> firstQuotaOnDisk(long stateBytes) {
+    return Map.of(
+        NotaryParameters.STATES,
+        "" + Math.min(stateBytes / NotaryService.BYTES_PER_STATE, NotaryParameters.MAX_STATES));
   }
 
   @Override

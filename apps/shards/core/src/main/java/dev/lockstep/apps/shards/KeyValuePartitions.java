@@ -13,7 +13,9 @@ import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,8 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
   private static final int SIZE_SAMPLES = 2048;
 
   private static final int ENTRY_OVERHEAD_BYTES = 16;
+  private static final int REMOVED_AT_ONCE = 1024;
+  private static final long MAX_SCANNED_BYTES = 64L << 20;
   private static final long MAX_VERSION = 1L << 62;
 
   private final KeyValueService store;
@@ -62,21 +66,26 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
   @Override
   public Export exportRange(KeyRange range, int maxBytes) {
     ByteWriter out = new ByteWriter().i64(store.lastVersion()).i32(0);
-    long first = store.rank(range.from());
-    long end = endRank(range);
-    KeyRange covered = range;
-    int count = 0;
-    for (; first + count < end; count++) {
-      KeyValueStore.Entry entry = store.entryAt(first + count);
-      int size = entry.key().length + entry.value().length + ENTRY_OVERHEAD_BYTES;
-      if (count > 0 && out.size() + size > maxBytes) {
-        covered = KeyRange.of(range.from(), entry.key());
-        break;
-      }
-      out.bytes(entry.key()).bytes(entry.value()).i64(entry.version());
-    }
-    out.putI32(Long.BYTES, count);
-    return new Export(covered, new Bytes(out.toByteArray()));
+    int[] count = {0};
+    KeyRange[] covered = {range};
+    scan(
+        range,
+        entry -> {
+          int size = entry.key().length + entry.value().length + ENTRY_OVERHEAD_BYTES;
+          if (count[0] > 0 && out.size() + size > maxBytes) {
+            covered[0] = KeyRange.of(range.from(), entry.key());
+            return false;
+          }
+          out.bytes(entry.key()).bytes(entry.value()).i64(entry.version());
+          count[0]++;
+          return true;
+        });
+    out.putI32(Long.BYTES, count[0]);
+    return new Export(covered[0], new Bytes(out.toByteArray()));
+  }
+
+  private void scan(KeyRange range, Predicate<KeyValueStore.Entry> visitor) {
+    store.scan(range.from(), entry -> range.contains(entry.key()) && visitor.test(entry));
   }
 
   static KeyValueStore.Entry readEntry(ByteReader in) throws RefusedException {
@@ -107,14 +116,26 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
 
   @Override
   public void removeRange(KeyRange range) {
-    long first = store.rank(range.from());
-    for (long rank = endRank(range) - 1; rank >= first; rank--) {
-      store.discard(store.entryAt(rank).key());
-    }
+    List<byte[]> keys = new ArrayList<>();
+    byte[] from = range.from();
+    do {
+      keys.clear();
+      store.scan(
+          from,
+          entry ->
+              range.contains(entry.key())
+                  && keys.add(entry.key())
+                  && keys.size() < REMOVED_AT_ONCE);
+      keys.forEach(store::discard);
+      from = keys.isEmpty() ? from : keys.get(keys.size() - 1);
+    } while (keys.size() == REMOVED_AT_ONCE);
   }
 
   @Override
   public long bytesIn(KeyRange range) {
+    if (store.isOnDisk()) {
+      return scannedBytes(range);
+    }
     long first = store.rank(range.from());
     long count = endRank(range) - first;
     if (count == store.size()) {
@@ -129,6 +150,18 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
     return samples == 0
         ? 0
         : Math.min(store.stateBytes(), Math.round((double) bytes * count / samples));
+  }
+
+  /** A range that is too large to be read in one go counts as large as the whole state. */
+  private long scannedBytes(KeyRange range) {
+    long[] bytes = {0};
+    scan(
+        range,
+        entry -> {
+          bytes[0] += KeyValueService.cost(entry.key(), entry.value());
+          return bytes[0] <= MAX_SCANNED_BYTES;
+        });
+    return bytes[0] <= MAX_SCANNED_BYTES ? bytes[0] : store.stateBytes();
   }
 
   @Override

@@ -54,13 +54,6 @@ public final class NotaryService
   private static final String HELD =
       "the notary was restored from a backup, and commits nothing until its managers run 'lockstep notary resume'";
 
-  // A transaction's row: its id, the digest of its command, the time of its commit.
-  private static final int CONTENT = 4;
-  private static final int TIME = 8;
-
-  // A state's row: its id, its index, the row of its consumer.
-  private static final int CONSUMER = 5;
-
   // With the links and the buckets of their tables.
   private static final int TRANSACTION_BYTES = 88;
   private static final int STATE_BYTES = 64;
@@ -70,8 +63,7 @@ public final class NotaryService
   private final RestoreHold hold;
   private final SortedMap<UUID, Long> usedBy = new TreeMap<>();
   private long serial;
-  private RowTable transactions = new RowTable(CONTENT, TIME + 1);
-  private RowTable states = new RowTable(CONSUMER, CONSUMER + 1);
+  private final Commits commits;
 
   // Also read by other threads.
   private volatile NotaryParameters quotas;
@@ -83,6 +75,7 @@ public final class NotaryService
   public NotaryService(ServiceHost host) {
     firstQuotas = NotaryParameters.of(host.parameters());
     hold = new RestoreHold(host.restores());
+    commits = host.isStoreOnDisk() ? new StoreCommits(host.store()) : new HeapCommits();
     quotas = firstQuotas;
     setQuotas(firstQuotas);
   }
@@ -199,24 +192,18 @@ public final class NotaryService
   /** Consumes those inputs of a discarded commit that are free, even beyond the quota. */
   private void take(LaterCommits.Commit commit) {
     Digest id = commit.id();
-    int row = transactions.find(id.a(), id.b(), id.c(), id.d());
-    int least = row < 0 ? 1 : 0;
-    if (row < 0) {
-      row = addTransaction(id, commit.content(), commit.timeMicros());
+    boolean isNew = commits.find(id) == null;
+    if (isNew) {
+      commits.add(id, new Commits.Committed(commit.content(), commit.timeMicros()));
     }
-    int before = states.size();
-    for (StateRef input : commit.inputs()) {
-      if (states.find(row(input, 0)) < 0) {
-        states.add(row(input, row));
-      }
-    }
-    used += Math.max(least, states.size() - before);
+    List<StateRef> free =
+        commit.inputs().stream()
+            .distinct()
+            .filter(input -> commits.consumerOf(input) == null)
+            .toList();
+    commits.consume(id, free);
+    used += Math.max(isNew ? 1 : 0, free.size());
     countBytes();
-  }
-
-  private int addTransaction(Digest id, Digest content, long time) {
-    return transactions.add(
-        id.a(), id.b(), id.c(), id.d(), content.a(), content.b(), content.c(), content.d(), time);
   }
 
   @Override
@@ -266,13 +253,13 @@ public final class NotaryService
       return NotaryWire.Status.FORBIDDEN.alone();
     }
     Digest id = transaction.id().value();
-    int earlier = transactions.find(id.a(), id.b(), id.c(), id.d());
-    if (earlier >= 0 && !digest(earlier, CONTENT).equals(content)) {
+    Commits.Committed earlier = commits.find(id);
+    if (earlier != null && !earlier.content().equals(content)) {
       return NotaryWire.Status.ID_REUSED.alone();
     }
     List<Outcome.Consumption> conflicts = new ArrayList<>();
     addConflicts(transaction.inputs(), false, conflicts);
-    if (earlier >= 0) {
+    if (earlier != null) {
       // An imported commit may name a state that another transaction of the backup consumed.
       Digest own = transaction.id().hash();
       conflicts.removeIf(each -> each.consumer().equals(own));
@@ -294,8 +281,8 @@ public final class NotaryService
     if (!charge(context.client(), Math.max(1, transaction.inputs().size()))) {
       return NotaryWire.Status.FULL.alone();
     }
-    int row = addTransaction(id, content, now);
-    transaction.inputs().forEach(input -> states.add(row(input, row)));
+    commits.add(id, new Commits.Committed(content, now));
+    commits.consume(id, transaction.inputs());
     countBytes();
     return NotaryWire.Status.COMMITTED.alone();
   }
@@ -323,8 +310,8 @@ public final class NotaryService
   }
 
   private @Nullable Digest consumerHash(StateRef state) {
-    int row = states.find(row(state, 0));
-    return row < 0 ? null : new TxId(digest((int) states.get(row, CONSUMER), 0)).hash();
+    Digest consumer = commits.consumerOf(state);
+    return consumer == null ? null : new TxId(consumer).hash();
   }
 
   private byte[] consumer(StateRef state) {
@@ -335,27 +322,14 @@ public final class NotaryService
   }
 
   private byte[] commitTime(Digest id) {
-    int row = transactions.find(id.a(), id.b(), id.c(), id.d());
-    return row < 0
+    Commits.Committed found = commits.find(id);
+    return found == null
         ? NotaryWire.Status.NOT_FOUND.alone()
-        : NotaryWire.Status.FOUND.start().i64(transactions.get(row, TIME)).toByteArray();
-  }
-
-  private static long[] row(StateRef state, int consumer) {
-    Digest id = state.transaction().value();
-    return new long[] {id.a(), id.b(), id.c(), id.d(), state.index(), consumer};
-  }
-
-  private Digest digest(int row, int column) {
-    return new Digest(
-        transactions.get(row, column),
-        transactions.get(row, column + 1),
-        transactions.get(row, column + 2),
-        transactions.get(row, column + 3));
+        : NotaryWire.Status.FOUND.start().i64(found.timeMicros()).toByteArray();
   }
 
   private void countBytes() {
-    bytes = (long) transactions.size() * TRANSACTION_BYTES + (long) states.size() * STATE_BYTES;
+    bytes = commits.transactions() * TRANSACTION_BYTES + commits.states() * STATE_BYTES;
   }
 
   @Override
@@ -368,12 +342,10 @@ public final class NotaryService
     }
     head.i64(used);
     usedBy.values().forEach(head::i64);
-    Snapshot transactionRows = transactions.snapshot();
-    Snapshot stateRows = states.snapshot();
+    Snapshot rows = commits.snapshot();
     return out -> {
       out.write(head.toByteArray());
-      transactionRows.writeTo(out);
-      stateRows.writeTo(out);
+      rows.writeTo(out);
     };
   }
 
@@ -391,10 +363,7 @@ public final class NotaryService
     for (Map.Entry<UUID, Long> client : usedBy.entrySet()) {
       client.setValue(in.readLong());
     }
-    transactions = new RowTable(CONTENT, TIME + 1);
-    states = new RowTable(CONSUMER, CONSUMER + 1);
-    transactions.restore(in, maxRows, row -> true);
-    states.restore(in, maxRows, row -> row[CONSUMER] >= 0 && row[CONSUMER] < transactions.size());
+    commits.restore(in, maxRows);
     countBytes();
   }
 

@@ -1,0 +1,58 @@
+package dev.lockstep.api;
+
+import java.io.InputStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A service that keeps all its state in the {@link SortedStore} of its host. It needs no snapshot
+ * code, and a command that throws leaves no writes behind. Its fields must not change after the
+ * constructor, because no checkpoint holds them.
+ */
+@NullMarked
+public abstract class StoredService implements Service, StateSize {
+  private final SortedStore store;
+  private final SortedStore readOnly;
+
+  /** Takes the host's store. */
+  protected StoredService(ServiceHost host) {
+    store = host.store();
+    readOnly = new ReadOnlyStore(store);
+  }
+
+  /**
+   * Executes a command or a query. A query may arrive ordered or unordered, and must get the same
+   * answer in both cases.
+   *
+   * @param command the client's bytes; anybody who may connect can have chosen them
+   * @param store throws {@link IllegalStateException} on a write, unless the command {@linkplain
+   *     MessageContext#isOrdered is ordered}
+   * @return the reply, which must be the same on all replicas
+   */
+  protected abstract byte[] execute(byte[] command, MessageContext context, SortedStore store);
+
+  @Override
+  public final byte[] executeOrdered(byte[] command, MessageContext context) {
+    return store.atomically(() -> execute(command, context, store));
+  }
+
+  @Override
+  public final byte[] executeUnordered(byte[] command, MessageContext context) {
+    return execute(command, context, readOnly);
+  }
+
+  /** Empty, because the replica adds the store to each checkpoint. */
+  @Override
+  public final Snapshot snapshot() {
+    return out -> {};
+  }
+
+  @Override
+  public final void restore(InputStream in) {
+    // The replica has restored the store, and there is no other state.
+  }
+
+  @Override
+  public final long stateBytes() {
+    return store.bytes();
+  }
+}

@@ -1,0 +1,253 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.Recoverable;
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.SortedStore;
+import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.CheckpointManifest;
+import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.rolling.DiskIndexes;
+import dev.lockstep.storage.rolling.HeapIndex;
+import dev.lockstep.storage.rolling.Index;
+import dev.lockstep.storage.rolling.Pieces;
+import dev.lockstep.storage.rolling.RollingContent;
+import dev.lockstep.storage.rolling.RollingStore;
+import dev.lockstep.storage.rolling.SegmentQueue;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state of a service that uses its host's store: the store, and the service's own snapshot. It
+ * opens the index, and ties the index's images to the replica's checkpoints.
+ */
+@NullMarked
+final class StoredState implements Recoverable {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
+  private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final int self;
+  private final Recoverable service;
+  private final RollingStore store;
+  private final boolean onDisk;
+  private final Index index;
+  private final Pieces pieces;
+  private final SegmentQueue queue;
+  private long toldAt;
+
+  /** Opens the index; the log's lock must be held. */
+  StoredState(
+      ReplicaHost host, Recoverable service, ReplicaSettings settings, CheckpointStore checkpoints)
+      throws IOException {
+    self = settings.id();
+    this.service = service;
+    store = host.store();
+    onDisk = host.isStoreOnDisk();
+    pieces = checkpoints.share();
+    Path folder = onDisk ? settings.data().orElseGet(host::directory).resolve("index") : null;
+    index =
+        folder == null
+            ? new HeapIndex()
+            : DiskIndexes.find().open(folder, settings.storeCacheBytes());
+    queue = new SegmentQueue(index, pieces, CheckpointManifest.PIECE_BYTES, this::onApplied);
+  }
+
+  /**
+   * Segments are written on the checkpoint thread, so they keep their order among the checkpoints.
+   */
+  void start(CheckpointThread thread, Consumer<String> onFatal) {
+    store.attach(
+        queue,
+        task -> thread.later("writing a segment", task::run),
+        failure -> {
+          LOG.error("replica {}: its store failed", self, failure);
+          onFatal.accept("the store failed: " + failure);
+        });
+  }
+
+  Index index() {
+    return index;
+  }
+
+  Pieces pieces() {
+    return pieces;
+  }
+
+  SegmentQueue queue() {
+    return queue;
+  }
+
+  SortedStore store() {
+    return store;
+  }
+
+  private void onApplied(long done, long total) {
+    if (System.nanoTime() - toldAt > NEWS_NANOS || done == total) {
+      toldAt = System.nanoTime();
+      LOG.info("replica {}: applied {} of {} MiB of segments to its index", self, done, total);
+    }
+  }
+
+  /** Takes up a checkpoint, which may be forged. On the service's thread. */
+  void restore(CheckpointReader checkpoint) throws IOException {
+    toldAt = System.nanoTime();
+    CheckpointManifest manifest = checkpoint.manifest();
+    if (RollingContent.isRolling(checkpoint.content())) {
+      store.restore(manifest.instance(), manifest.pieces(), service::restore);
+    } else {
+      restore(new Reporting(checkpoint.content(), manifest.totalBytes()));
+    }
+  }
+
+  /**
+   * Lets the service move a snapshot without a store into the store. Segments depend on the order
+   * of writes, so all replicas must do this with the same snapshot. Only a restore of the group
+   * ensures that.
+   */
+  @Override
+  public void restore(InputStream in) throws IOException {
+    if (!onDisk) {
+      throw new IOException(
+          "it was written without a store; 'lockstep restore --store disk' moves a group to one");
+    }
+    store.clear();
+    service.restore(in);
+    if (in.read() >= 0) {
+      throw new IOException("the service did not read its snapshot to the end");
+    }
+  }
+
+  private final class Reporting extends FilterInputStream {
+    private final long total;
+    private long done;
+
+    Reporting(InputStream in, long total) {
+      super(in);
+      this.total = total;
+    }
+
+    @Override
+    public int read(byte[] target, int from, int length) throws IOException {
+      int count = super.read(target, from, length);
+      done += Math.max(0, count);
+      if (System.nanoTime() - toldAt > NEWS_NANOS) {
+        toldAt = System.nanoTime();
+        LOG.info(
+            "replica {}: moved {} of {} MiB of a snapshot into its store",
+            self,
+            done >> 20,
+            total >> 20);
+      }
+      return count;
+    }
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    Snapshot own = service.snapshot();
+    return new Marked(store.mark(), own);
+  }
+
+  /** A state that is either reverted to, or captured for a checkpoint. */
+  final class Marked implements Snapshot {
+    private final RollingStore.Mark mark;
+    private final Snapshot own;
+
+    private Marked(RollingStore.Mark mark, Snapshot own) {
+      this.mark = mark;
+      this.own = own;
+    }
+
+    /**
+     * Passes the state on, which must queue it for the checkpoint thread. It need not be closed
+     * then.
+     */
+    void capture(long instance, Consumer<Captured> taker) {
+      taker.accept(new Captured(instance, mark.capture(), own));
+      mark.close();
+    }
+
+    @Override
+    public void writeTo(OutputStream out) {
+      throw new IllegalStateException("a marked state must be captured to be written");
+    }
+
+    @Override
+    public boolean revert() {
+      mark.revert();
+      if (!own.revert()) {
+        try {
+          ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+          own.writeTo(bytes);
+          service.restore(new ByteArrayInputStream(bytes.toByteArray()));
+        } catch (IOException e) {
+          throw new UncheckedIOException("the service cannot restore its own snapshot", e);
+        }
+      }
+      return true;
+    }
+
+    @Override
+    public void close() {
+      mark.close();
+      own.close();
+    }
+  }
+
+  /** Writes the first pieces of a checkpoint, and names the others. On the checkpoint thread. */
+  static final class Captured implements Snapshot {
+    private final long instance;
+    private final RollingStore.Capture capture;
+    private final Snapshot own;
+    private List<Digest> segments = List.of();
+
+    private Captured(long instance, RollingStore.Capture capture, Snapshot own) {
+      this.instance = instance;
+      this.capture = capture;
+      this.own = own;
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+      segments = capture.write(instance, own, out);
+    }
+
+    /** The pieces that follow what {@link #writeTo} wrote. */
+    List<Digest> segments() {
+      return segments;
+    }
+
+    @Override
+    public void close() {
+      own.close();
+    }
+  }
+
+  @Override
+  public void onUnverified() {
+    service.onUnverified();
+  }
+
+  @Override
+  public void onVerified() {
+    service.onVerified();
+  }
+
+  @Override
+  public boolean allowsTentativeExecution() {
+    return service.allowsTentativeExecution();
+  }
+}

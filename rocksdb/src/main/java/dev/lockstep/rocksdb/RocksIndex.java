@@ -1,0 +1,303 @@
+package dev.lockstep.rocksdb;
+
+import dev.lockstep.storage.rolling.Change;
+import dev.lockstep.storage.rolling.Cursor;
+import dev.lockstep.storage.rolling.Index;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An index in RocksDB. Using a closed native object crashes the JVM, so every use holds a read
+ * lock, and closing takes the write lock.
+ */
+@NullMarked
+final class RocksIndex implements Index {
+  private static final Logger LOG = LoggerFactory.getLogger(RocksIndex.class);
+
+  private interface Use<T extends @Nullable Object> {
+    T on(RocksDB database) throws RocksDBException, IOException;
+  }
+
+  private final IndexFolder folder;
+  private final RocksSettings settings;
+  private final ReadWriteLock lock = new ReentrantReadWriteLock();
+  private @Nullable RocksDB database;
+  private boolean closed;
+
+  RocksIndex(Path path, long cacheBytes) throws IOException {
+    folder = new IndexFolder(path);
+    settings = new RocksSettings(cacheBytes);
+    try {
+      reopen(null);
+    } catch (IOException e) {
+      settings.close();
+      throw e;
+    }
+  }
+
+  private <T extends @Nullable Object> T use(Use<T> use) throws IOException {
+    lock.readLock().lock();
+    try {
+      if (database == null) {
+        throw new IOException("the index is closed");
+      }
+      return use.on(database);
+    } catch (RocksDBException e) {
+      throw failure(e);
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  private IOException failure(RocksDBException e) throws IOException {
+    if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption) {
+      folder.markDamaged();
+      return new IOException(
+          "the index is damaged, and the next start rebuilds it: " + e.getMessage(), e);
+    }
+    return new IOException("the index cannot be used: " + e.getMessage(), e);
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) throws IOException {
+    return this.<byte @Nullable []>use(db -> db.get(key));
+  }
+
+  @Override
+  public Cursor scan(byte @Nullable [] from, byte @Nullable [] to, boolean backward)
+      throws IOException {
+    return use(db -> new RocksCursor(db, from, to, backward));
+  }
+
+  /** Holds the read lock until it is closed, by the thread that opened it. */
+  private final class RocksCursor implements Cursor {
+    private final List<Slice> bounds = new ArrayList<>();
+    private final ReadOptions options = new ReadOptions().setFillCache(false);
+    private final RocksIterator iterator;
+    private final boolean backward;
+    private boolean started;
+
+    RocksCursor(RocksDB db, byte @Nullable [] from, byte @Nullable [] to, boolean backward) {
+      this.backward = backward;
+      if (from != null) {
+        options.setIterateLowerBound(bound(from));
+      }
+      if (to != null) {
+        options.setIterateUpperBound(bound(to));
+      }
+      iterator = db.newIterator(options);
+      lock.readLock().lock();
+    }
+
+    private Slice bound(byte[] key) {
+      Slice slice = new Slice(key);
+      bounds.add(slice);
+      return slice;
+    }
+
+    @Override
+    public @Nullable Change next() throws IOException {
+      if (!started) {
+        started = true;
+        if (backward) {
+          iterator.seekToLast();
+        } else {
+          iterator.seekToFirst();
+        }
+      } else if (iterator.isValid()) {
+        if (backward) {
+          iterator.prev();
+        } else {
+          iterator.next();
+        }
+      }
+      if (iterator.isValid()) {
+        return new Change(iterator.key(), iterator.value());
+      }
+      try {
+        iterator.status(); // an error looks like the end of the range
+        return null;
+      } catch (RocksDBException e) {
+        throw failure(e);
+      }
+    }
+
+    @Override
+    public void close() {
+      iterator.close();
+      options.close();
+      bounds.forEach(Slice::close);
+      lock.readLock().unlock();
+    }
+  }
+
+  private void write(Filling filling) throws IOException {
+    use(
+        db -> {
+          try (WriteBatch batch = new WriteBatch()) {
+            filling.fill(batch);
+            db.write(settings.writing, batch);
+          }
+          return db;
+        });
+  }
+
+  private interface Filling {
+    void fill(WriteBatch batch) throws RocksDBException;
+  }
+
+  @Override
+  public void write(Collection<Change> changes) throws IOException {
+    write(
+        batch -> {
+          for (Change change : changes) {
+            if (change.value() == null) {
+              batch.delete(change.key());
+            } else {
+              batch.put(change.key(), change.value());
+            }
+          }
+        });
+  }
+
+  /**
+   * Ends the range at its last key: an empty one then costs nothing, and an open one has an end.
+   */
+  @Override
+  public void deleteRange(byte[] from, byte @Nullable [] to) throws IOException {
+    Change last;
+    try (Cursor cursor = scan(from, to, true)) {
+      last = cursor.next();
+    }
+    if (last != null) {
+      write(batch -> batch.deleteRange(from, Arrays.copyOf(last.key(), last.key().length + 1)));
+    }
+  }
+
+  @Override
+  public synchronized void clear() throws IOException {
+    reopen(null);
+  }
+
+  private void reopen(@Nullable Long image) throws IOException {
+    lock.writeLock().lock();
+    try {
+      if (closed) {
+        throw new IOException("the index is closed");
+      }
+      closeDatabase();
+      IndexFolder.delete(folder.live());
+      if (image != null) {
+        folder.cloneImage(image);
+      }
+      // Without this, an image that lost its file CURRENT would open as an empty database.
+      settings.options.setCreateIfMissing(image == null);
+      database = RocksDB.open(settings.options, folder.live().toString());
+    } catch (RocksDBException e) {
+      throw new IOException("the index cannot be opened: " + e.getMessage(), e);
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  private void closeDatabase() {
+    if (database != null) {
+      database.close();
+      database = null;
+    }
+  }
+
+  /** A RocksDB checkpoint flushes the write buffers, and links the tables. */
+  @Override
+  public synchronized void saveImage(long instance, byte[] label) throws IOException {
+    folder.dropImages(each -> each == instance);
+    use(
+        db -> {
+          try (Checkpoint checkpoint = Checkpoint.create(db)) {
+            checkpoint.createCheckpoint(folder.image(instance).toString());
+          }
+          return db;
+        });
+    folder.label(instance, label);
+  }
+
+  @Override
+  public synchronized Map<Long, byte[]> images() throws IOException {
+    return folder.labels();
+  }
+
+  @Override
+  public synchronized boolean loadImage(long instance) throws IOException {
+    try {
+      if (folder.isIntact(instance)) {
+        reopen(instance);
+        return true;
+      }
+    } catch (IOException unusable) {
+      LOG.warn(
+          "the image of the index at instance {} cannot be opened: {}",
+          instance,
+          unusable.getMessage());
+    }
+    reopen(null);
+    folder.dropImages(each -> each == instance);
+    return false;
+  }
+
+  @Override
+  public synchronized void dropImages(LongPredicate instances) throws IOException {
+    folder.dropImages(instances);
+  }
+
+  @Override
+  public long diskBytes() {
+    return measure(db -> db.getLongProperty("rocksdb.total-sst-files-size"));
+  }
+
+  @Override
+  public long cacheBytes() {
+    return measure(db -> settings.cache.getUsage());
+  }
+
+  private long measure(Use<Long> figure) {
+    try {
+      return use(figure);
+    } catch (IOException closedMeanwhile) {
+      return 0;
+    }
+  }
+
+  @Override
+  public void close() {
+    lock.writeLock().lock();
+    try {
+      if (!closed) {
+        closed = true;
+        closeDatabase();
+        settings.close();
+      }
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package dev.lockstep.rocksdb;
+
+import dev.lockstep.storage.rolling.DiskIndexes;
+import dev.lockstep.storage.rolling.Index;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.RocksDB;
+
+/** Loads the native library, and opens indexes. */
+@NullMarked
+public final class RocksIndexes implements DiskIndexes {
+  /** Called by {@link java.util.ServiceLoader}. */
+  public RocksIndexes() {}
+
+  @Override
+  public void requireUsable() throws IOException {
+    load(null);
+  }
+
+  @Override
+  public Index open(Path folder, long cacheBytes) throws IOException {
+    // Here the unpacked library has a fixed name. In the temporary folder each kill would leave
+    // one.
+    load(Files.createDirectories(folder).toAbsolutePath().toString());
+    return new RocksIndex(folder, cacheBytes);
+  }
+
+  private static void load(@Nullable String folder) throws IOException {
+    try {
+      NativeLibraryLoader.getInstance().loadLibrary(folder);
+      RocksDB.loadLibrary();
+    } catch (IOException | RuntimeException | LinkageError e) {
+      throw new IOException(
+          "a store on disk needs the native library of RocksDB, which cannot be loaded on %s %s: %s"
+              .formatted(
+                  System.getProperty("os.name"), System.getProperty("os.arch"), e.getMessage()),
+          e);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.lockstep.rocksdb;
+
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.WriteBufferManager;
+import org.rocksdb.WriteOptions;
+
+/** The native objects that configure a database. They must outlive it. */
+@NullMarked
+final class RocksSettings implements AutoCloseable {
+  private static final int FILTER_BITS_PER_KEY = 10;
+  private static final int BLOCK_BYTES = 8 << 10;
+  private static final int MAX_OPEN_FILES = 512;
+  private static final int LOG_FILE_BYTES = 1 << 20;
+
+  /**
+   * Files are synced in steps of this size, so that the replica's log never waits for a whole one.
+   */
+  private static final int SYNC_BYTES = 1 << 20;
+
+  final Cache cache;
+  final Options options;
+
+  /** The segments and the replica's log are the truth, so RocksDB needs no log of its own. */
+  final WriteOptions writing = new WriteOptions().setDisableWAL(true);
+
+  private final WriteBufferManager buffers;
+  private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
+
+  /** Write buffers, block indexes and filters are all charged to the one cache. */
+  RocksSettings(long cacheBytes) {
+    cache = new LRUCache(cacheBytes);
+    buffers = new WriteBufferManager(cacheBytes / 2, cache);
+    options = new Options();
+    options
+        .setCreateIfMissing(true)
+        .setWriteBufferManager(buffers)
+        .setWriteBufferSize(cacheBytes / 4)
+        .setAvoidFlushDuringShutdown(true)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setMaxOpenFiles(MAX_OPEN_FILES)
+        .setBytesPerSync(SYNC_BYTES)
+        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+        .setMaxLogFileSize(LOG_FILE_BYTES)
+        .setKeepLogFileNum(2)
+        .setTableFormatConfig(
+            new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setBlockSize(BLOCK_BYTES)
+                .setFilterPolicy(filter)
+                .setCacheIndexAndFilterBlocks(true)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true));
+  }
+
+  @Override
+  public void close() {
+    options.close();
+    writing.close();
+    filter.close();
+    buffers.close();
+    cache.close();
+  }
+}

@@ -1,0 +1,214 @@
+package dev.lockstep.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.rolling.DiskIndexes;
+import dev.lockstep.storage.rolling.HeapIndex;
+import dev.lockstep.storage.rolling.HeapPieces;
+import dev.lockstep.storage.rolling.Index;
+import dev.lockstep.storage.rolling.RollingStore;
+import dev.lockstep.storage.rolling.SegmentQueue;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The store on RocksDB, against a {@link TreeMap} and against the store on the heap. */
+class RocksIndexTest {
+  private static final int PIECE = 512;
+
+  @TempDir private Path folder;
+
+  private final HeapPieces pieces = new HeapPieces();
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+  private final Random random = new Random(1);
+  private final RollingStore onHeap = new RollingStore(PIECE);
+  private TreeMap<byte[], byte[]> expected = new TreeMap<>(Arrays::compareUnsigned);
+  private Index index;
+  private RollingStore store;
+  private long applied;
+
+  @BeforeEach
+  void open() throws IOException {
+    onHeap.attach(
+        new SegmentQueue(new HeapIndex(), pieces, PIECE, (done, total) -> {}),
+        Runnable::run,
+        failure -> {});
+    start();
+  }
+
+  private void start() throws IOException {
+    index = DiskIndexes.find().open(folder, 8L << 20 << random.nextInt(4));
+    store = new RollingStore(PIECE);
+    applied = 0;
+    store.attach(
+        new SegmentQueue(index, pieces, PIECE, (done, total) -> applied = total),
+        thread,
+        failure -> {});
+  }
+
+  private void stop() throws Exception {
+    thread.submit(() -> {}).get();
+    index.close();
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    stop();
+    thread.shutdown();
+  }
+
+  private byte[] key() {
+    byte[] key = new byte[random.nextInt(4)];
+    for (int i = 0; i < key.length; i++) {
+      key[i] = (byte) (random.nextInt(9) - 4);
+    }
+    return key;
+  }
+
+  private void change(int count) {
+    for (int i = 0; i < count; i++) {
+      byte[] key = key();
+      assertThat(store.get(key)).isEqualTo(expected.get(key));
+      if (random.nextInt(4) == 0) {
+        onHeap.delete(key);
+        assertThat(store.delete(key)).isEqualTo(expected.remove(key) != null);
+      } else {
+        byte[] value = new byte[random.nextInt(100)];
+        random.nextBytes(value);
+        expected.put(key, value);
+        onHeap.put(key, value);
+        store.put(key, value);
+      }
+    }
+  }
+
+  private void assertRange(byte[] from, byte[] to) {
+    List<byte[]> wanted = new ArrayList<>();
+    expected.forEach(
+        (key, value) -> {
+          if ((from == null || Arrays.compareUnsigned(key, from) >= 0)
+              && (to == null || Arrays.compareUnsigned(key, to) < 0)) {
+            Collections.addAll(wanted, key, value);
+          }
+        });
+    List<byte[]> forward = new ArrayList<>();
+    store.scan(from, to, (key, value) -> forward.add(key) && forward.add(value));
+    List<byte[]> backward = new ArrayList<>();
+    store.scanBackward(from, to, (key, value) -> backward.add(value) && backward.add(key));
+    Collections.reverse(backward);
+    assertThat(Arrays.deepEquals(forward.toArray(), wanted.toArray())).as("forward").isTrue();
+    assertThat(Arrays.deepEquals(backward.toArray(), wanted.toArray())).as("backward").isTrue();
+    assertThat(store.size()).isEqualTo(expected.size());
+  }
+
+  private List<Digest> checkpoint(RollingStore of, long instance) throws Exception {
+    try (RollingStore.Mark now = of.mark()) {
+      RollingStore.Capture capture = now.capture();
+      ByteArrayOutputStream front = new ByteArrayOutputStream();
+      List<Digest> segments = thread.submit(() -> capture.write(instance, out -> {}, front)).get();
+      pieces.retain(segments);
+      List<Digest> all = new ArrayList<>();
+      for (int from = 0; from < front.size(); from += PIECE) {
+        all.add(pieces.put(Arrays.copyOfRange(front.toByteArray(), from, from + PIECE)));
+      }
+      all.addAll(segments);
+      return all;
+    }
+  }
+
+  private void restart(long instance, List<Digest> checkpoint) throws Exception {
+    stop();
+    start();
+    store.restore(instance, checkpoint, in -> {});
+  }
+
+  @Test
+  void randomOperationsAndRestartsGiveATreeMapAndTheBytesOfTheHeap() throws Exception {
+    for (int instance = 1; instance <= 12; instance++) {
+      for (int i = 0; i < 10; i++) {
+        change(40);
+        assertRange(random.nextBoolean() ? key() : null, random.nextBoolean() ? key() : null);
+      }
+      // Only the heap's checkpoint leaves the index without an image of this instance.
+      List<Digest> checkpoint = checkpoint(onHeap, instance);
+      if (instance % 3 > 0) {
+        assertThat(checkpoint(store, instance)).isEqualTo(checkpoint);
+      }
+      TreeMap<byte[], byte[]> saved = new TreeMap<>(expected);
+      change(200);
+      expected = saved;
+      onHeap.restore(instance, checkpoint, in -> {});
+      restart(instance, checkpoint);
+      assertThat(applied == 0).isEqualTo(instance % 3 > 0);
+      assertRange(null, null);
+    }
+  }
+
+  private List<Path> imageFiles() throws IOException {
+    try (Stream<Path> files = Files.list(folder.resolve("image-1"))) {
+      return files.sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CURRENT", "MANIFEST", ".sst", "label"})
+  void anImageWithAFileThatIsCutShortIsRebuilt(String name) throws Exception {
+    change(1_000);
+    List<Digest> checkpoint = checkpoint(store, 1);
+    Path file =
+        imageFiles().stream()
+            .filter(each -> each.getFileName().toString().contains(name))
+            .findFirst()
+            .orElseThrow();
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 5));
+    restart(1, checkpoint);
+    assertThat(applied).isPositive();
+    assertRange(null, null);
+  }
+
+  @Test
+  void aDamagedTableIsFatalOnceAndThenRebuilt() throws Exception {
+    change(1_000);
+    List<Digest> checkpoint = checkpoint(store, 1);
+    Path table =
+        imageFiles().stream()
+            .filter(each -> each.toString().endsWith(".sst"))
+            .findFirst()
+            .orElseThrow();
+    byte[] bytes = Files.readAllBytes(table);
+    bytes[100] ^= 1;
+    Files.write(table, bytes);
+    restart(1, checkpoint);
+    assertThatThrownBy(() -> assertRange(null, null))
+        .isInstanceOf(InternalError.class)
+        .hasMessageContaining("the next start rebuilds it");
+    restart(1, checkpoint);
+    assertRange(null, null);
+  }
+
+  @Test
+  void aClosedIndexThrowsInsteadOfCrashing() throws IOException {
+    index.close();
+    assertThatThrownBy(() -> index.get(new byte[1])).hasMessage("the index is closed");
+    assertThatThrownBy(index::clear).hasMessage("the index is closed");
+    assertThat(index.cacheBytes()).isZero();
+  }
+}

@@ -1,0 +1,215 @@
+package dev.lockstep.storage;
+
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.rolling.Pieces;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pieces that rolling checkpoints share: one file each, named by its SHA-256 digest. A file
+ * gets its name only when it is fsynced, so a name stands for a whole piece. References are counted
+ * in memory, and a start counts them again from the manifests. Thread-safe.
+ */
+@NullMarked
+final class PieceFiles implements Pieces {
+  static final String FOLDER = "pieces";
+
+  private static final HexFormat HEX = HexFormat.of();
+
+  private final Disk disk;
+  private final Path folder;
+  private final Map<Digest, Integer> references = new HashMap<>();
+
+  /** The pieces of each checkpoint, by the path of its file. */
+  private final Map<Path, List<Digest>> held = new HashMap<>();
+
+  /** Whether this process may change the folder. */
+  private volatile boolean owned;
+
+  /** Whether there may be files without a reference. */
+  private boolean hasLeftovers = true;
+
+  /** Touches nothing. */
+  PieceFiles(Disk disk, Path directory) {
+    this.disk = disk;
+    folder = directory.resolve(FOLDER);
+  }
+
+  void own() throws IOException {
+    disk.createDirectory(folder);
+    owned = true;
+  }
+
+  boolean isOwned() {
+    return owned;
+  }
+
+  private static String name(Digest digest) {
+    return HEX.toHexDigits(digest.a())
+        + HEX.toHexDigits(digest.b())
+        + HEX.toHexDigits(digest.c())
+        + HEX.toHexDigits(digest.d());
+  }
+
+  Path path(Digest digest) {
+    return folder.resolve(name(digest));
+  }
+
+  boolean has(Digest digest) {
+    return disk.exists(path(digest));
+  }
+
+  /** Which of these have a file. Their bytes are not read. */
+  BitSet present(List<Digest> digests) {
+    BitSet present = new BitSet();
+    for (int i = 0; i < digests.size(); i++) {
+      present.set(i, has(digests.get(i)));
+    }
+    return present;
+  }
+
+  @Override
+  public Digest put(byte[] piece) throws IOException {
+    Digest digest = Digest.hash(piece);
+    retain(List.of(digest));
+    store(digest, piece);
+    return digest;
+  }
+
+  /** Stores a piece that is known to have this digest, without taking a reference. */
+  synchronized void store(Digest digest, byte[] piece) throws IOException {
+    if (!has(digest)) {
+      Path temporary = folder.resolve(name(digest) + CheckpointStore.TEMPORARY);
+      try (DiskFile file = disk.create(temporary)) {
+        file.write(ByteBuffer.wrap(piece), 0);
+        file.force();
+      }
+      disk.rename(temporary, path(digest));
+    }
+  }
+
+  /** Makes the names of all stored pieces durable. */
+  void sync() throws IOException {
+    disk.syncDirectory(folder);
+  }
+
+  @Override
+  public byte[] get(Digest digest) throws IOException {
+    byte[] piece = read(digest);
+    if (piece == null) {
+      throw new LogException(path(digest) + " is missing or damaged");
+    }
+    return piece;
+  }
+
+  /**
+   * Null if it is missing or damaged. A damaged file is set aside, so that a transfer fetches it.
+   */
+  byte @Nullable [] read(Digest digest) throws IOException {
+    try (DiskFile file = disk.openReadOnly(path(digest))) {
+      byte[] piece = new byte[(int) Math.min(file.size(), CheckpointManifest.PIECE_BYTES)];
+      file.read(ByteBuffer.wrap(piece), 0);
+      if (Digest.hash(piece).equals(digest)) {
+        return piece;
+      } else if (owned) {
+        setAside(digest);
+      }
+      return null;
+    } catch (NoSuchFileException missing) {
+      return null;
+    }
+  }
+
+  private synchronized void setAside(Digest digest) throws IOException {
+    disk.rename(path(digest), folder.resolve(name(digest) + LogRecovery.DAMAGED));
+    hasLeftovers = true;
+  }
+
+  @Override
+  public synchronized void retain(List<Digest> digests) {
+    digests.forEach(digest -> references.merge(digest, 1, Integer::sum));
+  }
+
+  @Override
+  public synchronized void release(List<Digest> digests) throws IOException {
+    for (Digest digest : digests) {
+      if (isLastReference(digest)) {
+        disk.delete(path(digest));
+      }
+    }
+  }
+
+  private boolean isLastReference(Digest digest) {
+    return references.computeIfPresent(digest, (any, count) -> count == 1 ? null : count - 1)
+        == null;
+  }
+
+  /** The checkpoint in this file refers to these pieces. */
+  synchronized void hold(Path checkpoint, List<Digest> digests) {
+    retain(digests);
+    abandon(checkpoint);
+    held.put(checkpoint, digests);
+  }
+
+  /** The file of a checkpoint was renamed. */
+  synchronized void move(Path from, Path to) {
+    List<Digest> digests = held.remove(from);
+    if (digests != null) {
+      abandon(to);
+      held.put(to, digests);
+    }
+  }
+
+  /** The file of a checkpoint was deleted. Its pieces go, unless something else needs them. */
+  synchronized void drop(Path checkpoint) throws IOException {
+    List<Digest> digests = held.remove(checkpoint);
+    if (digests != null) {
+      // Otherwise a power failure could bring the checkpoint back without its pieces.
+      disk.syncDirectory(Objects.requireNonNull(checkpoint.getParent()));
+      release(digests);
+    }
+  }
+
+  /** As {@link #drop}, but the pieces stay until the next {@link #sweep}, for another transfer. */
+  synchronized void abandon(Path checkpoint) {
+    List<Digest> digests = held.remove(checkpoint);
+    if (digests != null) {
+      digests.forEach(this::isLastReference);
+      hasLeftovers = true;
+    }
+  }
+
+  /** The same for all checkpoints whose names end like this. */
+  synchronized void abandonAll(String suffix) {
+    held.keySet().stream()
+        .filter(path -> path.toString().endsWith(suffix))
+        .toList()
+        .forEach(this::abandon);
+  }
+
+  /** Deletes all files without a reference. */
+  synchronized void sweep() throws IOException {
+    if (owned && hasLeftovers) {
+      Set<String> needed =
+          references.keySet().stream().map(PieceFiles::name).collect(Collectors.toSet());
+      for (String name : disk.list(folder)) {
+        if (!needed.contains(name)) {
+          disk.delete(folder.resolve(name));
+        }
+      }
+      hasLeftovers = false;
+    }
+  }
+}

@@ -1,0 +1,373 @@
+package dev.lockstep.storage.rolling;
+
+import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.SortedStore;
+import dev.lockstep.protocol.bytes.CodecLimits;
+import dev.lockstep.protocol.bytes.Digest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link SortedStore}. Its checkpoint at any instance is its segments and its open changes.
+ * Both depend only on the sequence of writes, and not on when checkpoints are taken, so replicas
+ * that take theirs at different instances can still compare them.
+ *
+ * <p>Methods belong to the executing thread, unless they say otherwise.
+ */
+@NullMarked
+public final class RollingStore implements SortedStore {
+  private sealed interface Undo {}
+
+  private record Written(Change change, @Nullable Change before) implements Undo {}
+
+  private record Sealed(Changes changes) implements Undo {}
+
+  /** Reads the service's own part of a checkpoint. */
+  public interface OwnState {
+    /** Called when the store has its entries. */
+    void restore(InputStream in) throws IOException;
+  }
+
+  private final int pieceBytes;
+  private final List<Mark> marks = new ArrayList<>();
+
+  /** What happened since the oldest mark. A set that is sealed in here is not submitted yet. */
+  private final List<Undo> undo = new ArrayList<>();
+
+  /** Holds back what a service writes in its constructor, until there is a place for it. */
+  private final Mark unattached;
+
+  private SegmentWriter writer;
+  private Changes open = new Changes();
+
+  /** How many steps were removed from the start of {@link #undo}. */
+  private long forgotten;
+
+  /** The last lookup, because most writes follow a read of their key. */
+  private @Nullable Change recent;
+
+  private int scans;
+  private final AtomicLong size = new AtomicLong();
+  private final AtomicLong bytes = new AtomicLong();
+
+  /**
+   * An empty store, which keeps all writes on the heap until it is {@linkplain #attach attached}.
+   */
+  public RollingStore(int pieceBytes) {
+    this.pieceBytes = pieceBytes;
+    writer = new SegmentWriter(heapQueue(pieceBytes), Runnable::run, failure -> {});
+    unattached = mark();
+  }
+
+  /** A store on the heap, for a service outside a replica. */
+  public static RollingStore onHeap() {
+    RollingStore store = new RollingStore(CodecLimits.PIECE_BYTES);
+    store.unattached.close();
+    return store;
+  }
+
+  private static SegmentQueue heapQueue(int pieceBytes) {
+    return new SegmentQueue(new HeapIndex(), new HeapPieces(), pieceBytes, (done, total) -> {});
+  }
+
+  /**
+   * Gives the store its place. Once.
+   *
+   * @param queue empty, and with the store's size of pieces
+   * @param thread writes segments, in the order in which it gets them
+   * @param onFailure hears on any thread that the store is unusable
+   */
+  public void attach(SegmentQueue queue, Executor thread, Consumer<Throwable> onFailure) {
+    Deque<Changes> early = writer.unwritten;
+    writer = new SegmentWriter(queue, thread, onFailure);
+    writer.unwritten.addAll(early);
+    unattached.close();
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    byte[] value = lookUp(key).value();
+    return value == null ? null : value.clone();
+  }
+
+  private Change lookUp(byte[] key) {
+    Change found = recent;
+    if (found != null && Arrays.equals(found.key(), key)) {
+      return found;
+    }
+    found = open.byKey.get(key);
+    for (Iterator<Changes> older = writer.unwritten.iterator();
+        found == null && older.hasNext(); ) {
+      found = older.next().byKey.get(key);
+    }
+    try {
+      found = found != null ? found : new Change(key.clone(), writer.queue().index().get(key));
+    } catch (IOException e) {
+      throw writer.fail(e);
+    }
+    recent = found;
+    return found;
+  }
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    if (key.length > MAX_KEY_BYTES || value.length > MAX_VALUE_BYTES) {
+      throw new IllegalArgumentException(
+          "a key of %d bytes with a value of %d is too long; the limits are %d and %d"
+              .formatted(key.length, value.length, MAX_KEY_BYTES, MAX_VALUE_BYTES));
+    }
+    write(lookUp(key), value.clone());
+  }
+
+  @Override
+  public boolean delete(byte[] key) {
+    Change old = lookUp(key);
+    if (old.value() != null) {
+      write(old, null);
+    }
+    return old.value() != null;
+  }
+
+  private void write(Change old, byte @Nullable [] value) {
+    if (scans > 0) {
+      throw new IllegalStateException("the store cannot be changed during a scan");
+    }
+    Change change = new Change(old.key(), value);
+    recent = change;
+    count(old, -1);
+    count(change, 1);
+    undo.add(new Written(change, open.add(change, old.value() == null ? 0 : old.bytes())));
+    if (open.isFull(pieceBytes)) {
+      undo.add(new Sealed(open));
+      writer.unwritten.addFirst(open);
+      open = new Changes();
+    }
+    settle();
+  }
+
+  private void count(Change entry, long sign) {
+    byte[] value = entry.value();
+    if (value != null) {
+      size.addAndGet(sign);
+      bytes.addAndGet(sign * (entry.key().length + value.length));
+    }
+  }
+
+  /** Submits the sealed sets that no mark can take back any more. */
+  private void settle() {
+    int count = marks.isEmpty() ? undo.size() : marks.get(0).offset();
+    List<Undo> settled = undo.subList(0, count);
+    for (Undo step : settled) {
+      if (step instanceof Sealed sealed) {
+        writer.submit(sealed.changes);
+      }
+    }
+    settled.clear();
+    forgotten += count;
+  }
+
+  @Override
+  public void scan(byte @Nullable [] from, byte @Nullable [] to, Visitor visitor) {
+    visit(from, to, false, visitor);
+  }
+
+  @Override
+  public void scanBackward(byte @Nullable [] from, byte @Nullable [] to, Visitor visitor) {
+    visit(from, to, true, visitor);
+  }
+
+  private void visit(
+      byte @Nullable [] from, byte @Nullable [] to, boolean backward, Visitor visitor) {
+    if (to != null && Arrays.compareUnsigned(from == null ? Segment.START : from, to) >= 0) {
+      return;
+    }
+    byte[] low = from == null ? null : from.clone();
+    byte[] high = to == null ? null : to.clone();
+    List<Cursor> cursors = new ArrayList<>(List.of(Cursor.over(open.byKey, low, high, backward)));
+    // Before the index: a set leaves this list only when the index has it.
+    writer.unwritten.forEach(each -> cursors.add(Cursor.over(each.byKey, low, high, backward)));
+    scans++;
+    try (Cursor indexed = writer.queue().index().scan(low, high, backward)) {
+      cursors.add(indexed);
+      MergedCursor merged = new MergedCursor(cursors, backward);
+      for (Change each = merged.next(); each != null; each = merged.next()) {
+        byte[] value = each.value();
+        if (value != null && !visitor.visit(each.key().clone(), value.clone())) {
+          return;
+        }
+      }
+    } catch (IOException e) {
+      throw writer.fail(e);
+    } finally {
+      scans--;
+    }
+  }
+
+  @Override
+  public long size() {
+    return size.get();
+  }
+
+  @Override
+  public long bytes() {
+    return bytes.get();
+  }
+
+  @Override
+  public <T extends @Nullable Object> T atomically(Supplier<T> action) {
+    try (Mark before = mark()) {
+      try {
+        return action.get();
+      } catch (Throwable e) {
+        before.revert();
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Marks the present state, in constant time. Later writes stay on the heap until it is closed.
+   */
+  public Mark mark() {
+    Mark mark = new Mark();
+    marks.add(mark);
+    return mark;
+  }
+
+  /** A state to which the store can return, or of which a checkpoint can be made. */
+  public final class Mark implements AutoCloseable {
+    private final long position = forgotten + undo.size();
+    private final long markedSize = size.get();
+    private final long markedBytes = bytes.get();
+    private final long pace = open.pace;
+
+    private Mark() {}
+
+    private int offset() {
+      return (int) (position - forgotten);
+    }
+
+    /** Undoes all later writes. Marks that were made after those writes must be closed. */
+    public void revert() {
+      while (undo.size() > offset()) {
+        Undo step = undo.remove(undo.size() - 1);
+        if (step instanceof Written written) {
+          open.undo(written.change.key(), written.before);
+        } else {
+          open = writer.unwritten.removeFirst();
+        }
+      }
+      open.pace = pace;
+      size.set(markedSize);
+      bytes.set(markedBytes);
+      recent = null;
+    }
+
+    /**
+     * Copies the open changes of the marked state. No older mark may be open, and the capture must
+     * be handed to the writing thread before this mark is closed: that thread then reaches it with
+     * exactly the segments of the marked state.
+     */
+    public Capture capture() {
+      if (offset() != 0) {
+        throw new IllegalStateException("an older mark is open");
+      }
+      int end = 0;
+      while (end < undo.size() && undo.get(end) instanceof Written) {
+        end++;
+      }
+      Changes copy = new Changes(end < undo.size() ? ((Sealed) undo.get(end)).changes : open);
+      while (end > 0) {
+        Written written = (Written) undo.get(--end);
+        copy.undo(written.change.key(), written.before);
+      }
+      copy.pace = pace;
+      SegmentWriter current = writer;
+      return (instance, own, front) -> {
+        current.requireWorking();
+        SegmentQueue queue = current.queue();
+        new Front(markedSize, markedBytes, queue.segments(), copy).writeTo(front, own, pieceBytes);
+        queue.saveImage(instance);
+        return queue.pieces();
+      };
+    }
+
+    @Override
+    public void close() {
+      if (marks.remove(this)) {
+        settle();
+      }
+    }
+  }
+
+  /** A state that is to become a checkpoint. */
+  public interface Capture {
+    /**
+     * Writes the first pieces of the content. On the thread that writes segments.
+     *
+     * @param own the service's own snapshot
+     * @return the remaining pieces, which are stored already
+     */
+    List<Digest> write(long instance, Snapshot own, OutputStream front) throws IOException;
+  }
+
+  /**
+   * Replaces the state by that of a checkpoint, which may be forged. Only the segments that the
+   * index lacks are read.
+   *
+   * @param content its pieces, which are all stored
+   * @throws IOException if it is invalid or cannot be read; the store is usable, but may be empty
+   */
+  public void restore(long instance, List<Digest> content, OwnState own) throws IOException {
+    SegmentQueue queue = writer.queue();
+    Front front = Front.read(content, queue.source(), pieceBytes);
+    forgetChanges();
+    try {
+      queue.restore(front.segments(), instance);
+    } catch (IOException | RuntimeException e) {
+      clear();
+      throw e;
+    }
+    open = front.open();
+    size.set(front.size());
+    bytes.set(front.bytes());
+    InputStream in = Front.ownSnapshot(new PieceInput(queue.source(), content, pieceBytes));
+    own.restore(in);
+    if (in.read() >= 0) {
+      throw new IOException("the service did not read its snapshot to the end");
+    }
+  }
+
+  /** Returns to the state of a new store. */
+  public void clear() {
+    forgetChanges();
+    try {
+      writer.queue().clear();
+    } catch (IOException e) {
+      throw writer.fail(e);
+    }
+  }
+
+  private void forgetChanges() {
+    writer.drain();
+    writer.unwritten.clear();
+    marks.clear();
+    undo.clear();
+    open = new Changes();
+    recent = null;
+    size.set(0);
+    bytes.set(0);
+  }
+}

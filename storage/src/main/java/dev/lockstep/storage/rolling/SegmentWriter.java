@@ -1,0 +1,87 @@
+package dev.lockstep.storage.rolling;
+
+import java.io.IOException;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands full sets of changes to the thread that writes segments, and keeps them readable meanwhile.
+ */
+@NullMarked
+final class SegmentWriter {
+  /** More sets than this make the service wait, which bounds the heap. */
+  private static final int MAX_SUBMITTED = 2;
+
+  /** Sets that the index may not have yet, the newest first. */
+  final Deque<Changes> unwritten = new ConcurrentLinkedDeque<>();
+
+  private final Semaphore room = new Semaphore(MAX_SUBMITTED);
+  private final Executor thread;
+  private final SegmentQueue queue;
+  private final Consumer<Throwable> onFailure;
+  private volatile @Nullable Throwable failure;
+
+  SegmentWriter(SegmentQueue queue, Executor thread, Consumer<Throwable> onFailure) {
+    this.queue = queue;
+    this.thread = thread;
+    this.onFailure = onFailure;
+  }
+
+  SegmentQueue queue() {
+    return queue;
+  }
+
+  /** Has a set written that is the oldest unsubmitted one of {@link #unwritten}. */
+  void submit(Changes changes) {
+    room.acquireUninterruptibly();
+    thread.execute(() -> write(changes));
+    requireWorking();
+  }
+
+  private void write(Changes changes) {
+    try {
+      if (failure == null) {
+        queue.append(changes);
+        unwritten.removeLastOccurrence(changes);
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      noteFailure(e);
+    } finally {
+      room.release();
+    }
+  }
+
+  /** Waits until the thread has done all that it was given, checkpoints included. */
+  void drain() {
+    Semaphore done = new Semaphore(0);
+    thread.execute(done::release);
+    done.acquireUninterruptibly();
+    requireWorking();
+  }
+
+  /** A checkpoint that lacks a segment must never be written. */
+  void requireWorking() {
+    Throwable cause = failure;
+    if (cause != null) {
+      throw fail(cause);
+    }
+  }
+
+  /** Reports a failure, and returns an error that no replica takes for the result of a command. */
+  InternalError fail(Throwable cause) {
+    noteFailure(cause);
+    return new InternalError("the store failed: " + cause, cause);
+  }
+
+  private void noteFailure(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+      onFailure.accept(cause);
+    }
+  }
+}
