@@ -47,5 +47,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -37,5 +37,10 @@
       <artifactId>lockstep-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

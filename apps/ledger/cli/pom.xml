@@ -38,5 +38,10 @@
       <artifactId>lockstep-kv-cli</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -29,5 +29,10 @@
       <artifactId>lockstep-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -33,11 +33,12 @@ class CrashDisk implements Disk {
 
   private final SplittableRandom random;
   private long left;
+  long freeBytes = Long.MAX_VALUE;
   private boolean dead;
   private boolean once;
   private boolean failed;
   private final Map<Path, Inode> names = new LinkedHashMap<>();
-  private Map<Path, Inode> syncedNames = new LinkedHashMap<>();
+  private final Map<Path, Inode> syncedNames = new LinkedHashMap<>();
   private final List<NameChange> nameChanges = new ArrayList<>();
 
   /**
@@ -209,8 +210,28 @@ class CrashDisk implements Disk {
   @Override
   public synchronized void syncDirectory(Path directory) throws IOException {
     operation();
-    syncedNames = new LinkedHashMap<>(names);
-    nameChanges.clear();
+    syncedNames.keySet().removeIf(path -> path.getParent().equals(directory));
+    names.forEach(
+        (path, inode) -> {
+          if (path.getParent().equals(directory)) {
+            syncedNames.put(path, inode);
+          }
+        });
+    nameChanges.removeIf(
+        change -> (change.from != null ? change.from : change.to).getParent().equals(directory));
+  }
+
+  @Override
+  public synchronized boolean exists(Path path) {
+    return names.containsKey(path);
+  }
+
+  @Override
+  public void createDirectory(Path directory) {}
+
+  @Override
+  public long usableBytes(Path directory) {
+    return freeBytes;
   }
 
   @Override

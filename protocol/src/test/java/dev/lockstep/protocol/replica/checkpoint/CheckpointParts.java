@@ -11,30 +11,42 @@ final class CheckpointParts {
   static final int PIECE = 64;
   static final long PINNED = 6_400_000;
 
-  final PartFixture facts = new PartFixture(1);
-  final CheckpointSchedule schedule = new CheckpointSchedule(20, 1 << 30);
-  final ReplicatedState state =
-      new ReplicatedState(PartFixture.W, facts.log, facts.views, List.of(schedule), List.of());
-  final Checkpoints checkpoints =
-      new Checkpoints(
-          facts.self,
-          facts.views,
-          facts.clock,
-          facts.out,
-          facts.log,
-          facts.voice,
-          state,
-          facts,
-          facts,
-          facts,
-          facts.view.codecLimits(),
-          schedule,
-          TransferRule.STANDARD,
-          PIECE,
-          PINNED);
-  final CheckpointServer server =
-      new CheckpointServer(
-          facts.views, facts.clock, facts.out, facts.log, facts.costs, facts, checkpoints, PIECE);
+  final PartFixture facts;
+  final CheckpointSchedule schedule;
+  final ReplicatedState state;
+  final Checkpoints checkpoints;
+  final CheckpointServer server;
+
+  CheckpointParts() {
+    this(new PartFixture(1), false);
+  }
+
+  CheckpointParts(PartFixture facts, boolean grows) {
+    this.facts = facts;
+    schedule = new CheckpointSchedule(20, 1 << 30, grows);
+    state =
+        new ReplicatedState(PartFixture.W, facts.log, facts.views, List.of(schedule), List.of());
+    checkpoints =
+        new Checkpoints(
+            facts.self,
+            facts.views,
+            facts.clock,
+            facts.out,
+            facts.log,
+            facts.voice,
+            state,
+            facts,
+            facts,
+            facts,
+            facts.view.codecLimits(),
+            schedule,
+            TransferRule.STANDARD,
+            PIECE,
+            PINNED);
+    server =
+        new CheckpointServer(
+            facts.views, facts.clock, facts.out, facts.log, facts.costs, facts, checkpoints, PIECE);
+  }
 
   /** Delivers empty instances and executes them. */
   void deliverUpTo(long last) {

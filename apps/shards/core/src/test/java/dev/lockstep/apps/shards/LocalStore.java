@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A store whose groups are durable clusters in this process, with small slices. */
@@ -33,13 +34,22 @@ final class LocalStore implements AutoCloseable {
   }
 
   LocalStore(Path folder, int faults, String... names) {
+    this(
+        folder,
+        name ->
+            LocalCluster.builder(
+                3 * faults + 1,
+                faults,
+                () -> Shard.around(Fixtures.withSmallSlices(new KeyValueService()))),
+        names);
+  }
+
+  LocalStore(Path folder, Function<String, LocalCluster.Builder<Shard>> groups, String... names) {
     Map<String, List<ManagerKey>> keys = new HashMap<>();
     for (String name : names) {
       LocalCluster<Shard> cluster =
-          LocalCluster.builder(
-                  3 * faults + 1,
-                  faults,
-                  () -> Shard.around(Fixtures.withSmallSlices(new KeyValueService())))
+          groups
+              .apply(name)
               .managed()
               .withoutTls()
               .checkpointPeriod(200)
