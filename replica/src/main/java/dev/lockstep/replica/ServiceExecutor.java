@@ -184,7 +184,12 @@ final class ServiceExecutor {
     this.service = service;
     this.state = state;
     this.replier = replier;
-    quick = replier == null && service instanceof SingleExecutable single && single.isQuick();
+    // A store may wait for its disk.
+    quick =
+        replier == null
+            && !(state instanceof StoredState)
+            && service instanceof SingleExecutable single
+            && single.isQuick();
     tentative = new TentativeBatches(state);
     this.resultBytes = resultBytes;
     failures = new ServiceFailures(self, counters, clock);

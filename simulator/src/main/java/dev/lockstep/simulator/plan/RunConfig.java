@@ -153,7 +153,7 @@ public record RunConfig(
 
   /** Whether the service has a store with rolling checkpoints. */
   public boolean rolls() {
-    return origin != null && origin.store() && !checkpointing.grows();
+    return origin.store() && !checkpointing.grows();
   }
 
   public int replicas() {

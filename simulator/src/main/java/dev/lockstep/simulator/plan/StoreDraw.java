@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 final class StoreDraw {
   private static final int GROWING_PERCENT = 25;
   private static final int GROWING_STATE_BYTES = 128 << 10;
-  private static final int GROWING_PIECE_BYTES = 16 << 10;
+  private static final int GROWING_PIECE_BYTES = 4 << 10;
 
   /** Larger pieces would hardly ever fill a segment. */
   private static final int MAX_ROLLING_PIECE_BYTES = 512;

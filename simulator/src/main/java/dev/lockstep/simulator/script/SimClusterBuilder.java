@@ -14,6 +14,7 @@ import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.plan.Fault;
 import dev.lockstep.simulator.plan.FaultEvent;
 import dev.lockstep.simulator.plan.Geography;
+import dev.lockstep.simulator.plan.Restrictions;
 import dev.lockstep.simulator.plan.RunConfig;
 import dev.lockstep.simulator.plan.RunConfigBuilder;
 import dev.lockstep.simulator.run.Simulation;
@@ -39,6 +40,7 @@ public final class SimClusterBuilder {
   private boolean durable = true;
   private boolean codec = true;
   private boolean pushes;
+  private boolean store;
   private boolean checked = true;
   private Set<String> ignored = Set.of();
   private int batch = 64;
@@ -117,6 +119,12 @@ public final class SimClusterBuilder {
   /** The service pushes its results. */
   public SimClusterBuilder withPushes() {
     pushes = true;
+    return this;
+  }
+
+  /** The service has a store with rolling checkpoints. */
+  public SimClusterBuilder withStore() {
+    store = true;
     return this;
   }
 
@@ -273,6 +281,7 @@ public final class SimClusterBuilder {
         .adversaries(named)
         .faults(faultPlan)
         .healAt(Long.MAX_VALUE / 2)
+        .origin(store ? Restrictions.free().withStore() : Restrictions.free())
         .build();
   }
 }

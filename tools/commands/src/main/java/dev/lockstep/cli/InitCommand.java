@@ -175,7 +175,9 @@ public class InitCommand implements Callable<Integer> {
   private ClusterDirectory create() throws IOException {
     options.refuseWithJoin("--replicas");
     int rules = options.rulesVersion();
-    options.allowStoreOnDisk();
+    if (canStoreOnDisk()) {
+      options.allowStoreOnDisk();
+    }
     int count = options.joins() ? 0 : count(mode());
     Map<String, String> quota = quota(options.joins() ? options.owners().size() : count);
     return options.create(
@@ -196,6 +198,11 @@ public class InitCommand implements Callable<Integer> {
   protected Map<String, String> firstQuota(OptionalLong heapBytes) {
     return Map.of(
         ReservedParameters.QUOTA, "" + heapBytes.orElse(LEAST_HEAP_BYTES) / HEAP_PER_QUOTA);
+  }
+
+  /** Whether {@code --store disk} is allowed. An application's {@code init} must say so itself. */
+  protected boolean canStoreOnDisk() {
+    return fixed.isEmpty();
   }
 
   /** The same for a group with its store on disk, where a state of this size has room. */

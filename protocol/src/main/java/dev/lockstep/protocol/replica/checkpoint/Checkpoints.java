@@ -39,6 +39,9 @@ public final class Checkpoints implements DeliveryListener {
   /** Checkpoints that are kept. */
   private static final int KEPT = 2;
 
+  /** A checkpoint with no more pieces than this is taken at every turn (RULES 46). */
+  private static final int CHEAP_PIECES = 16;
+
   private final int self;
   private final ViewHistory views;
   private final Clock clock;
@@ -145,6 +148,7 @@ public final class Checkpoints implements DeliveryListener {
     return mayLeaveOutTurns()
         && loggedAtLast >= 0
         && !kept.isEmpty()
+        && kept.lastEntry().getValue().manifest.contentPieces().size() > CHEAP_PIECES
         && clock.now() - soughtAt >= pinnedMicros
         && !schedule.isWorthAnother(
             loggedAtLast, kept.lastEntry().getValue().manifest.contentBytes());

@@ -2,6 +2,7 @@ package dev.lockstep.cli.backup;
 
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.options.StoreKind;
 import dev.lockstep.cli.view.ViewDifference;
 import dev.lockstep.config.ClusterConfig;
@@ -122,12 +123,20 @@ final class RestorePlan {
               .map(ServiceRecord::service)
               .orElse("");
       boolean cannot = Services.names().contains(service) && !service.equals("kv");
+      // Of the applications that fix their service, only shards and the notary can read its old
+      // snapshots into a store.
+      cannot |=
+          Applications.extension(target.cluster())
+                  .service()
+                  .filter(fixed -> !fixed.equals("kv"))
+                  .isPresent()
+              && !target.cluster().parameters().containsKey(GroupExtension.LEDGER);
       for (Application application : Applications.all()) {
         cannot |= application.owns(target.path());
       }
       if (cannot) {
         throw new IOException(
-            "this group's service cannot keep its state on disk; leave out --store disk");
+            "this group's service cannot move its state to disk; leave out --store disk");
       }
     }
   }

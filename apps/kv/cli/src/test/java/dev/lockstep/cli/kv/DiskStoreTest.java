@@ -118,7 +118,7 @@ class DiskStoreTest {
     assertThat(group.refused("init @g --store disk --rules 1")).contains("rules version 2");
     assertThat(group.refused("init @g --parameter lockstep.store=disk")).contains("use --store");
     assertThat(group.path("g")).doesNotExist();
-    assertThat(group.ok("init @g --store disk --disk 16GiB")).contains("on disk", "2GiB");
+    assertThat(group.ok("init @g --store disk --disk 16GiB")).contains("on disk", "2048.0 MiB");
   }
 
   @Test

@@ -28,6 +28,11 @@ final class NotaryInitCommand extends InitCommand {
   }
 
   @Override
+  protected boolean canStoreOnDisk() {
+    return true;
+  }
+
+  @Override
   protected Map<String, String> firstQuotaOnDisk(long stateBytes) {
     return Map.of(
         NotaryParameters.STATES,

@@ -26,6 +26,11 @@ final class ShardsInitGroupCommand extends InitCommand {
   }
 
   @Override
+  protected boolean canStoreOnDisk() {
+    return true;
+  }
+
+  @Override
   protected void check(ClusterConfig cluster, Durability durability) {
     if (cluster.mode() != View.Mode.BYZANTINE || durability != Durability.DURABLE) {
       throw new IllegalArgumentException(
