@@ -47,7 +47,7 @@ step_fill() {
 }
 
 step_writes() {
-  local count=500000 name offset bytes ticks rate
+  local count=300000 name offset bytes ticks rate
   for _ in 1 2; do
     for name in small large; do
       offset=$([ $name = small ] && echo 0 || echo 100)

@@ -17,6 +17,11 @@ record ReadOnlyStore(SortedStore store) implements SortedStore {
   }
 
   @Override
+  public int length(byte[] key) {
+    return store.length(key);
+  }
+
+  @Override
   public void put(byte[] key, byte[] value) {
     throw refusal();
   }

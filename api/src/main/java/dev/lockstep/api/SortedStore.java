@@ -28,6 +28,12 @@ public interface SortedStore {
   byte @Nullable [] get(byte[] key);
 
   /**
+   * The length of a key's value, or -1 if it has none. A store on disk need not read a large value
+   * for this.
+   */
+  int length(byte[] key);
+
+  /**
    * Sets the value of a key.
    *
    * @throws IllegalArgumentException if the key or the value is too long

@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.replica.ReplicaConfig;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.NullMarked;
 /** Translates a replica's files into the configuration of its protocol core. */
 @NullMarked
 final class CoreConfig {
+  /** A store on disk has cheap checkpoints, and a short log makes its restarts quick. */
+  private static final long LOG_BYTES_ON_DISK = 128L << 20;
+
   private CoreConfig() {}
 
   static ReplicaConfig of(ClusterConfig cluster, ReplicaSettings settings, boolean usesStore) {
@@ -25,11 +29,19 @@ final class CoreConfig {
         new ReplicaConfig.Checkpointing(
             cluster.checkpointPeriod(),
             CodecLimits.PIECE_BYTES,
-            cluster.legacyRules()
-                ? CheckpointSchedule.NO_BYTE_LIMIT
-                : ReplicaConfig.Checkpointing.LOG_BYTES,
+            logBytes(cluster),
             // A store's checkpoints are cheap, and without a disk a long log has no place.
             !usesStore && settings.data().isPresent()));
+  }
+
+  /** The same on all replicas, because it follows from the group's configuration. */
+  private static long logBytes(ClusterConfig cluster) {
+    if (cluster.legacyRules()) {
+      return CheckpointSchedule.NO_BYTE_LIMIT;
+    }
+    return ReservedParameters.isStoreOnDisk(cluster.parameters())
+        ? LOG_BYTES_ON_DISK
+        : ReplicaConfig.Checkpointing.LOG_BYTES;
   }
 
   private static Digest randomDigest() {

@@ -1,9 +1,12 @@
 package dev.lockstep.rocksdb;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.lockstep.storage.rolling.Change;
 import dev.lockstep.storage.rolling.Cursor;
 import dev.lockstep.storage.rolling.Index;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +19,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -27,12 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An index in RocksDB. Using a closed native object crashes the JVM, so every use holds a read
- * lock, and closing takes the write lock.
+ * An index in RocksDB. A second column family has the lengths of the large values. It is small
+ * enough to stay in memory, so overwriting such a value needs no read from the disk.
+ *
+ * <p>Using a closed native object crashes the JVM, so every use holds a read lock, and closing
+ * takes the write lock.
  */
 @NullMarked
 final class RocksIndex implements Index {
   private static final Logger LOG = LoggerFactory.getLogger(RocksIndex.class);
+
+  private static final int LARGE_BYTES = 256;
 
   private interface Use<T extends @Nullable Object> {
     T on(RocksDB database) throws RocksDBException, IOException;
@@ -42,6 +52,7 @@ final class RocksIndex implements Index {
   private final RocksSettings settings;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private @Nullable RocksDB database;
+  private final List<ColumnFamilyHandle> families = new ArrayList<>();
   private boolean closed;
 
   RocksIndex(Path path, long cacheBytes) throws IOException {
@@ -81,6 +92,19 @@ final class RocksIndex implements Index {
   @Override
   public byte @Nullable [] get(byte[] key) throws IOException {
     return this.<byte @Nullable []>use(db -> db.get(key));
+  }
+
+  private ColumnFamilyHandle lengths() {
+    return families.get(1);
+  }
+
+  @Override
+  public int length(byte[] key) throws IOException {
+    return use(
+        db -> {
+          byte[] length = db.get(lengths(), key);
+          return length != null ? ByteBuffer.wrap(length).getInt() : Change.lengthOf(db.get(key));
+        });
   }
 
   @Override
@@ -155,7 +179,7 @@ final class RocksIndex implements Index {
     use(
         db -> {
           try (WriteBatch batch = new WriteBatch()) {
-            filling.fill(batch);
+            filling.fill(db, batch);
             db.write(settings.writing, batch);
           }
           return db;
@@ -163,14 +187,23 @@ final class RocksIndex implements Index {
   }
 
   private interface Filling {
-    void fill(WriteBatch batch) throws RocksDBException;
+    void fill(RocksDB db, WriteBatch batch) throws RocksDBException;
   }
 
   @Override
   public void write(Collection<Change> changes) throws IOException {
     write(
-        batch -> {
+        (db, batch) -> {
           for (Change change : changes) {
+            int length = Change.lengthOf(change.value());
+            if (length >= LARGE_BYTES) {
+              batch.put(
+                  lengths(),
+                  change.key(),
+                  ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+            } else if (db.get(lengths(), change.key()) != null) {
+              batch.delete(lengths(), change.key());
+            }
             if (change.value() == null) {
               batch.delete(change.key());
             } else {
@@ -190,7 +223,13 @@ final class RocksIndex implements Index {
       last = cursor.next();
     }
     if (last != null) {
-      write(batch -> batch.deleteRange(from, Arrays.copyOf(last.key(), last.key().length + 1)));
+      byte[] end = Arrays.copyOf(last.key(), last.key().length + 1);
+      write(
+          (db, batch) -> {
+            for (ColumnFamilyHandle family : families) {
+              batch.deleteRange(family, from, end);
+            }
+          });
     }
   }
 
@@ -211,8 +250,18 @@ final class RocksIndex implements Index {
         folder.cloneImage(image);
       }
       // Without this, an image that lost its file CURRENT would open as an empty database.
-      settings.options.setCreateIfMissing(image == null);
-      database = RocksDB.open(settings.options, folder.live().toString());
+      settings
+          .options
+          .setCreateIfMissing(image == null)
+          .setCreateMissingColumnFamilies(image == null);
+      database =
+          RocksDB.open(
+              settings.options,
+              folder.live().toString(),
+              List.of(
+                  new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.family),
+                  new ColumnFamilyDescriptor("lengths".getBytes(UTF_8), settings.family)),
+              families);
     } catch (RocksDBException e) {
       throw new IOException("the index cannot be opened: " + e.getMessage(), e);
     } finally {
@@ -222,6 +271,8 @@ final class RocksIndex implements Index {
 
   private void closeDatabase() {
     if (database != null) {
+      families.forEach(ColumnFamilyHandle::close);
+      families.clear();
       database.close();
       database = null;
     }
@@ -271,7 +322,7 @@ final class RocksIndex implements Index {
 
   @Override
   public long diskBytes() {
-    return measure(db -> db.getLongProperty("rocksdb.total-sst-files-size"));
+    return measure(db -> db.getAggregatedLongProperty("rocksdb.total-sst-files-size"));
   }
 
   @Override

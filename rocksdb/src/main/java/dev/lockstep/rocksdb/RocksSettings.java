@@ -4,11 +4,12 @@ import org.jspecify.annotations.NullMarked;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.Options;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
@@ -26,7 +27,8 @@ final class RocksSettings implements AutoCloseable {
   private static final int SYNC_BYTES = 1 << 20;
 
   final Cache cache;
-  final Options options;
+  final DBOptions options = new DBOptions();
+  final ColumnFamilyOptions family = new ColumnFamilyOptions();
 
   /** The segments and the replica's log are the truth, so RocksDB needs no log of its own. */
   final WriteOptions writing = new WriteOptions().setDisableWAL(true);
@@ -38,18 +40,17 @@ final class RocksSettings implements AutoCloseable {
   RocksSettings(long cacheBytes) {
     cache = new LRUCache(cacheBytes);
     buffers = new WriteBufferManager(cacheBytes / 2, cache);
-    options = new Options();
     options
-        .setCreateIfMissing(true)
         .setWriteBufferManager(buffers)
-        .setWriteBufferSize(cacheBytes / 4)
         .setAvoidFlushDuringShutdown(true)
-        .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setMaxOpenFiles(MAX_OPEN_FILES)
         .setBytesPerSync(SYNC_BYTES)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(LOG_FILE_BYTES)
-        .setKeepLogFileNum(2)
+        .setKeepLogFileNum(2);
+    family
+        .setWriteBufferSize(cacheBytes / 4)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(
             new BlockBasedTableConfig()
                 .setBlockCache(cache)
@@ -63,6 +64,7 @@ final class RocksSettings implements AutoCloseable {
   @Override
   public void close() {
     options.close();
+    family.close();
     writing.close();
     filter.close();
     buffers.close();

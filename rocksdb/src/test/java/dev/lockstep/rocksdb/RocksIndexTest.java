@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.rolling.Change;
 import dev.lockstep.storage.rolling.DiskIndexes;
 import dev.lockstep.storage.rolling.HeapIndex;
 import dev.lockstep.storage.rolling.HeapPieces;
@@ -86,12 +87,13 @@ class RocksIndexTest {
   private void change(int count) {
     for (int i = 0; i < count; i++) {
       byte[] key = key();
+      assertThat(store.length(key)).isEqualTo(Change.lengthOf(expected.get(key)));
       assertThat(store.get(key)).isEqualTo(expected.get(key));
       if (random.nextInt(4) == 0) {
         onHeap.delete(key);
         assertThat(store.delete(key)).isEqualTo(expected.remove(key) != null);
       } else {
-        byte[] value = new byte[random.nextInt(100)];
+        byte[] value = new byte[random.nextInt(random.nextInt(5) == 0 ? 600 : 100)];
         random.nextBytes(value);
         expected.put(key, value);
         onHeap.put(key, value);

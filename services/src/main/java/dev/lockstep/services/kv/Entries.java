@@ -1,9 +1,9 @@
 package dev.lockstep.services.kv;
 
 import dev.lockstep.services.command.SnapshotOutput;
+import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +27,11 @@ interface Entries {
 
   void put(byte[] key, Stored stored);
 
-  /** Returns what the key had. */
-  @Nullable Stored remove(byte[] key);
+  /** The length of a key's value, or -1. */
+  int length(byte[] key);
+
+  /** Returns the length of the value that the key had, or -1. */
+  int remove(byte[] key);
 
   long size();
 
@@ -39,7 +42,7 @@ interface Entries {
   Map.Entry<byte[], Stored> entryAt(long rank);
 
   /** Visits the entries from a key on, until the visitor returns false. */
-  void scan(byte @Nullable [] from, BiPredicate<byte[], Stored> visitor);
+  void scan(byte @Nullable [] from, CowTree.Visitor<byte[], Stored, RuntimeException> visitor);
 
   /** Takes constant time. */
   Frozen freeze();

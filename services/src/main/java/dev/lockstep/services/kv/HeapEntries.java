@@ -5,7 +5,6 @@ import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +24,17 @@ final class HeapEntries implements Entries {
   }
 
   @Override
-  public @Nullable Stored remove(byte[] key) {
-    return tree.remove(key);
+  public int length(byte[] key) {
+    return lengthOf(tree.get(key));
+  }
+
+  @Override
+  public int remove(byte[] key) {
+    return lengthOf(tree.remove(key));
+  }
+
+  private static int lengthOf(@Nullable Stored stored) {
+    return stored == null ? -1 : stored.value().length;
   }
 
   @Override
@@ -46,8 +54,9 @@ final class HeapEntries implements Entries {
   }
 
   @Override
-  public void scan(byte @Nullable [] from, BiPredicate<byte[], Stored> visitor) {
-    tree.<RuntimeException>scanFrom(from == null ? new byte[0] : from, visitor::test);
+  public void scan(
+      byte @Nullable [] from, CowTree.Visitor<byte[], Stored, RuntimeException> visitor) {
+    tree.scanFrom(from == null ? new byte[0] : from, visitor);
   }
 
   @Override

@@ -10,12 +10,12 @@ import dev.lockstep.services.command.SnapshotInput;
 import dev.lockstep.services.command.SnapshotOutput;
 import dev.lockstep.services.command.Status;
 import dev.lockstep.services.kv.Entries.Stored;
+import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -111,18 +111,22 @@ public final class KeyValueService extends QuotaService {
 
   /** What an entry counts towards the quota. */
   public static long cost(byte[] key, byte[] value) {
-    return ENTRY_HEAP_BYTES + key.length + value.length;
+    return cost(key, value.length);
+  }
+
+  /** Nothing for the length -1, which stands for no entry. */
+  private static long cost(byte[] key, int valueLength) {
+    return valueLength < 0 ? 0 : ENTRY_HEAP_BYTES + key.length + valueLength;
   }
 
   private boolean remove(byte[] key) throws RefusedException {
-    Stored removed = entries.remove(key);
-    resize(removed == null ? 0 : -cost(key, removed.value()));
-    return removed != null;
+    int removed = entries.remove(key);
+    resize(-cost(key, removed));
+    return removed >= 0;
   }
 
   private long write(byte[] key, byte[] value) throws RefusedException {
-    Stored before = entries.get(key);
-    resize(before == null ? cost(key, value) : value.length - before.value().length);
+    resize(cost(key, value) - cost(key, entries.length(key)));
     lastVersion++;
     entries.put(key, new Stored(value, lastVersion));
     return lastVersion;
@@ -209,8 +213,7 @@ public final class KeyValueService extends QuotaService {
 
   /** Removes the entry of a key, if there is one. */
   public void discard(byte[] key) {
-    Stored removed = entries.remove(key);
-    restored(removed == null ? 0 : -cost(key, removed.value()));
+    restored(-cost(key, entries.remove(key)));
   }
 
   private static byte[] bound(ByteReader command) throws RefusedException {
@@ -233,7 +236,7 @@ public final class KeyValueService extends QuotaService {
   }
 
   /** Collects entries into a reply, up to a key, a number and a size. */
-  private static final class Page implements BiPredicate<byte[], Stored> {
+  private static final class Page implements CowTree.Visitor<byte[], Stored, RuntimeException> {
     private final ByteWriter reply;
     private final byte[] to;
     private final int most;
@@ -250,7 +253,7 @@ public final class KeyValueService extends QuotaService {
     }
 
     @Override
-    public boolean test(byte[] key, Stored stored) {
+    public boolean visit(byte[] key, Stored stored) {
       if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
         return false;
       }

@@ -2,6 +2,7 @@ package dev.lockstep.services.kv;
 
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.services.command.SnapshotOutput;
+import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +52,13 @@ final class StoreEntries implements Entries {
   }
 
   @Override
-  public @Nullable Stored remove(byte[] key) {
-    Stored before = get(key);
+  public int length(byte[] key) {
+    return Math.max(-1, store.length(key) - Long.BYTES);
+  }
+
+  @Override
+  public int remove(byte[] key) {
+    int before = length(key);
     store.delete(key);
     return before;
   }
@@ -96,8 +101,9 @@ final class StoreEntries implements Entries {
   }
 
   @Override
-  public void scan(byte @Nullable [] from, BiPredicate<byte[], Stored> visitor) {
-    store.scan(from, null, (key, value) -> visitor.test(key, decode(value)));
+  public void scan(
+      byte @Nullable [] from, CowTree.Visitor<byte[], Stored, RuntimeException> visitor) {
+    store.scan(from, null, (key, value) -> visitor.visit(key, decode(value)));
   }
 
   @Override

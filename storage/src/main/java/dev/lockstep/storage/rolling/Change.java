@@ -18,14 +18,23 @@ public record Change(byte[] key, byte @Nullable [] value) {
   private static final int OVERHEAD_BYTES = Short.BYTES + Integer.BYTES;
   private static final int DELETED = -1;
 
+  /** The length of a value, or -1 for none. */
+  public static int lengthOf(byte @Nullable [] value) {
+    return value == null ? DELETED : value.length;
+  }
+
   /** The encoded length. */
   int bytes() {
-    return OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
+    return bytes(key, value == null ? 0 : value.length);
+  }
+
+  static int bytes(byte[] key, int valueLength) {
+    return OVERHEAD_BYTES + key.length + valueLength;
   }
 
   void writeTo(DataOutputStream out) throws IOException {
     writeKey(out, key);
-    out.writeInt(value == null ? DELETED : value.length);
+    out.writeInt(lengthOf(value));
     if (value != null) {
       out.write(value);
     }

@@ -20,6 +20,11 @@ public interface Index extends Closeable {
   /** The value of a key, or null. The caller must not change it. */
   byte @Nullable [] get(byte[] key) throws IOException;
 
+  /** The length of a key's value, or -1. Every write to the store asks for it. */
+  default int length(byte[] key) throws IOException {
+    return Change.lengthOf(get(key));
+  }
+
   /** The entries from {@code from} up to but without {@code to}; null is no bound. */
   Cursor scan(byte @Nullable [] from, byte @Nullable [] to, boolean backward) throws IOException;
 

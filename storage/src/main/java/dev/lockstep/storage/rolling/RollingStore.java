@@ -55,8 +55,10 @@ public final class RollingStore implements SortedStore {
   /** How many steps were removed from the start of {@link #undo}. */
   private long forgotten;
 
-  /** The last lookup, because most writes follow a read of their key. */
-  private @Nullable Change recent;
+  /** The last key that was looked up, because most writes follow a read of their key. */
+  private byte @Nullable [] recentKey;
+
+  private int recentLength;
 
   private int scans;
   private final AtomicLong size = new AtomicLong();
@@ -98,26 +100,40 @@ public final class RollingStore implements SortedStore {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    byte[] value = lookUp(key).value();
+    Change found = onHeap(key);
+    byte[] value;
+    try {
+      value = found != null ? found.value() : writer.queue().index().get(key);
+    } catch (IOException e) {
+      throw writer.fail(e);
+    }
+    recentKey = key.clone();
+    recentLength = Change.lengthOf(value);
     return value == null ? null : value.clone();
   }
 
-  private Change lookUp(byte[] key) {
-    Change found = recent;
-    if (found != null && Arrays.equals(found.key(), key)) {
-      return found;
+  @Override
+  public int length(byte[] key) {
+    if (!Arrays.equals(recentKey, key)) {
+      Change found = onHeap(key);
+      try {
+        recentLength =
+            found != null ? Change.lengthOf(found.value()) : writer.queue().index().length(key);
+      } catch (IOException e) {
+        throw writer.fail(e);
+      }
+      recentKey = key.clone();
     }
-    found = open.byKey.get(key);
+    return recentLength;
+  }
+
+  /** The newest change of a key that the index may lack. */
+  private @Nullable Change onHeap(byte[] key) {
+    Change found = open.byKey.get(key);
     for (Iterator<Changes> older = writer.unwritten.iterator();
         found == null && older.hasNext(); ) {
       found = older.next().byKey.get(key);
     }
-    try {
-      found = found != null ? found : new Change(key.clone(), writer.queue().index().get(key));
-    } catch (IOException e) {
-      throw writer.fail(e);
-    }
-    recent = found;
     return found;
   }
 
@@ -128,27 +144,29 @@ public final class RollingStore implements SortedStore {
           "a key of %d bytes with a value of %d is too long; the limits are %d and %d"
               .formatted(key.length, value.length, MAX_KEY_BYTES, MAX_VALUE_BYTES));
     }
-    write(lookUp(key), value.clone());
+    write(new Change(key.clone(), value.clone()));
   }
 
   @Override
   public boolean delete(byte[] key) {
-    Change old = lookUp(key);
-    if (old.value() != null) {
-      write(old, null);
+    boolean exists = length(key) >= 0;
+    if (exists) {
+      write(new Change(key.clone(), null));
     }
-    return old.value() != null;
+    return exists;
   }
 
-  private void write(Change old, byte @Nullable [] value) {
+  private void write(Change change) {
     if (scans > 0) {
       throw new IllegalStateException("the store cannot be changed during a scan");
     }
-    Change change = new Change(old.key(), value);
-    recent = change;
-    count(old, -1);
-    count(change, 1);
-    undo.add(new Written(change, open.add(change, old.value() == null ? 0 : old.bytes())));
+    byte[] key = change.key();
+    int oldLength = length(key);
+    recentLength = Change.lengthOf(change.value());
+    count(key, oldLength, -1);
+    count(key, recentLength, 1);
+    undo.add(
+        new Written(change, open.add(change, oldLength < 0 ? 0 : Change.bytes(key, oldLength))));
     if (open.isFull(pieceBytes)) {
       undo.add(new Sealed(open));
       writer.unwritten.addFirst(open);
@@ -157,11 +175,10 @@ public final class RollingStore implements SortedStore {
     settle();
   }
 
-  private void count(Change entry, long sign) {
-    byte[] value = entry.value();
-    if (value != null) {
+  private void count(byte[] key, int valueLength, long sign) {
+    if (valueLength >= 0) {
       size.addAndGet(sign);
-      bytes.addAndGet(sign * (entry.key().length + value.length));
+      bytes.addAndGet(sign * (key.length + valueLength));
     }
   }
 
@@ -272,7 +289,7 @@ public final class RollingStore implements SortedStore {
       open.pace = pace;
       size.set(markedSize);
       bytes.set(markedBytes);
-      recent = null;
+      recentKey = null;
     }
 
     /**
@@ -366,7 +383,7 @@ public final class RollingStore implements SortedStore {
     marks.clear();
     undo.clear();
     open = new Changes();
-    recent = null;
+    recentKey = null;
     size.set(0);
     bytes.set(0);
   }
