@@ -83,7 +83,7 @@ step_transfer() {
   await_transfers 1
   lockstep down large --replica 1 >/dev/null
   # One write at a time, so that the member takes checkpoints and truncates its log.
-  load large write $((keys[large] / 100)) 1 >/dev/null
+  load large write $((keys[large] / 100)) 1 >/dev/null 2>&1
   lockstep up large --timeout 600 >/dev/null
   await_transfers 2
   lockstep down large --replica 1 >/dev/null
@@ -91,8 +91,9 @@ step_transfer() {
 
 step_backup() {
   local start
-  for _ in 1 2; do
-    load large write $((keys[large] / 100)) 1 >/dev/null
+  # 140,000 writes are enough for a new checkpoint.
+  for writes in 1 140000; do
+    load large write $writes >/dev/null 2>&1
     start=$(now)
     lockstep backup large/replica-0 backup 2>&1 | tail -2
     echo "backup: $(($(now) - start)) ms"
@@ -103,7 +104,7 @@ step_backup() {
   start=$(now)
   lockstep restore backup large --forget-later-decisions >/dev/null 2>&1
   lockstep up large --timeout 900 >/dev/null
-  echo "restored and started in $(($(now) - start)) ms, $(peak large); $(load large check 100000) checked reads/s"
+  echo "restored and started in $(($(now) - start)) ms, $(peak large); $(load large check 30000 2>/dev/null) checked reads/s"
 }
 
 step_heap() {

@@ -138,6 +138,9 @@ final class CheckpointHost {
   // -------- the state of others
 
   void receive(Checkpoint checkpoint) {
+    // An attempt that the service refused is replaced without being released.
+    long replaced = foreign.instance();
+    dropImages(each -> each == replaced);
     foreign.receive(checkpoint);
   }
 

@@ -1,6 +1,5 @@
 package dev.lockstep.replica;
 
-import dev.lockstep.api.Recoverable;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.storage.CheckpointManifest;
@@ -9,6 +8,7 @@ import dev.lockstep.storage.CheckpointReceiver;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.BitSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -53,6 +53,11 @@ final class ForeignCheckpoint {
     this.protocol = protocol;
     this.events = events;
     this.onFatal = onFatal;
+  }
+
+  /** Of the one that is being received, or 0. */
+  long instance() {
+    return instance;
   }
 
   /** Whether the checkpoint at this instance is the one that is being received. */
@@ -158,12 +163,41 @@ final class ForeignCheckpoint {
     }
   }
 
+  /** Takes up a state. */
+  interface Restoring {
+    /**
+     * @throws IOException if the content is no state of the service, or cannot be read
+     */
+    void from(InputStream content) throws IOException;
+  }
+
+  /**
+   * As {@link #restore(Restoring)}, for a service with a store, which reads only the pieces that it
+   * needs.
+   */
+  boolean restoreStore(StoredState state) {
+    try (CheckpointReader checkpoint = receiver.read()) {
+      state.restore(checkpoint);
+      return true;
+    } catch (IOException | RuntimeException | AssertionError | StackOverflowError e) {
+      if (e instanceof LogException) {
+        counters.damagedPiece();
+      }
+      LOG.warn(
+          "replica {} instance {}: the transferred state cannot be restored",
+          self,
+          receiver.manifest().instance(),
+          e);
+      return false;
+    }
+  }
+
   /**
    * Lets the service take up what was received. On the service's thread, when all pieces are there
    * and before the core asks for anything else. Returns whether it could; stops the replica if the
    * disk failed.
    */
-  boolean restore(Recoverable service) {
+  boolean restore(Restoring service) {
     try (CheckpointReader checkpoint = receiver.read()) {
       return restore(checkpoint, service);
     } catch (IOException e) {
@@ -174,15 +208,11 @@ final class ForeignCheckpoint {
   }
 
   /** False if it is not a state of the service, or damaged. */
-  private boolean restore(CheckpointReader checkpoint, Recoverable service) throws IOException {
+  private boolean restore(CheckpointReader checkpoint, Restoring service) throws IOException {
     CheckpointContent content = new CheckpointContent(checkpoint.content());
     long at = checkpoint.manifest().instance();
     try {
-      if (service instanceof StoredState stored) {
-        stored.restore(checkpoint);
-        return true;
-      }
-      service.restore(content);
+      service.from(content);
       if (content.read() >= 0) {
         LOG.warn(
             "replica {} instance {}: the service did not read the whole transferred state",

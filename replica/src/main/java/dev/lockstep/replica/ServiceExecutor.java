@@ -409,7 +409,10 @@ final class ServiceExecutor {
       reads.dropAll(); // they were admitted for the state that is being replaced
       thrown.setVerified(false);
       state.onUnverified();
-      boolean installed = install.from().restore(state);
+      boolean installed =
+          state instanceof StoredState stored
+              ? install.from().restoreStore(stored)
+              : install.from().restore(state::restore);
       startAfter(install.instance(), install.timeMicros());
       return new Installed(install.instance(), installed);
     }

@@ -59,7 +59,6 @@ import dev.lockstep.simulator.adversary.transfer.Dripping;
 import dev.lockstep.simulator.adversary.transfer.EndlessTransfer;
 import dev.lockstep.simulator.adversary.transfer.FalseOffers;
 import dev.lockstep.simulator.adversary.transfer.ForgedPushes;
-import dev.lockstep.simulator.adversary.transfer.ForgedSegments;
 import dev.lockstep.simulator.adversary.transfer.ForgedState;
 import dev.lockstep.simulator.adversary.transfer.ForgedView;
 import dev.lockstep.simulator.adversary.transfer.InconsistentState;
@@ -78,8 +77,6 @@ import java.util.function.Supplier;
 
 /** All Byzantine behaviours by name. */
 public final class Adversaries {
-  /** The one behaviour that only runs with a store draw. */
-  public static final String FORGED_SEGMENTS = "forged-segments";
 
   /** Where in a combination a behaviour belongs. */
   enum Stage {
@@ -423,11 +420,7 @@ public final class Adversaries {
         () -> new Lurker(ATTACKS_ON_SYNCHRONIZATION.stream().map(Adversaries::create).toList()));
     add("crash-mute", "silent from some time on", Stage.DELIVERY, CrashMute::new);
     Obstructers.register();
-    add(
-        FORGED_SEGMENTS,
-        "with --store: offers rolling checkpoints with forged segments",
-        Stage.CONTENT,
-        ForgedSegments::new);
+    StoreAdversaries.register();
   }
 
   private Adversaries() {}
@@ -452,11 +445,6 @@ public final class Adversaries {
   /** All names, in an order that does not change. */
   public static List<String> names() {
     return List.copyOf(ALL.keySet());
-  }
-
-  /** The names that any run can draw. */
-  public static List<String> usualNames() {
-    return names().stream().filter(name -> !name.equals(FORGED_SEGMENTS)).toList();
   }
 
   /** One line for a list. */
