@@ -69,6 +69,7 @@ class OperatingGuideTest {
         List.of(
             "applications/attestations.md",
             "operate/membership.md",
+            "operate/large-state.md",
             "applications/ledger.md",
             "applications/notary.md",
             "applications/shards.md")) {

@@ -31,7 +31,11 @@ class ServiceChecksTest {
   private <S extends Executable & Recoverable> Executable replica(int id, Supplier<S> service) {
     TestHost host = new TestHost(new byte[32], id, Map.of());
     return new CheckedService<>(
-            service.get(), host, any -> service.get(), (a, b) -> false, findings)
+            service.get(),
+            new WatchedHost(host, false),
+            any -> service.get(),
+            (a, b) -> false,
+            findings)
         .executable();
   }
 
