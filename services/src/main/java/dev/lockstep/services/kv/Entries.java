@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 interface Entries {
   /** A value with the version of the write that stored it. Never changes. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Stored(byte[] value, long version) {}
 
   /** Entries that no longer change, for a snapshot. */

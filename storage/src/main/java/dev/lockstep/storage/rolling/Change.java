@@ -9,7 +9,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** A key with its value, or with null if it was deleted. The arrays never change. */
-@SuppressWarnings("ArrayRecordComponent") // never compared, and too frequent to be wrapped
 @NullMarked
 public record Change(byte[] key, byte @Nullable [] value) {
   /** The length of the mark that ends a run of changes. */

@@ -27,7 +27,6 @@ public final class ForgedSegments extends OtherState {
   }
 
   /** A segment with the end of its slice, as the table encodes that. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Part(byte[] to, byte[] bytes) {}
 
   public ForgedSegments() {
