@@ -60,7 +60,9 @@ public final class TestHost implements ServiceHost, AutoCloseable {
 
   @Override
   public SortedMap<String, String> parameters() {
-    return Collections.unmodifiableSortedMap(parameters);
+    SortedMap<String, String> shown = new TreeMap<>(parameters);
+    shown.remove(ReservedParameters.STORE);
+    return Collections.unmodifiableSortedMap(shown);
   }
 
   @Override

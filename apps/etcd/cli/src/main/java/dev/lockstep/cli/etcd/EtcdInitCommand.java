@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
     name = "init",
     description = {
       "Create a store's cluster, as 'lockstep init' does.",
-      "--parameter etcd.quota=SIZE sets its first quota (default: what fits the heap). --request-bytes"
+      "--parameter etcd.quota=SIZE sets its first quota (default: what fits the heap or the disk). --request-bytes"
           + " defaults to 2MiB, which holds etcd's largest request. --parameter"
           + " etcd.auto-compaction-retention=1h compacts older history."
     })
@@ -22,6 +22,16 @@ final class EtcdInitCommand extends InitCommand {
   /** Made by picocli. */
   EtcdInitCommand() {
     super(Map.of(StoreParameters.MARK, "1"), "2MiB");
+  }
+
+  @Override
+  protected boolean canStoreOnDisk() {
+    return true;
+  }
+
+  @Override
+  protected Map<String, String> firstQuotaOnDisk(long stateBytes) {
+    return Map.of(StoreParameters.QUOTA, Units.SIZE.format(stateBytes));
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.InitCommand;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Units;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.ReplicaProcesses;
@@ -26,7 +27,11 @@ final class ReplicaHeaps {
   static Optional<String> shortage(Path folder, OptionalLong quota) throws IOException {
     List<ReplicaDirectory> replicas;
     try {
-      replicas = ReplicaProcesses.directories(ClusterDirectory.open(folder));
+      ClusterDirectory group = ClusterDirectory.open(folder);
+      replicas =
+          ReservedParameters.isStoreOnDisk(group.cluster().parameters())
+              ? List.of()
+              : ReplicaProcesses.directories(group);
     } catch (IOException noReplicasHere) {
       return Optional.empty();
     }

@@ -87,6 +87,14 @@ class DifferentialTest {
   }
 
   @Test
+  void theLayoutOnDiskAnswersLikeEtcd() throws Exception {
+    try (DirectStore store = DirectStore.onDisk("512MiB")) {
+      own = store.connect(1);
+      run(1, SEEDS, store);
+    }
+  }
+
+  @Test
   void fourReplicasOfWhichOneLiesAnswerLikeEtcd() throws Exception {
     try (ReplicatedStore store = new ReplicatedStore(builder -> builder)) {
       store.restartAsLiar(3);

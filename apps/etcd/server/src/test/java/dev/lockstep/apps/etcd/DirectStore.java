@@ -12,6 +12,7 @@ import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.Tick;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
+import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.testkit.TestClock;
 import dev.lockstep.testkit.TestContexts;
 import dev.lockstep.testkit.TestHost;
@@ -59,6 +60,12 @@ final class DirectStore implements AutoCloseable {
   DirectStore(Map<String, String> parameters) {
     host = new TestHost(parameters);
     service = newService();
+  }
+
+  /** With the layout of a store on disk. */
+  static DirectStore onDisk(String quota) {
+    return new DirectStore(
+        Map.of(StoreParameters.QUOTA, quota, ReservedParameters.STORE, ReservedParameters.DISK));
   }
 
   EtcdService newService() {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class EtcdService
     implements BatchExecutable, Recoverable, Replier, ManagedService, StateSize, ServiceWarnings {
+  private final Supplier<Versions> versions;
   private StoreState state;
   private Approvals approvals = (statement, approval) -> false;
 
@@ -39,11 +41,13 @@ public final class EtcdService
 
   /** Called by the replica. */
   public EtcdService(ServiceHost host) {
+    versions = () -> host.isStoreOnDisk() ? new DiskVersions(host.store()) : new HeapVersions();
     state =
         new StoreState(
             AccessRules.initial(
                 StoreParameters.check(host.parameters()),
-                StoreParameters.retention(host.parameters())));
+                StoreParameters.retention(host.parameters())),
+            versions.get());
     published = state.status();
   }
 
@@ -101,7 +105,7 @@ public final class EtcdService
 
   @Override
   public void restore(InputStream in) throws IOException {
-    state = StoreState.read(in);
+    state = StoreState.read(in, versions.get());
     published = state.status();
   }
 

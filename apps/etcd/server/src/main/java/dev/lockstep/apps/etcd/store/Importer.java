@@ -23,7 +23,7 @@ final class Importer {
     if (part.getFirst()) {
       EtcdError.NOT_EMPTY.unless(
           state.importing != 0 || (state.keys.revision() == 1 && state.leases.size() == 0));
-      state.keys = new Keyspace();
+      state.keys = state.keys.emptied();
       state.leases = new Leases();
       state.history = new History();
       state.subscribers.clear();

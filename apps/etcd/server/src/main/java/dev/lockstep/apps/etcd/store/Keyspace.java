@@ -1,7 +1,6 @@
 package dev.lockstep.apps.etcd.store;
 
 import dev.lockstep.services.command.SnapshotInput;
-import dev.lockstep.services.tree.CowTree;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,10 +28,7 @@ final class Keyspace {
   /** A change, and the live version that it replaced. */
   record Change(Version now, @Nullable Version before) {}
 
-  // Snapshots read only this tree. The other two are indexes.
-  private CowTree<Version, Version> versions = new CowTree<>(Version.BY_KEY, new Object());
-  private final CowTree<byte[], Version> live = new CowTree<>(KeyRange.ORDER, this);
-  private final CowTree<Version, Version> events = new CowTree<>(Version.BY_POSITION, this);
+  private final Versions versions;
 
   private final List<Change> pending = new ArrayList<>();
   private long revision = 1;
@@ -48,6 +44,23 @@ final class Keyspace {
 
   /** The deletions among them. They do not count, or a full store could never free its space. */
   private long sweptTombstoneBytes;
+
+  Keyspace(Versions versions) {
+    this.versions = versions;
+  }
+
+  /** An empty one in the same place. This one is done with. */
+  Keyspace emptied() {
+    return new Keyspace(versions.emptied());
+  }
+
+  boolean isOnDisk() {
+    return versions instanceof DiskVersions;
+  }
+
+  void forEachLeased(Consumer<Version> action) {
+    versions.forEachLeased(action);
+  }
 
   long revision() {
     return revision;
@@ -75,7 +88,7 @@ final class Keyspace {
   }
 
   long keys() {
-    return live.size();
+    return versions.liveKeys();
   }
 
   int pendingChanges() {
@@ -83,7 +96,7 @@ final class Keyspace {
   }
 
   @Nullable Version get(byte[] key) {
-    return live.get(key);
+    return versions.live(key);
   }
 
   /** The key as it was at a moment that is not below the floor. */
@@ -93,31 +106,39 @@ final class Keyspace {
   }
 
   private @Nullable Version newestUpTo(byte[] key, long mod, int index) {
-    long rank = versions.rank(Version.tombstone(key, mod, index));
-    Version found = rank < versions.size() ? versions.entryAt(rank).getValue() : null;
+    Version found = first(visitor -> versions.scan(Version.tombstone(key, mod, index), visitor));
     return found != null && Arrays.equals(found.key, key) ? found : null;
   }
 
-  /** The number of live keys in a range, in logarithmic time. */
+  private static @Nullable Version first(Consumer<Predicate<Version>> scan) {
+    List<Version> found = new ArrayList<>(1);
+    scan.accept(version -> !found.add(version));
+    return found.isEmpty() ? null : found.get(0);
+  }
+
+  /**
+   * The number of live keys in a range: in logarithmic time on the heap, and in linear time on
+   * disk.
+   */
   long count(KeyRange range) {
-    return Math.max(
-        0, (range.to == null ? live.size() : live.rank(range.to)) - live.rank(range.from));
+    return versions.countLive(range);
   }
 
   void scan(KeyRange range, Moment at, Visitor visitor) {
     if (isHead(at)) {
-      live.scanFrom(
-          range.from, (key, version) -> range.endsAfter(key) && visitor.visit(key, version));
+      versions.scanLive(
+          range.from,
+          version -> range.endsAfter(version.key) && visitor.visit(version.key, version));
       return;
     }
     PastScan scan = new PastScan(range, at, visitor);
     for (byte[] from = range.from; from != null; from = scan.resume) {
       scan.resume = null;
-      versions.scanFrom(newest(from), scan);
+      versions.scan(Version.newest(from), scan);
     }
   }
 
-  private final class PastScan implements CowTree.Visitor<Version, Version, RuntimeException> {
+  private final class PastScan implements Predicate<Version> {
     private final KeyRange range;
     private final Moment moment;
     private final Visitor visitor;
@@ -132,7 +153,7 @@ final class Keyspace {
     }
 
     @Override
-    public boolean visit(Version same, Version version) {
+    public boolean test(Version version) {
       if (Arrays.equals(version.key, key)) {
         resume = ++skipped > MAX_SKIPPED ? KeyRange.successor(key) : null;
         return resume == null;
@@ -152,23 +173,12 @@ final class Keyspace {
   }
 
   private byte @Nullable [] keyBelow(byte @Nullable [] bound, Moment at) {
-    if (isHead(at)) {
-      long rank = bound == null ? live.size() : live.rank(bound);
-      return rank == 0 ? null : live.entryAt(rank - 1).getKey();
-    }
-    long rank = bound == null ? versions.size() : versions.rank(newest(bound));
-    return rank == 0 ? null : versions.entryAt(rank - 1).getKey().key;
-  }
-
-  private static Version newest(byte[] key) {
-    return Version.tombstone(key, Long.MAX_VALUE, 0);
+    return isHead(at) ? versions.liveKeyBelow(bound) : versions.keyBelow(bound);
   }
 
   /** Visits the changes from a position on, until the visitor returns false. */
   void scanEvents(long fromRevision, int fromIndex, Predicate<Version> visitor) {
-    events.scanFrom(
-        Version.tombstone(Version.NOTHING, fromRevision, fromIndex),
-        (same, version) -> visitor.test(version));
+    versions.scanEvents(fromRevision, fromIndex, visitor);
   }
 
   /** {@code before} is the key's live version. */
@@ -179,18 +189,18 @@ final class Keyspace {
             ? new Version(key, value, mod, mod, pending.size(), 1, lease)
             : new Version(
                 before.key, value, before.create, mod, pending.size(), before.count + 1, lease);
-    live.put(now.key, now);
     append(now, before);
+    versions.setLive(now);
   }
 
   void delete(Version before) {
-    live.remove(before.key);
+    versions.removeLive(before.key);
     append(Version.tombstone(before.key, revision + 1, pending.size()), before);
   }
 
   private void append(Version now, @Nullable Version before) {
-    versions.put(now, now);
-    events.put(now, now);
+    versions.add(now);
+    versions.addEvent(now);
     bytes += now.bytes();
     pending.add(new Change(now, before));
   }
@@ -206,12 +216,12 @@ final class Keyspace {
     for (int i = pending.size() - 1; i >= 0; i--) {
       Change change = pending.get(i);
       forget(change.now());
-      events.remove(change.now());
+      versions.removeEvent(change.now());
       Version before = change.before();
       if (before == null) {
-        live.remove(change.now().key);
+        versions.removeLive(change.now().key);
       } else {
-        live.put(before.key, before);
+        versions.setLive(before);
       }
     }
     pending.clear();
@@ -240,13 +250,23 @@ final class Keyspace {
   }
 
   boolean isSweeping() {
-    return swept < events.size() && events.entryAt(swept).getKey().mod <= floor;
+    return nextToSweep() != null;
+  }
+
+  /** The swept events are the first ones of the floor's revision, and all earlier ones are gone. */
+  private @Nullable Version nextToSweep() {
+    Version next =
+        first(visitor -> versions.scanEvents(swept == 0 ? 0 : floor, (int) swept, visitor));
+    return next != null && next.mod <= floor ? next : null;
   }
 
   /** Frees what at most this many compacted events have made unreadable. */
   void sweep(int most) {
-    for (int i = 0; i < most && isSweeping(); i++) {
-      Version event = events.entryAt(swept).getKey();
+    for (int i = 0; i < most; i++) {
+      Version event = nextToSweep();
+      if (event == null) {
+        return;
+      }
       // A key can change twice in one revision. The first version lives as long as its event.
       Version replaced =
           event.mod == floor
@@ -258,7 +278,7 @@ final class Keyspace {
       if (event.mod == floor) {
         keep(event);
       } else {
-        events.remove(event);
+        versions.removeEvent(event);
         if (event.isTombstone()) {
           forget(event);
         }
@@ -273,8 +293,8 @@ final class Keyspace {
 
   /** Adds a live key without an event, for an import. */
   void insert(Version version) {
-    versions.put(version, version);
-    live.put(version.key, version);
+    versions.add(version);
+    versions.setLive(version);
     bytes += version.bytes();
   }
 
@@ -287,72 +307,29 @@ final class Keyspace {
 
   /** Captures the state in constant time. {@link History} saves the compacted revision. */
   StorePart snapshot() {
-    CowTree<Version, Version> frozen = versions;
-    versions = versions.in(new Object());
-    // Events are removed oldest first, so one position says which versions are events.
-    long[] numbers = {revision, floor, swept, frozen.size()};
-    Version oldest = events.size() == 0 ? newest(Version.NOTHING) : events.entryAt(0).getKey();
+    long[] numbers = {revision, floor, swept};
+    StorePart rest = versions.snapshot();
     return out -> {
       for (long number : numbers) {
         out.i64(number);
       }
-      out.i64(oldest.mod);
-      out.i64(oldest.index);
-      frozen.scan(
-          (same, version) -> {
-            out.bytes(version.key);
-            out.bytes(version.value);
-            out.i64(version.create);
-            out.i64(version.mod);
-            out.i64(version.index);
-            out.i64(version.count);
-            out.i64(version.lease);
-            return true;
-          });
+      rest.writeTo(out);
     };
   }
 
-  static Keyspace read(SnapshotInput in) throws IOException {
-    Keyspace keys = new Keyspace();
+  static Keyspace read(SnapshotInput in, Versions versions) throws IOException {
+    Keyspace keys = new Keyspace(versions);
     keys.revision = in.count();
     keys.floor = in.i64();
     keys.compacted = keys.floor;
     long swept = in.count();
-    long size = in.count();
-    Version oldest = Version.tombstone(Version.NOTHING, in.count(), (int) in.count());
-    Version last = newest(Version.NOTHING);
-    for (long i = 0; i < size; i++) {
-      byte[] key = in.bytes(RequestChecks.MAX_REQUEST_BYTES);
-      boolean isNewest = !Arrays.equals(key, last.key);
-      Version version =
-          new Version(
-              isNewest ? key : last.key,
-              in.bytes(RequestChecks.MAX_REQUEST_BYTES),
-              in.count(),
-              in.count(),
-              (int) in.count(),
-              in.count(),
-              in.i64());
-      if (key.length == 0
-          || version.mod > keys.revision
-          || Version.BY_KEY.compare(last, version) >= 0) {
-        throw in.refuse("its versions are out of order");
-      }
-      keys.versions.put(version, version);
-      keys.bytes += version.bytes();
-      if (isNewest && !version.isTombstone()) {
-        keys.live.put(key, version);
-      }
-      if (Version.BY_POSITION.compare(version, oldest) >= 0) {
-        keys.events.put(version, version);
-      }
-      last = version;
-    }
-    if (swept > keys.events.size()) {
-      throw in.refuse("it has swept more events than it has");
-    }
+    keys.bytes = versions.read(in, keys.revision);
     while (keys.swept < swept) {
-      keys.keep(keys.events.entryAt(keys.swept).getKey());
+      Version event = keys.nextToSweep();
+      if (event == null) {
+        throw in.refuse("it has swept more events than it has");
+      }
+      keys.keep(event);
     }
     return keys;
   }

@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +27,11 @@ final class Leases {
   /** What the quota counts for a lease. */
   static final int BYTES = 256;
 
+  private static final int ATTACHED_OVERHEAD = 64;
+
+  private static final NavigableSet<byte[]> NO_KEYS =
+      Collections.unmodifiableNavigableSet(new TreeSet<>(KeyRange.ORDER));
+
   /** So many ids still fit one reply. */
   static final int MAX_LEASES = 1_000_000;
 
@@ -39,6 +43,10 @@ final class Leases {
       new TreeSet<>(Comparator.comparingLong(Lease::deadline).thenComparingLong(Lease::id));
   private final Map<Long, NavigableSet<byte[]>> keys = new HashMap<>();
   private long clock;
+
+  /** Roughly the heap that {@link #keys} takes. */
+  private long attachedBytes;
+
   private long lastTimestamp;
 
   long clock() {
@@ -110,18 +118,25 @@ final class Leases {
   }
 
   NavigableSet<byte[]> keysOf(long id) {
-    return keys.getOrDefault(id, Collections.emptyNavigableSet());
+    return keys.getOrDefault(id, NO_KEYS);
+  }
+
+  long attachedBytes() {
+    return attachedBytes;
   }
 
   void attach(Version version) {
-    if (version.lease != 0) {
-      keys.computeIfAbsent(version.lease, id -> new TreeSet<>(KeyRange.ORDER)).add(version.key);
+    if (version.lease != 0
+        && keys.computeIfAbsent(version.lease, id -> new TreeSet<>(KeyRange.ORDER))
+            .add(version.key)) {
+      attachedBytes += ATTACHED_OVERHEAD + version.key.length;
     }
   }
 
   void apply(Keyspace.Change change) {
     Version before = change.before();
-    if (before != null && before.lease != 0) {
+    if (before != null && keysOf(before.lease).contains(before.key)) {
+      attachedBytes -= ATTACHED_OVERHEAD + before.key.length;
       keys.computeIfPresent(
           before.lease, (id, set) -> set.remove(before.key) && set.isEmpty() ? null : set);
     }
@@ -181,13 +196,7 @@ final class Leases {
       }
       leases.add(lease);
     }
-    keyspace.scan(
-        KeyRange.ALL,
-        Moment.endOf(keyspace.head()),
-        (key, version) -> {
-          leases.attach(Objects.requireNonNull(version));
-          return true;
-        });
+    keyspace.forEachLeased(leases::attach);
     return leases;
   }
 }

@@ -27,7 +27,15 @@ final class StoreState {
   private static final int SWEPT_PER_BATCH = 8192;
   private static final int EXPIRED_PER_BATCH = 8192;
 
-  Keyspace keys = new Keyspace();
+  /**
+   * Leases and the lists of their keys stay on the heap, which the quota of a store on disk does
+   * not bound.
+   */
+  private static final int MAX_LEASES_ON_DISK = 200_000;
+
+  private static final long MAX_ATTACHED_BYTES_ON_DISK = 64L << 20;
+
+  Keyspace keys;
   Leases leases = new Leases();
   History history = new History();
   AccessRules rules;
@@ -47,7 +55,8 @@ final class StoreState {
   /** The gateways that get hints, each until a time on the lease clock. */
   final TreeMap<UUID, Long> subscribers = new TreeMap<>();
 
-  StoreState(AccessRules rules) {
+  StoreState(AccessRules rules, Versions versions) {
+    keys = new Keyspace(versions);
     this.rules = rules;
   }
 
@@ -74,12 +83,15 @@ final class StoreState {
 
   /** The first rules keep a lease small enough for one command of a fixed allowance. */
   void requireRoomInLease(long lease) {
+    EtcdError.NO_SPACE.unless(
+        !keys.isOnDisk() || leases.attachedBytes() < MAX_ATTACHED_BYTES_ON_DISK);
     EtcdError.TOO_LARGE.unless(
         !hasFirstRules()
             || leases.keysOf(lease).size() + keys.pendingChanges() < Allowance.MAX_KEYS);
   }
 
   Leases.Lease grant(long id, long ttl, UUID owner) {
+    EtcdError.NO_SPACE.unless(!keys.isOnDisk() || leases.size() < MAX_LEASES_ON_DISK);
     return leases.grant(id, ttl, owner, hasFirstRules() ? Allowance.MAX_KEYS : Leases.MAX_LEASES);
   }
 
@@ -221,12 +233,12 @@ final class StoreState {
     };
   }
 
-  static StoreState read(InputStream stream) throws IOException {
+  static StoreState read(InputStream stream, Versions versions) throws IOException {
     SnapshotInput in = new SnapshotInput(stream, NAME, 1, NEWEST_VERSION);
     StoreState state;
     try {
       Policy policy = Policy.parseFrom(in.bytes(RequestChecks.MAX_REQUEST_BYTES));
-      state = new StoreState(new AccessRules(policy));
+      state = new StoreState(new AccessRules(policy), versions);
     } catch (EtcdException e) {
       throw in.refuse("its access rules are invalid");
     }
@@ -238,7 +250,7 @@ final class StoreState {
     for (long i = 0; i < subscribed; i++) {
       state.subscribers.put(new UUID(in.i64(), in.i64()), in.i64());
     }
-    state.keys = Keyspace.read(in);
+    state.keys = Keyspace.read(in, versions);
     state.leases = Leases.read(in, state.keys);
     state.version = in.version();
     if (!state.hasFirstRules()) {

@@ -53,6 +53,11 @@ final class Version {
     return new Version(key, NOTHING, 0, mod, index, 0, 0);
   }
 
+  /** The search key that precedes all versions of a key. */
+  static Version newest(byte[] key) {
+    return tombstone(key, Long.MAX_VALUE, 0);
+  }
+
   boolean isTombstone() {
     return count == 0;
   }

@@ -1,0 +1,59 @@
+package dev.lockstep.apps.etcd.store;
+
+import dev.lockstep.services.command.SnapshotInput;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a {@link Keyspace} keeps its versions, and its two indexes: the live version of each key,
+ * and the versions that are events. A version is added before an index names it. Visitors return
+ * whether to go on, and must change nothing.
+ */
+@NullMarked
+interface Versions {
+  void add(Version version);
+
+  void remove(Version version);
+
+  /** Visits the versions from this one on, in the order of {@link Version#BY_KEY}. */
+  void scan(Version from, Predicate<Version> visitor);
+
+  /** The greatest key with a version below the bound, or of all if that is null. */
+  byte @Nullable [] keyBelow(byte @Nullable [] bound);
+
+  @Nullable Version live(byte[] key);
+
+  void setLive(Version version);
+
+  void removeLive(byte[] key);
+
+  long liveKeys();
+
+  long countLive(KeyRange range);
+
+  void scanLive(byte[] from, Predicate<Version> visitor);
+
+  byte @Nullable [] liveKeyBelow(byte @Nullable [] bound);
+
+  /** Visits the live versions that have a lease. */
+  void forEachLeased(Consumer<Version> action);
+
+  void addEvent(Version version);
+
+  void removeEvent(Version version);
+
+  /** Visits the events from a position on. */
+  void scanEvents(long revision, int index, Predicate<Version> visitor);
+
+  /** The same place without any version. This object is done with. */
+  Versions emptied();
+
+  /** Captures in constant time what a snapshot must hold of them. */
+  StorePart snapshot();
+
+  /** Reads that into a new object, and returns what all versions count towards the quota. */
+  long read(SnapshotInput in, long revision) throws IOException;
+}
