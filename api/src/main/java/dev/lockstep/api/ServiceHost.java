@@ -58,6 +58,15 @@ public interface ServiceHost {
     return List.of();
   }
 
+  /**
+   * 32 secret bytes that only this replica has, one value for each purpose. They follow from its
+   * signing key, so they outlast its data folder, are in no backup, and are gone when that key is
+   * erased. The state and the replies must not depend on them.
+   */
+  default byte[] deriveSecret(String purpose) {
+    throw new UnsupportedOperationException("this host has no key");
+  }
+
   /** The id of this replica. */
   int replica();
 

@@ -22,6 +22,7 @@ import dev.lockstep.network.Transports;
 import dev.lockstep.network.Trust;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.client.Client;
 import dev.lockstep.protocol.client.ClientConfig;
 import dev.lockstep.protocol.client.Lane;
@@ -267,6 +268,11 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** The identity under which services see this client. */
   public UUID id() {
     return id;
+  }
+
+  /** The digest with which the group was founded, as {@code ServiceHost.cluster} gives it. */
+  public byte[] cluster() {
+    return new Encoder().digest(cluster.clusterDigest()).toByteArray();
   }
 
   /** The longest operation that the group accepts: {@code limits.request-bytes}. */

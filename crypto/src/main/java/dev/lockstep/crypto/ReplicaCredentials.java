@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,9 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECPrivateKey;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.params.HKDFParameters;
 
 /**
  * What only one replica has.
@@ -55,6 +59,18 @@ public record ReplicaCredentials(
   /** What others check signatures with. */
   public SigningPublicKey signingPublicKey() {
     return SigningPublicKey.of(signingKey);
+  }
+
+  /**
+   * 32 bytes from the signing key by HKDF-SHA256, which tell nothing of it or of other purposes.
+   */
+  public byte[] deriveSecret(String purpose) {
+    HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
+    byte[] context = ("lockstep service secret: " + purpose).getBytes(StandardCharsets.UTF_8);
+    hkdf.init(new HKDFParameters(signingKey.getBytes().orElseThrow(), null, context));
+    byte[] secret = new byte[Digest.BYTES];
+    hkdf.generateBytes(secret, 0, secret.length);
+    return secret;
   }
 
   /** Writes three files; those with keys can be read by their owner only. */

@@ -5,6 +5,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
@@ -34,6 +35,7 @@ final class ReplicaHost implements ServiceHost {
   private static final long STOP_MILLIS = 10_000;
 
   private final ClusterConfig cluster;
+  private final ReplicaCredentials credentials;
   private final SortedMap<String, String> parameters;
   private final int replica;
 
@@ -51,8 +53,13 @@ final class ReplicaHost implements ServiceHost {
   private volatile @Nullable PeerQueries queries;
 
   private ReplicaHost(
-      ClusterConfig cluster, ReplicaSettings settings, String folder, boolean scratch) {
+      ClusterConfig cluster,
+      ReplicaSettings settings,
+      ReplicaCredentials credentials,
+      String folder,
+      boolean scratch) {
     this.cluster = cluster;
+    this.credentials = credentials;
     parameters = ReservedParameters.forService(cluster.parameters());
     replica = settings.id();
     place = settings.data().map(data -> data.resolve(folder)).orElse(null);
@@ -60,13 +67,15 @@ final class ReplicaHost implements ServiceHost {
   }
 
   /** For the object that executes commands. */
-  static ReplicaHost primary(ClusterConfig cluster, ReplicaSettings settings) {
-    return new ReplicaHost(cluster, settings, "service", false);
+  static ReplicaHost primary(
+      ClusterConfig cluster, ReplicaSettings settings, ReplicaCredentials credentials) {
+    return new ReplicaHost(cluster, settings, credentials, "service", false);
   }
 
   /** For the object that reads a checkpoint back. Its folder starts empty. */
-  static ReplicaHost scratch(ClusterConfig cluster, ReplicaSettings settings) {
-    return new ReplicaHost(cluster, settings, "service-scratch", true);
+  static ReplicaHost scratch(
+      ClusterConfig cluster, ReplicaSettings settings, ReplicaCredentials credentials) {
+    return new ReplicaHost(cluster, settings, credentials, "service-scratch", true);
   }
 
   @Override
@@ -127,6 +136,11 @@ final class ReplicaHost implements ServiceHost {
   @Override
   public List<Long> restores() {
     return Generations.restoresUnderSecondRules(cluster.domains(), cluster.view());
+  }
+
+  @Override
+  public byte[] deriveSecret(String purpose) {
+    return credentials.deriveSecret(purpose);
   }
 
   @Override

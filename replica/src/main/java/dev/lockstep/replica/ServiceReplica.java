@@ -92,8 +92,8 @@ public final class ServiceReplica implements AutoCloseable {
       ReplicaSettings settings,
       ReplicaCredentials credentials,
       Function<ServiceHost, S> factory) {
-    ReplicaHost primary = ReplicaHost.primary(cluster, settings);
-    ReplicaHost scratch = ReplicaHost.scratch(cluster, settings);
+    ReplicaHost primary = ReplicaHost.primary(cluster, settings, credentials);
+    ReplicaHost scratch = ReplicaHost.scratch(cluster, settings, credentials);
     Builder builder;
     try {
       builder = builder(cluster, settings, credentials, factory.apply(primary));

@@ -3,6 +3,7 @@ package dev.lockstep.testkit;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
@@ -29,6 +30,7 @@ public final class TestHost implements ServiceHost, AutoCloseable {
   private List<Long> restores = List.of();
   private @Nullable Path directory;
   private @Nullable SortedStore store;
+  private @Nullable ReplicaCredentials credentials;
 
   /** Replica 0 of a cluster whose digest is all zeros. */
   public TestHost(Map<String, String> parameters) {
@@ -90,6 +92,15 @@ public final class TestHost implements ServiceHost, AutoCloseable {
   @Override
   public boolean isStoreOnDisk() {
     return ReservedParameters.isStoreOnDisk(parameters);
+  }
+
+  /** Follows from a key that is made for this host. */
+  @Override
+  public synchronized byte[] deriveSecret(String purpose) {
+    if (credentials == null) {
+      credentials = ReplicaCredentials.generate("test");
+    }
+    return credentials.deriveSecret(purpose);
   }
 
   @Override

@@ -89,6 +89,11 @@ final class WatchedHost implements ServiceHost {
   }
 
   @Override
+  public byte[] deriveSecret(String purpose) {
+    return host.deriveSecret(purpose);
+  }
+
+  @Override
   public int replica() {
     return host.replica();
   }
