@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.UUID;
 
 /**
  * Reads what {@link ByteWriter} wrote from bytes that may be anything. Every length is checked
@@ -54,6 +55,20 @@ public final class ByteReader {
   public long i64() throws RefusedException {
     long high = i32();
     return high << 32 | i32() & 0xffffffffL;
+  }
+
+  /** The identity of a client. */
+  public UUID client() throws RefusedException {
+    return new UUID(i64(), i64());
+  }
+
+  /** One of these constants, by its position in one byte. */
+  public <E extends Enum<E>> E constant(E[] all) throws RefusedException {
+    int value = u8();
+    if (value >= all.length) {
+      throw malformed("A kind is " + value + " but must be below " + all.length);
+    }
+    return all[value];
   }
 
   /** At most {@code most} bytes. */

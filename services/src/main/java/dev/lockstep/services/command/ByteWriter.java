@@ -2,6 +2,7 @@ package dev.lockstep.services.command;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.UUID;
 
 /** Writes fields one after the other. Not thread-safe. */
 public final class ByteWriter {
@@ -95,5 +96,10 @@ public final class ByteWriter {
   /** What has been written, as an array of its own. */
   public byte[] toByteArray() {
     return Arrays.copyOf(bytes, size);
+  }
+
+  /** The identity of a client. */
+  public ByteWriter client(UUID value) {
+    return i64(value.getMostSignificantBits()).i64(value.getLeastSignificantBits());
   }
 }

@@ -13,6 +13,9 @@ public abstract class CommandService implements Service {
 
   private final int format;
 
+  /** Of the command being executed. */
+  MessageContext current;
+
   /**
    * For subclasses.
    *
@@ -51,11 +54,13 @@ public abstract class CommandService implements Service {
 
   @Override
   public final byte[] executeOrdered(byte[] command, MessageContext context) {
+    current = context;
     return answer(command, true);
   }
 
   @Override
   public final byte[] executeUnordered(byte[] command, MessageContext context) {
+    current = context;
     return answer(command, false);
   }
 

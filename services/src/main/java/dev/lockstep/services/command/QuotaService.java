@@ -36,7 +36,7 @@ public abstract class QuotaService extends CommandService implements StateSize, 
 
   private final int format;
   private final String name;
-  private Approvals approvals = (statement, approval) -> false;
+  Approvals approvals = (statement, approval) -> false;
 
   /** How often the quota was set. Keeps an old approval from being used again. */
   private long serial;
