@@ -97,7 +97,7 @@ public final class RevokedClients {
   }
 
   /** The identity, if the text is one as logs and commands show it. */
-  static Optional<ClientId> parse(String text) {
+  public static Optional<ClientId> parse(String text) {
     // The same identity as the first 32 hex digits of the SHA-256 of its key.
     Matcher matcher = ID.matcher(text.replaceFirst("^([0-9a-f]{16})([0-9a-f]{16})$", "c$1-$2"));
     return matcher.matches()

@@ -33,6 +33,11 @@ public abstract class ApplicationArgument {
     return directory;
   }
 
+  /** How long to wait for each call. */
+  public Duration timeout() {
+    return Duration.ofSeconds(timeout);
+  }
+
   /** Opens the client of a group that has this parameter, which {@code init} names. */
   public ClientDirectory open(String parameter, String init) throws IOException {
     Quantities.callTimeout(timeout); // a mistake in the command is reported first
@@ -51,6 +56,6 @@ public abstract class ApplicationArgument {
   }
 
   public ServiceProxy connect(ClientDirectory client) {
-    return ClientFolders.connect(client, Duration.ofSeconds(timeout));
+    return ClientFolders.connect(client, timeout());
   }
 }

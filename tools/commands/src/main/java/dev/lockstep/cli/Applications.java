@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.cluster.LedgeredExtension;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReservedParameters;
@@ -63,6 +64,15 @@ public final class Applications {
     Map<String, String> parameters = ReservedParameters.forService(all);
     List<Application> asked =
         ALL.stream().filter(each -> each.extension(parameters).isPresent()).toList();
+    if (asked.size() == 2 && parameters.containsKey(GroupExtension.LEDGER)) {
+      GroupExtension one = asked.get(0).extension(parameters).orElseThrow();
+      GroupExtension other = asked.get(1).extension(parameters).orElseThrow();
+      GroupExtension inner = one.fitsInLedger() ? one : other;
+      GroupExtension ledger = one.fitsInLedger() ? other : one;
+      if (inner.fitsInLedger() && ledger.service().isEmpty()) {
+        return new LedgeredExtension(ledger, inner);
+      }
+    }
     if (asked.size() > 1) {
       throw new IllegalArgumentException(
           "a group cannot run both '%s' and '%s'"

@@ -2,6 +2,8 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.cli.cluster.Receipts;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -34,6 +36,18 @@ public interface GroupExtension {
    */
   default Executable wrap(ServiceHost host, Executable service) {
     return service;
+  }
+
+  /**
+   * Whether {@code init --ledger} may put a ledger around its service, which then keeps no files.
+   */
+  default boolean fitsInLedger() {
+    return false;
+  }
+
+  /** Empty unless the group has a ledger. */
+  default Optional<Receipts> receipts(ServiceProxy proxy) {
+    return Optional.empty();
   }
 
   /** Throws {@link IllegalArgumentException} with one sentence if the replica must not start. */

@@ -223,6 +223,13 @@ public class InitCommand implements Callable<Integer> {
     }
   }
 
+  /** Tells the user of the first quota, and how to change it. */
+  protected String describeQuota(String size) {
+    return "%s with a state quota of %s; 'lockstep kv DIR quota SIZE' changes it."
+        .formatted(
+            options.isStoreOnDisk() ? "The store is on disk. kv starts" : "kv and map start", size);
+  }
+
   private OptionalLong heapBytes() {
     if (heap == null) {
       return OptionalLong.empty();
@@ -404,14 +411,7 @@ public class InitCommand implements Callable<Integer> {
           "Between distant sites, --window 32 gives lower latency under load. It cannot be changed later.");
     }
     ReservedParameters.quota(cluster.parameters())
-        .ifPresent(
-            bytes ->
-                out.printf(
-                    "%s with a state quota of %s; 'lockstep kv DIR quota SIZE' changes it.%n",
-                    options.isStoreOnDisk()
-                        ? "The store is on disk. kv starts"
-                        : "kv and map start",
-                    QuotaOptions.format(bytes)));
+        .ifPresent(bytes -> out.println(describeQuota(QuotaOptions.format(bytes))));
     if (cluster.faults() == 0) {
       out.printf(
           "WARNING: this group stalls when any of its replicas is down; use at least %d.%n",

@@ -40,7 +40,11 @@ public final class QuotaOptions {
    * @throws IllegalArgumentException if it is not a size
    */
   public OptionalLong bytes() {
-    String text = String.valueOf(size).strip().toLowerCase(Locale.ROOT);
+    return parse(String.valueOf(size));
+  }
+
+  static OptionalLong parse(String size) {
+    String text = size.strip().toLowerCase(Locale.ROOT);
     if (text.equals("none")) {
       return OptionalLong.empty();
     }

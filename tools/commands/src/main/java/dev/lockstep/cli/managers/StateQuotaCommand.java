@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
-/** Sets the state quota of {@code kv} or {@code map}. */
+/** Sets the state quota of a service. */
 @NullMarked
 record StateQuotaCommand(QuotaClient.Change change) implements ManagerCommand {
   @Override

@@ -2,8 +2,8 @@ package dev.lockstep.cli.kv;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
+import dev.lockstep.cli.web.ServiceProblems;
 import dev.lockstep.http.Field;
 import dev.lockstep.http.Problem;
 import dev.lockstep.http.Request;
@@ -108,20 +108,10 @@ final class KvRoutes {
             .exceptionally(
                 failure -> {
                   throw failure.getCause() instanceof ServiceException refused
-                      ? problem(refused)
+                      ? ServiceProblems.of(refused)
                       : new CompletionException(
                           Objects.requireNonNullElse(failure.getCause(), failure));
                 });
-  }
-
-  private static RuntimeException problem(ServiceException refused) {
-    String detail = String.valueOf(refused.getMessage());
-    return switch (refused.status()) {
-      case QUOTA_EXCEEDED -> Problem.notExecuted(507, "quota-exceeded", detail);
-      case TOO_LARGE -> Problem.notExecuted(413, "too-large", detail);
-      // Keys and values were checked here, so another service has answered.
-      default -> new InvocationException(InvocationException.Outcome.EXECUTED, detail);
-    };
   }
 
   private CompletableFuture<Response> get(Request request) {

@@ -3,6 +3,7 @@ package dev.lockstep.cli.ledger;
 import dev.lockstep.apps.ledger.LedgerAuditors;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.managers.ApprovalOptions;
+import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import dev.lockstep.apps.ledger.Receipt;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PendingFile;
 import dev.lockstep.cli.input.FileHash;
+import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.crypto.NoteKey;

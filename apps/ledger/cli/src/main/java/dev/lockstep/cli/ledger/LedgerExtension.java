@@ -13,6 +13,8 @@ import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.NotaryService;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.cluster.Receipts;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupException;
@@ -96,6 +98,11 @@ final class LedgerExtension implements GroupExtension {
         .<ManagerCommand>map(LedgerQuotaCommand.SetQuota::new)
         .or(() -> LedgerAuditors.proposedBy(statement).map(LedgerAuditorsCommand.SetAuditors::new))
         .or(() -> NotaryChange.of(statement).filter(any -> isNotary).map(NotaryChangeCommand::new));
+  }
+
+  @Override
+  public Optional<Receipts> receipts(ServiceProxy proxy) {
+    return Optional.of(new LedgerReceipts(new LedgerClient(proxy)));
   }
 
   @Override

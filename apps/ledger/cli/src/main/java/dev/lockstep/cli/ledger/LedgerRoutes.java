@@ -4,6 +4,7 @@ import dev.lockstep.apps.ledger.Entry;
 import dev.lockstep.apps.ledger.ForkException;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.Receipt;
+import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.http.Field;

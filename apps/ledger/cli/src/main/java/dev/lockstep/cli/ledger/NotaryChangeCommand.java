@@ -6,6 +6,7 @@ import dev.lockstep.apps.ledger.notary.NotaryClient;
 import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.NotaryService;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.bytes.Digest;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import dev.lockstep.apps.ledger.notary.NotaryClient;
 import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.NotaryStatus;
 import dev.lockstep.cli.managers.ApprovalOptions;
+import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.io.PrintWriter;

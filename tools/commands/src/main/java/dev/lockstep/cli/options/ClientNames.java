@@ -1,22 +1,25 @@
-package dev.lockstep.cli.ledger;
+package dev.lockstep.cli.options;
 
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.RevokedClients;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /** The clients that a command's options name, and how they are shown. */
 @NullMarked
-final class ClientNames {
-  static final String HELP = "A name from 'lockstep client-cert', or an identity like c12ab-34cd.";
+public final class ClientNames {
+  public static final String HELP =
+      "A name from 'lockstep client-cert', or an identity like c12ab-34cd.";
 
   private ClientNames() {}
 
-  static UUID identity(Path folder, String client) throws IOException {
+  public static UUID identity(Path folder, String client) throws IOException {
     ClientDirectory own = ClientFolders.open(folder);
     ClientId id =
         ClusterDirectory.open(own.clusterFile().toAbsolutePath().resolveSibling("").normalize())
@@ -24,7 +27,12 @@ final class ClientNames {
     return new UUID(id.high(), id.low());
   }
 
-  static String show(UUID client) {
+  /** Empty unless the text is an identity. */
+  public static Optional<UUID> parse(String text) {
+    return RevokedClients.parse(text).map(id -> new UUID(id.high(), id.low()));
+  }
+
+  public static String show(UUID client) {
     return new ClientId(client.getMostSignificantBits(), client.getLeastSignificantBits())
         .toString();
   }

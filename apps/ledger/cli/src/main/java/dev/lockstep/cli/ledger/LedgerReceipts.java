@@ -1,0 +1,47 @@
+package dev.lockstep.cli.ledger;
+
+import dev.lockstep.apps.ledger.LedgerClient;
+import dev.lockstep.cli.cluster.Receipts;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** Gives another application's commands their receipts. */
+@NullMarked
+final class LedgerReceipts implements Receipts {
+  private final LedgerClient ledger;
+  private volatile long lastIndex = -1;
+
+  LedgerReceipts(LedgerClient ledger) {
+    this.ledger = ledger;
+  }
+
+  private byte[] noted(LedgerClient.Recorded recorded) {
+    lastIndex = recorded.index();
+    return recorded.result().array();
+  }
+
+  @Override
+  public String lastReceipt() {
+    return ledger.receipt(lastIndex).toString();
+  }
+
+  @Override
+  public byte[] invokeOrdered(byte[] operation) {
+    return noted(ledger.call(operation));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
+    return ledger.callAsync(operation).thenApply(this::noted);
+  }
+
+  @Override
+  public byte[] invokeUnordered(byte[] operation) {
+    return ledger.invokeUnordered(operation);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
+    return ledger.invokeUnorderedAsync(operation);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.lockstep.cli.managers;
+
+import dev.lockstep.cli.InitCommand;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Durability;
+import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.protocol.view.RulesVersion;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.NullMarked;
+
+/** The base of the {@code init} of an application that has a {@link QuotaCommand}. */
+@NullMarked
+public abstract class StoredInitCommand extends InitCommand {
+  private final String application;
+
+  protected StoredInitCommand(String application, Map<String, String> fixed, String requestBytes) {
+    super(fixed, requestBytes);
+    this.application = application;
+  }
+
+  @Override
+  protected void check(ClusterConfig cluster, Durability durability) {
+    if (cluster.view().rulesVersion() == RulesVersion.FIRST) {
+      throw new IllegalArgumentException(
+          "no earlier release has 'lockstep "
+              + application
+              + "', so its groups need rules version 2");
+    }
+  }
+
+  /** Replicas that are started here get this process's Java options, and so the same heap. */
+  @Override
+  protected Map<String, String> firstQuota(OptionalLong heapBytes) {
+    long heap = heapBytes.orElse(Runtime.getRuntime().maxMemory());
+    return Map.of(ReservedParameters.QUOTA, "" + (heap / HEAP_PER_QUOTA >> 20 << 20));
+  }
+
+  @Override
+  protected String describeQuota(String size) {
+    return "The state quota is %s; 'lockstep %s quota DIR SIZE' changes it."
+        .formatted(size, application);
+  }
+}
