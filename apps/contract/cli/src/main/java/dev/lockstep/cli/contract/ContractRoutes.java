@@ -1,0 +1,173 @@
+package dev.lockstep.cli.contract;
+
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.apps.contract.ContractClient;
+import dev.lockstep.apps.contract.Result;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.cluster.Receipts;
+import dev.lockstep.cli.web.ServedGroup;
+import dev.lockstep.cli.web.ServiceProblems;
+import dev.lockstep.http.Field;
+import dev.lockstep.http.Problem;
+import dev.lockstep.http.Request;
+import dev.lockstep.http.Response;
+import dev.lockstep.http.Route;
+import dev.lockstep.services.ServiceException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Contracts over HTTP. The body of a call is the contract's message. */
+@NullMarked
+final class ContractRoutes {
+  record Called(
+      @Field(value = "The hash of stored code, or the address of a new contract.", optional = true)
+          @Nullable String name,
+      @Field("The contract's response, as the JSON text that it wrote.") String response,
+      long gas,
+      @Field(value = "If it was asked for, and the group gave it in time.", optional = true)
+          @Nullable String receipt) {}
+
+  private final ServedGroup group;
+
+  private ContractRoutes(ServedGroup group) {
+    this.group = group;
+  }
+
+  static List<Route> of(ServedGroup group) {
+    ContractRoutes routes = new ContractRoutes(group);
+    String address = "The address of the contract.";
+    return List.of(
+        ordered(Route.post("/v1/code", "storeCode", "Store a WebAssembly module."))
+            .blocking(routes::store),
+        ordered(
+                metered(
+                    Route.post(
+                        "/v1/code/{hash}/contracts",
+                        "instantiate",
+                        "Make a contract of stored code.")))
+            .path("hash", "The SHA-256 of the code.")
+            .blocking(
+                request ->
+                    routes.call(
+                        request,
+                        client ->
+                            client.instantiate(
+                                request.path("hash"), message(request), gas(request)))),
+        ordered(
+                metered(
+                    Route.post("/v1/contracts/{address}/execute", "execute", "Call a contract.")))
+            .path("address", address)
+            .blocking(
+                request ->
+                    routes.call(
+                        request,
+                        client ->
+                            client.execute(
+                                request.path("address"), message(request), gas(request)))),
+        metered(Route.post("/v1/contracts/{address}/query", "queryContract", "Ask a contract."))
+            .path("address", address)
+            .accepts(byte[].class)
+            .returns(Called.class)
+            .readOnly()
+            .blocking(
+                request ->
+                    routes.call(
+                        request,
+                        client ->
+                            client.query(
+                                request.path("address"), message(request), gas(request)))));
+  }
+
+  private static Route.Builder metered(Route.Builder route) {
+    return route.query("gas", long.class, "The most gas to use.");
+  }
+
+  private static Route.Builder ordered(Route.Builder route) {
+    return route
+        .query("receipt", boolean.class, "true to get the receipt, if the group has a ledger.")
+        .accepts(byte[].class)
+        .returns(Called.class);
+  }
+
+  private static long gas(Request request) {
+    return request.queryNumber("gas", 1, ContractClient.MAX_GAS).orElse(ContractClient.MAX_GAS);
+  }
+
+  private static String message(Request request) {
+    String text = new String(request.body(), StandardCharsets.UTF_8);
+    if (Calls.json(text).isEmpty()) {
+      throw Problem.badRequest("The body is not JSON.");
+    }
+    return text;
+  }
+
+  private Response store(Request request) {
+    Calls.flaw(request.body())
+        .ifPresent(
+            flaw -> {
+              throw Problem.notExecuted(
+                  422, "invalid-module", "The module is refused: " + flaw + ".");
+            });
+    return call(request, client -> client.store(request.body()));
+  }
+
+  private Response call(Request request, Function<ContractClient, Result> call) {
+    Receipts receipts = receipts(request);
+    Result result;
+    try {
+      result = call.apply(new ContractClient(receipts == null ? group.invoker() : receipts));
+    } catch (ServiceException e) {
+      throw ServiceProblems.of(e);
+    }
+    if (!result.isOk()) {
+      throw problem(result);
+    }
+    return Response.json(
+        new Called(
+            result.name().isEmpty() ? null : result.name(),
+            result.text(),
+            result.gas(),
+            receipt(receipts)));
+  }
+
+  private @Nullable Receipts receipts(Request request) {
+    return switch (request.query("receipt").orElse("false")) {
+      case "false" -> null;
+      case "true" ->
+          Applications.extension(group.parameters())
+              .receipts(group.proxy().orElseThrow())
+              .orElseThrow(
+                  () -> Problem.badRequest("This group has no ledger, so there are no receipts."));
+      default -> throw Problem.badRequest("The parameter receipt is true or false.");
+    };
+  }
+
+  /** The call has been executed, so a missing receipt must not look like its failure. */
+  private static @Nullable String receipt(@Nullable Receipts receipts) {
+    try {
+      return receipts == null ? null : receipts.lastReceipt();
+    } catch (InvocationException e) {
+      return null;
+    }
+  }
+
+  private static Problem problem(Result result) {
+    String detail = Calls.explain(result);
+    Problem problem =
+        switch (result.kind()) {
+          case THROTTLED -> Problem.notExecuted(429, "throttled", detail);
+          case UNKNOWN -> Problem.notExecuted(404, "not-found", detail);
+          case FORBIDDEN -> Problem.notExecuted(403, "forbidden", detail);
+          case FULL -> Problem.notExecuted(507, "quota-exceeded", detail);
+          case INVALID_MODULE -> Problem.notExecuted(422, "invalid-module", detail);
+          case OUT_OF_GAS -> Problem.notExecuted(422, "out-of-gas", detail);
+          case REJECTED -> Problem.notExecuted(422, "rejected", detail);
+          default -> Problem.notExecuted(422, "trapped", detail);
+        };
+    return problem.with(Map.of("gas", result.gas()));
+  }
+}

@@ -1,0 +1,197 @@
+package dev.lockstep.cli.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.apps.contract.ContractClient;
+import dev.lockstep.apps.contract.Result;
+import dev.lockstep.cli.ClientFolders;
+import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.cli.options.ClientNames;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ContractCommandsTest extends GroupTest {
+  private static final Path EXAMPLES = Path.of("..", "examples").toAbsolutePath();
+  private static final String TOTAL = " {\"total\":{}}";
+
+  private void start(String options) {
+    group.ok("contract init @g --base-port " + group.basePort() + " " + options);
+    group.ok("up @g");
+  }
+
+  private String deploy(String name, String message) {
+    String hash = group.ok("contract store @g " + EXAMPLES.resolve(name + ".wasm")).strip();
+    return group.ok("contract instantiate @g " + hash + " " + message).strip();
+  }
+
+  private static String transfer(String to, int amount) {
+    return "{\"transfer\":{\"to\":\"" + to + "\",\"amount\":" + amount + "}}";
+  }
+
+  @Test
+  void aTokenWithReceiptsAndEachMistakeInOneLine() throws IOException {
+    start("--replicas 1 --ledger");
+    assertThat(group.refused("contract store @g " + EXAMPLES.resolve("token.wasm")))
+        .contains("contract deployers");
+    group.ok("contract deployers @g --add client --propose @p");
+    assertThat(group.approve("@g", "@p")).contains("may store code");
+    group.ok("view @g submit @p");
+    String token = deploy("token", "{\"supply\":10}");
+
+    group.ok("contract execute @g " + token + " " + transfer("c1-2", 3) + " --receipt @receipt");
+    group.ok("trust @g @trust.yaml");
+    group.ok("ledger verify @receipt --trust @trust.yaml");
+    assertThat(group.json("contract query @g " + token + TOTAL).at("/answer/total").asInt())
+        .isEqualTo(10);
+
+    assertThat(group.refused("contract execute @g " + token + " " + transfer("c1-2", 8)))
+        .contains("too low", "Nothing has changed");
+    assertThat(
+            group.refused(
+                "contract execute @g " + token + " " + transfer("c1-2", 1) + " --gas 9000"))
+        .contains("out of gas");
+    assertThat(group.refused("contract execute @g " + token + " {to:1}")).contains("not JSON");
+    assertThat(group.refused("contract query @g k0" + TOTAL)).contains("no contract");
+    assertThat(group.refused("contract store @g " + EXAMPLES.resolve("hostile.wat")))
+        .contains("binary");
+    Files.write(group.path("large.wasm"), new byte[900_000]);
+    assertThat(group.refused("contract store @g @large.wasm")).contains("more than 800000 bytes");
+    assertThat(group.ok("contract quota @g 10MiB")).contains("Quota: 10.0 MiB");
+  }
+
+  private ServiceProxy newClient(String name) throws IOException {
+    return ClientFolders.connect(
+        ClusterDirectory.open(group.path("g")).issueClient(name), Duration.ofSeconds(100));
+  }
+
+  private static CompletableFuture<Void> repeat(AtomicBoolean stop, Runnable call) {
+    return CompletableFuture.runAsync(
+        () -> {
+          while (!stop.get()) {
+            call.run();
+          }
+        },
+        task -> new Thread(task).start());
+  }
+
+  private static void awaitMore(AtomicInteger count, int more) throws Exception {
+    int target = count.get() + more;
+    TestGroup.await("more calls", () -> count.get() >= target);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"heap", "disk"})
+  void theTotalHoldsThroughFaultsAndTheAuditAgrees(String store) throws Exception {
+    start("--ledger --parameter ledger.auditors=all --store " + store);
+    group.ok("contract deployers @g --add client");
+    String token = deploy("token", "{\"supply\":3000}");
+    List<ServiceProxy> clients = new ArrayList<>();
+    AtomicBoolean stop = new AtomicBoolean();
+    AtomicInteger done = new AtomicInteger();
+    try {
+      try (ServiceProxy first =
+          ClientFolders.connect(ClientFolders.open(group.path("g")), Duration.ofSeconds(100))) {
+        for (int i = 0; i < 30; i++) {
+          clients.add(newClient("holder" + i));
+          assertThat(
+                  new ContractClient(first)
+                      .execute(token, transfer(ClientNames.show(clients.get(i).id()), 100), 100_000)
+                      .isOk())
+              .isTrue();
+        }
+      }
+      Random random = new Random(1);
+      List<CompletableFuture<Void>> loads =
+          clients.stream()
+              .map(ContractClient::new)
+              .map(
+                  client ->
+                      repeat(
+                          stop,
+                          () -> {
+                            String to = ClientNames.show(clients.get(random.nextInt(30)).id());
+                            done.addAndGet(
+                                client
+                                        .execute(
+                                            token, transfer(to, 1 + random.nextInt(150)), 100_000)
+                                        .isOk()
+                                    ? 1
+                                    : 0);
+                          }))
+              .toList();
+      awaitMore(done, 100);
+      group.ok("down @g --replica 0");
+      awaitMore(done, 100);
+      group.delete("g/replica-0/data");
+      group.ok("up @g");
+      group.ok("view @g --timeout 150 replace 1");
+      awaitMore(done, 100);
+      stop.set(true);
+      loads.forEach(CompletableFuture::join);
+    } finally {
+      stop.set(true);
+      clients.forEach(ServiceProxy::close);
+    }
+    assertThat(group.ok("contract query @g " + token + TOTAL)).isEqualTo("{\"total\":3000}\n");
+    group.ok("trust @g @trust.yaml");
+    group.ok("ledger mirror @g @mirror --commands");
+    assertThat(group.ok("ledger audit @mirror --trust @trust.yaml"))
+        .contains("entries are reproduced");
+
+    group.ok("down @g");
+    group.ok("backup @g/replica-4 @backup");
+    loseData(0, 2, 3, 4);
+    restore("@backup", "");
+    assertThat(group.ok("contract query @g " + token + TOTAL)).isEqualTo("{\"total\":3000}\n");
+  }
+
+  @Test
+  @Tag("slow")
+  void endlessLoopsDeposeNoLeader() throws Exception {
+    start("");
+    group.ok("contract deployers @g --add client");
+    String hostile = deploy("hostile", "{}");
+    String regency = group.json("status @g").findValues("regency").toString();
+    AtomicBoolean stop = new AtomicBoolean();
+    AtomicInteger exhausted = new AtomicInteger();
+    try (ServiceProxy attacker = newClient("attacker")) {
+      ContractClient client = new ContractClient(attacker);
+      List<CompletableFuture<Void>> loads = new ArrayList<>();
+      for (int i = 0; i < 10; i++) {
+        loads.add(
+            repeat(
+                stop,
+                () ->
+                    exhausted.addAndGet(
+                        client.execute(hostile, "\"a\"", ContractClient.MAX_GAS).kind()
+                                == Result.Kind.OUT_OF_GAS
+                            ? 1
+                            : 0)));
+      }
+      while (exhausted.get() < 40) {
+        group.ok("contract execute @g " + hostile + " \"t\"");
+      }
+      stop.set(true);
+      loads.forEach(CompletableFuture::join);
+    } finally {
+      stop.set(true);
+    }
+    assertThat(group.json("status @g").findValues("regency")).isNotEmpty().hasToString(regency);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.lockstep.apps.contract;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/** The keys of the store. Each is one letter, and a name whose length is fixed for that letter. */
+@NullMarked
+final class Keys {
+  static final byte[] DEPLOYERS = {'d'};
+
+  /** The second of the group's time in which the clients used the gas under {@link #gas}. */
+  static final byte[] SECOND = {'t'};
+
+  static final byte[] FIRST_GAS = {'g'};
+  static final byte[] AFTER_GAS = {'h'};
+
+  private Keys() {}
+
+  static byte[] gas(String client) {
+    return of("g" + client);
+  }
+
+  static byte[] module(String hash) {
+    return of("m" + hash);
+  }
+
+  /** The size of a module, which tells a call that the module exists and what it costs. */
+  static byte[] moduleSize(String hash) {
+    return of("n" + hash);
+  }
+
+  /** Holds i64 bytes of storage, and the hash of the code. */
+  static byte[] contract(String address) {
+    return of("c" + address);
+  }
+
+  /** Precedes the keys of a contract. */
+  static byte[] storage(String address) {
+    return of("s" + address + "/");
+  }
+
+  static byte[] afterStorage(String address) {
+    return of("s" + address + "0");
+  }
+
+  static byte[] join(byte[] prefix, byte[] key) {
+    byte[] joined = Arrays.copyOf(prefix, prefix.length + key.length);
+    System.arraycopy(key, 0, joined, prefix.length, key.length);
+    return joined;
+  }
+
+  private static byte[] of(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,80 @@
+package dev.lockstep.apps.contract;
+
+import dev.lockstep.api.SortedStore;
+import dev.lockstep.apps.contract.wasm.InvalidModuleException;
+import dev.lockstep.apps.contract.wasm.Program;
+import dev.lockstep.apps.contract.wasm.Trap;
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.bytes.Encoder;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** The stored modules. Those used last are kept parsed, and no result depends on which they are. */
+@NullMarked
+final class Programs {
+  /** A parsed module takes up to about this many times its size. */
+  private static final int HEAP_PER_CODE_BYTE = 100;
+
+  private static final int CACHE_PART_OF_HEAP = 4;
+
+  private record Parsed(Program program, int codeBytes) {}
+
+  private final SortedStore store;
+  private final Map<String, Parsed> cache = new LinkedHashMap<>(16, 0.75f, true);
+  private final long mostCodeBytes =
+      Runtime.getRuntime().maxMemory() / CACHE_PART_OF_HEAP / HEAP_PER_CODE_BYTE;
+  private long codeBytes;
+
+  Programs(SortedStore store) {
+    this.store = store;
+  }
+
+  static String hash(byte[] bytes) {
+    return HexFormat.of().formatHex(new Encoder().digest(Digest.hash(bytes)).toByteArray());
+  }
+
+  /** The size of a module, or -1 if none has this hash. */
+  int size(String hash) {
+    byte[] size = store.get(Keys.moduleSize(hash));
+    return size == null || size.length != Integer.BYTES ? -1 : ByteBuffer.wrap(size).getInt();
+  }
+
+  void add(String hash, byte[] code) {
+    store.put(Keys.module(hash), code);
+    store.put(
+        Keys.moduleSize(hash), ByteBuffer.allocate(Integer.BYTES).putInt(code.length).array());
+  }
+
+  /** A module that is stored. */
+  Program get(String hash) {
+    Parsed parsed = cache.get(hash);
+    if (parsed == null) {
+      parsed = parse(hash);
+      codeBytes += parsed.codeBytes;
+      for (Iterator<Parsed> oldest = cache.values().iterator();
+          codeBytes > mostCodeBytes && oldest.hasNext(); ) {
+        codeBytes -= oldest.next().codeBytes;
+        oldest.remove();
+      }
+      cache.put(hash, parsed);
+    }
+    return parsed.program;
+  }
+
+  /** A transferred state may be forged, and the cache outlives it. So the hash is checked. */
+  private Parsed parse(String hash) {
+    byte[] code = store.get(Keys.module(hash));
+    if (code == null || !hash(code).equals(hash)) {
+      throw new Trap("its code is damaged");
+    }
+    try {
+      return new Parsed(Program.of(code), code.length);
+    } catch (InvalidModuleException e) {
+      throw new Trap("its code is damaged");
+    }
+  }
+}

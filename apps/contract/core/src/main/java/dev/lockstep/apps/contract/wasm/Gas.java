@@ -1,0 +1,45 @@
+package dev.lockstep.apps.contract.wasm;
+
+import org.jspecify.annotations.NullMarked;
+
+/** The gas of one call, and what things cost. A plain instruction costs 1. */
+@NullMarked
+public final class Gas {
+  /** The most that a call may use. */
+  public static final long MAX = 3_000_000;
+
+  /** Any call, whatever it does. */
+  public static final int ENTRY = 5_000;
+
+  /** A call of a function; each parameter and local adds 1. */
+  static final int FUNCTION = 10;
+
+  static final int PAGE = 1_000;
+  static final int HOST_FUNCTION = 50;
+  static final int STORE_ACCESS = 1_000;
+  static final int STORED_BYTE = 10;
+
+  /** So many bytes cost 1 when they are loaded as code, copied or filled. */
+  static final int BULK_BYTES = 16;
+
+  private final long limit;
+  private long left;
+
+  public Gas(long limit) {
+    this.limit = limit;
+    left = limit;
+  }
+
+  /** Throws a {@link Trap} if there is not so much left. */
+  public void charge(long amount) {
+    left -= amount;
+    if (left < 0) {
+      left = 0;
+      throw Trap.outOfGas();
+    }
+  }
+
+  public long used() {
+    return limit - left;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.lockstep.apps.contract.wasm;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import run.endive.runtime.ByteArrayMemory;
+import run.endive.runtime.HostFunction;
+import run.endive.runtime.ImportValues;
+import run.endive.runtime.Instance;
+import run.endive.wasm.Parser;
+import run.endive.wasm.WasmModule;
+import run.endive.wasm.types.FunctionImport;
+import run.endive.wasm.types.FunctionType;
+import run.endive.wasm.types.MemoryLimits;
+
+/** A checked module. Each call gets a new instance, so nothing survives it but the storage. */
+@NullMarked
+public final class Program {
+  /** The largest module. */
+  public static final int MAX_BYTES = 800_000;
+
+  /** The longest result of a call. */
+  public static final int MAX_RESULT_BYTES = 256 << 10;
+
+  private final WasmModule module;
+  private final Set<String> exports;
+  private final MemoryLimits memory;
+
+  private Program(WasmModule module) {
+    this.module = module;
+    exports =
+        IntStream.range(0, module.exportSection().exportCount())
+            .mapToObj(index -> module.exportSection().getExport(index).name())
+            .collect(Collectors.toSet());
+    MemoryLimits declared = module.memorySection().orElseThrow().getMemory(0).limits();
+    memory =
+        new MemoryLimits(
+            declared.initialPages(), Math.min(declared.maximumPages(), ModuleCheck.MAX_PAGES));
+  }
+
+  /** Checks and parses a module, without running any of it. */
+  public static Program of(byte[] code) throws InvalidModuleException {
+    if (code.length > MAX_BYTES) {
+      throw new InvalidModuleException("it has more than " + MAX_BYTES + " bytes");
+    }
+    byte[] checked = ModuleCheck.checked(code);
+    try {
+      return LargeStack.run(() -> new Program(Parser.parse(checked)));
+    } catch (RuntimeException e) {
+      LargeStack.rethrowErrorIn(e);
+      throw new InvalidModuleException("it is not valid WebAssembly", e);
+    }
+  }
+
+  /** What it costs to load a module, whether or not a replica has it parsed. */
+  public static long loadingGas(int codeBytes) {
+    return codeBytes / Gas.BULK_BYTES;
+  }
+
+  /**
+   * Calls an entry point with a region for each argument, and returns the content of its result.
+   *
+   * @throws Trap if the call does not return
+   */
+  public byte[] call(String entry, List<byte[]> arguments, Storage storage, Gas gas) {
+    if (!exports.contains(entry)) {
+      throw new Trap("it does not export " + entry);
+    }
+    try {
+      return LargeStack.run(() -> run(entry, arguments, storage, gas));
+    } catch (Trap trap) {
+      throw trap;
+    } catch (RuntimeException e) {
+      LargeStack.rethrowErrorIn(e);
+      // The interpreter's texts are not part of the rules.
+      throw new Trap("it executed an instruction that traps");
+    }
+  }
+
+  private byte[] run(String entry, List<byte[]> arguments, Storage storage, Gas gas) {
+    gas.charge((long) memory.initialPages() * Gas.PAGE);
+    Instance instance =
+        Instance.builder(module)
+            .withStart(false) // WASI's _start; a start section does run, and is metered
+            .withImportValues(imports(new Host(storage, gas)))
+            .withMemoryLimits(memory)
+            .withMemoryFactory(ByteArrayMemory::new)
+            .withMachineFactory(made -> new MeteredMachine(made, gas))
+            .withUnsafeExecutionListener((next, stack) -> MeteredMachine.meter(gas, next, stack))
+            .build();
+    Regions regions = new Regions(instance, gas);
+    long[] pointers = arguments.stream().mapToLong(regions::allocate).toArray();
+    return regions.read(instance.export(entry).apply(pointers)[0], MAX_RESULT_BYTES, "its result");
+  }
+
+  private ImportValues imports(Host host) {
+    ImportValues.Builder values = ImportValues.builder();
+    module.importSection().stream()
+        .map(FunctionImport.class::cast)
+        .collect(
+            Collectors.toMap(FunctionImport::name, FunctionImport::typeIndex, (one, same) -> one))
+        .forEach(
+            (name, type) ->
+                values.addFunction(function(host, name, module.typeSection().getType(type))));
+    return values.build();
+  }
+
+  private static HostFunction function(Host host, String name, FunctionType type) {
+    return new HostFunction(
+        Host.MODULE,
+        name,
+        type,
+        (instance, arguments) -> {
+          long result = host.call(name, instance, arguments);
+          return type.returns().isEmpty() ? new long[0] : new long[] {result};
+        });
+  }
+}
