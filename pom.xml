@@ -76,6 +76,10 @@
     <module>apps/shards/core</module>
     <module>apps/shards/bench</module>
     <module>apps/shards/cli</module>
+    <module>apps/contract/core</module>
+    <module>apps/contract/cli</module>
+    <module>apps/secret/core</module>
+    <module>apps/secret/cli</module>
     <module>apps/sql/messages</module>
     <module>apps/sql/client</module>
     <module>apps/sql/server</module>
@@ -118,6 +122,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
+    <!-- The interpreter of contracts. Another version must reproduce the gas that its tests record. -->
+    <endive.version>1.2.0</endive.version>
     <maven-artifact.version>3.9.16</maven-artifact.version>
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
     <fabric-protos.version>0.3.7</fabric-protos.version>
@@ -226,6 +232,26 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-secret-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-secret</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-contract-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-contract</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -436,6 +462,11 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>run.endive</groupId>
+        <artifactId>runtime</artifactId>
+        <version>${endive.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -50,13 +50,15 @@ class OperatingGuideTest {
         #!/bin/sh
         case "$1 $*" in
           *--join*|*--base-port*) ;;
-          init*|"notary notary init"*|"shards shards init-group"*) set -- "$@" --base-port %d ;;
+          init*|"notary notary init"*|"secret secret init"*|"contract contract init"*|"shards shards init-group"*) set -- "$@" --base-port %d ;;
         esac
         exec "%s" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m -cp "%s" %s "$@"
         """
             .formatted(
                 basePort, java, System.getProperty("java.class.path"), Main.class.getName()));
     assertThat(script.toFile().setExecutable(true)).isTrue();
+    Files.createSymbolicLink(
+        folder.resolve("apps"), ManualPage.ROOT.resolve("apps").toAbsolutePath());
   }
 
   /** The README's walk-through, and every chapter of the guide that has commands. */
@@ -71,6 +73,8 @@ class OperatingGuideTest {
             "operate/membership.md",
             "operate/large-state.md",
             "applications/ledger.md",
+            "applications/contracts.md",
+            "applications/secrets.md",
             "applications/notary.md",
             "applications/shards.md")) {
       split(ManualPage.DOCS.resolve(page)).map(text -> page + ": " + text).forEach(consortium::add);

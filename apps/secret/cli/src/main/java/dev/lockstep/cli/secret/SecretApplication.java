@@ -1,0 +1,96 @@
+package dev.lockstep.cli.secret;
+
+import dev.lockstep.apps.secret.SecretClient;
+import dev.lockstep.apps.secret.SecretInfo;
+import dev.lockstep.apps.secret.SecretService;
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.web.ServedGroup;
+import dev.lockstep.http.Route;
+import dev.lockstep.launch.GroupException;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.ViewChange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Adds {@code lockstep secret}, and makes the core commands run and guard its groups. */
+@NullMarked
+public final class SecretApplication implements Application, GroupExtension {
+  /** Marks a group for secrets. Its value is the version of the scheme. */
+  static final String MARK = "lockstep.secret";
+
+  static final String VERSION = "1";
+
+  @Override
+  public String name() {
+    return "secret";
+  }
+
+  @Override
+  public Class<?> command() {
+    return SecretCommand.class;
+  }
+
+  @Override
+  public Optional<GroupExtension> extension(Map<String, String> parameters) {
+    String version = parameters.get(MARK);
+    if (version != null && !version.equals(VERSION)) {
+      throw new IllegalArgumentException(
+          MARK + " is " + version + ", but this release knows only version " + VERSION);
+    }
+    return version == null ? Optional.empty() : Optional.of(this);
+  }
+
+  @Override
+  public List<Route> routes(ServedGroup group) {
+    return group.parameters().containsKey(MARK)
+        ? SecretRoutes.of(group.proxy().orElseThrow())
+        : List.of();
+  }
+
+  @Override
+  public Optional<String> service() {
+    return Optional.of(SecretService.class.getName());
+  }
+
+  @Override
+  public boolean fitsInLedger() {
+    return true;
+  }
+
+  /** A member may leave only if each secret that it holds keeps f shares more than it needs. */
+  @Override
+  public void checkChange(GroupSession group, ViewChange change) {
+    List<Integer> before = GroupSession.ids(group.manager().view().members());
+    List<Integer> after = GroupSession.ids(change.members());
+    if (after.containsAll(before)) {
+      return;
+    }
+    List<SecretInfo> endangered =
+        new SecretClient(group.proxy(), Duration.ofSeconds(group.timeoutSeconds()))
+            .list().stream()
+                .filter(each -> each.sharesAmong(after) < each.sharesAmong(before))
+                .filter(each -> each.sharesAmong(after) < each.threshold() + change.faults())
+                .toList();
+    if (!endangered.isEmpty()) {
+      SecretInfo first = endangered.get(0);
+      throw new GroupException(
+          "nothing was changed: the secret '%s'%s would keep %d shares, and needs %d to outlast faults; have the owners run 'lockstep secret reshare', or risk the loss with --force"
+              .formatted(
+                  first.name(),
+                  endangered.size() > 1 ? ", like " + (endangered.size() - 1) + " more," : "",
+                  first.sharesAmong(after),
+                  first.threshold() + change.faults()));
+    }
+  }
+
+  @Override
+  public List<String> restoreWarnings() {
+    return List.of(
+        "Secrets, their readers and their histories go back to those of the backup; revoke again whom you have revoked since.",
+        "A secret needs the signing keys of f+1 of the members that had its shares at the backup. Run 'lockstep secret status' afterwards.");
+  }
+}

@@ -1,0 +1,122 @@
+package dev.lockstep.cli.secret;
+
+import dev.lockstep.apps.secret.SecretClient;
+import dev.lockstep.apps.secret.SecretException;
+import dev.lockstep.apps.secret.SecretInfo;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.Json;
+import dev.lockstep.cli.options.ClientNames;
+import dev.lockstep.client.ServiceProxy;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that keep secrets alive while the members change. */
+@NullMarked
+final class ShareCommands {
+  private ShareCommands() {}
+
+  static String describeWrite(SecretInfo info, ServiceProxy proxy) {
+    int members = proxy.view().size();
+    return "Wrote version %d of %s; %d of %d members have a share%s."
+        .formatted(
+            info.version(),
+            info.name(),
+            info.holders().size(),
+            members,
+            info.holders().size() < members
+                ? ", so run 'lockstep secret reshare' when all are up"
+                : "");
+  }
+
+  @Command(
+      name = "status",
+      description = {
+        "Show how many more members each secret can lose.",
+        "The exit code is 1 if a secret should be shared again."
+      })
+  static final class Status extends StoreCommand {
+    @Option(names = "--json", description = JSON)
+    private boolean json;
+
+    @Override
+    void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) {
+      List<Shown.Secret> all = Shown.secrets(secrets, proxy);
+      if (json) {
+        Json.print(out, Map.of("secrets", all));
+      } else if (all.isEmpty()) {
+        out.println("There are no secrets.");
+      } else {
+        all.forEach(each -> out.println(describe(each, proxy.view().faults())));
+      }
+      long stale = all.stream().filter(Shown.Secret::stale).count();
+      if (stale > 0) {
+        throw new CommandFailure(
+            "%d of %d secrets are not shared among the present members; their owners run 'lockstep secret reshare'"
+                .formatted(stale, all.size()));
+      }
+    }
+
+    private static String describe(Shown.Secret secret, int faults) {
+      return "%s: %d shares, of which %d give the value; %s%s%s"
+          .formatted(
+              secret.name(),
+              secret.shares(),
+              secret.threshold(),
+              secret.spare() < 0 ? "LOST" : "can lose " + secret.spare() + " more",
+              secret.threshold() <= faults ? "; f replicas CAN READ IT" : "",
+              secret.stale()
+                  ? "; for " + String.join(" or ", secret.owners()) + " to reshare"
+                  : "");
+    }
+  }
+
+  @Command(
+      name = "reshare",
+      description =
+          "Write this client's secrets again, under new keys and for the present members.")
+  static final class Reshare extends StoreCommand {
+    @Parameters(
+        index = "1..*",
+        paramLabel = "NAME",
+        description = "The secrets (default: all that it owns and that need it).")
+    private List<String> names = new ArrayList<>();
+
+    @Override
+    void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) {
+      List<String> failures = new ArrayList<>();
+      for (String name : names.isEmpty() ? stale(secrets, proxy, out) : names) {
+        try {
+          out.println(describeWrite(secrets.reshare(name), proxy));
+          out.flush();
+        } catch (SecretException e) {
+          failures.add(String.valueOf(e.getMessage()));
+        }
+      }
+      if (!failures.isEmpty()) {
+        throw new CommandFailure(
+            failures.get(0)
+                + (failures.size() > 1 ? " " + (failures.size() - 1) + " more have failed." : ""));
+      }
+    }
+
+    private static List<String> stale(SecretClient secrets, ServiceProxy proxy, PrintWriter out) {
+      List<Shown.Secret> stale =
+          Shown.secrets(secrets, proxy).stream().filter(Shown.Secret::stale).toList();
+      List<String> own =
+          stale.stream()
+              .filter(each -> each.owners().contains(ClientNames.show(proxy.id())))
+              .map(Shown.Secret::name)
+              .toList();
+      out.printf(
+          "Secrets to share again: %d of this client, %d of others.%n",
+          own.size(), stale.size() - own.size());
+      return own;
+    }
+  }
+}

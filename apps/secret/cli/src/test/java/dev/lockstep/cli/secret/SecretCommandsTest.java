@@ -1,0 +1,91 @@
+package dev.lockstep.cli.secret;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.GroupTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretCommandsTest extends GroupTest {
+  private static final String VALUE = "hunter2\r\n\0é";
+
+  private int reads;
+
+  private void start(String options) throws IOException {
+    group.ok("secret init @g --base-port " + group.basePort() + " " + options);
+    group.ok("up @g");
+    Files.writeString(group.path("value"), VALUE);
+  }
+
+  private String get(String client) throws IOException {
+    group.ok("secret get " + client + " db/root --out @read" + ++reads);
+    return Files.readString(group.path("read" + reads));
+  }
+
+  @Test
+  void aReaderIsGrantedRecordedAndRevokedAndEachMistakeIsOneLine() throws IOException {
+    assertThat(group.refused("secret init @h --crash-only")).contains("Byzantine");
+    assertThat(group.refused("secret init @h --no-tls")).contains("TLS");
+    start("");
+    group.ok("client-cert @g bob");
+    assertThat(group.ok("secret put @g db/root @value --reader bob")).contains("4 of 4 members");
+    assertThat(get("@g/client-bob")).isEqualTo(VALUE);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(group.path("read1"))))
+        .isEqualTo("rw-------");
+    group.ok("secret revoke @g db/root bob");
+    assertThat(group.ok("secret history @g db/root"))
+        .contains("put", "grant-reader", "read", "revoke");
+    assertThat(group.ok("secret status @g")).contains("can lose 2 more");
+
+    assertThat(group.refused("secret get @g/client-bob db/root")).contains("may not read");
+    assertThat(group.refused("secret get @g db/other")).contains("no secret with this name");
+    assertThat(group.refused("secret put @g db/root hunter2"))
+        .contains("never from an argument")
+        .doesNotContain("hunter2");
+    Files.write(group.path("large"), new byte[(64 << 10) + 1]);
+    assertThat(group.refused("secret put @g large @large")).contains("at most 65536 bytes");
+    assertThat(group.refused("secret put @g =1+1 @value")).contains("a name has");
+    assertThat(group.log()).content().doesNotContain("hunter2");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"--store heap", "--store disk --ledger"})
+  void secretsOutliveTheirDisksAndAllFounders(String options) throws IOException {
+    start(options);
+    group.ok("secret put @g db/root @value");
+    loseData(0);
+    group.ok("up @g");
+    group.ok("down @g --replica 2");
+    assertThat(get("@g")).isEqualTo(VALUE);
+    group.ok("up @g");
+
+    for (int founder = 0; founder < 4; founder++) {
+      group.ok("view @g replace " + founder);
+      Commands.Output status = group.run("secret status @g");
+      assertThat(status.code()).isOne();
+      assertThat(status.out()).contains("can lose 1 more");
+      if (founder == 0) {
+        assertThat(group.refused("view @g replace 1"))
+            .contains("would keep 2 shares", "secret reshare");
+      }
+      group.ok("secret reshare @g");
+      group.ok("secret status @g");
+    }
+    assertThat(get("@g")).isEqualTo(VALUE);
+
+    group.ok("down @g");
+    group.ok("backup @g/replica-7 @backup");
+    for (int id = 4; id < 8; id++) {
+      group.delete("g/replica-" + id + "/data");
+    }
+    assertThat(restore("@backup", "")).contains("signing keys");
+    assertThat(get("@g")).isEqualTo(VALUE);
+  }
+}

@@ -1,0 +1,170 @@
+package dev.lockstep.apps.secret;
+
+import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.SortedStore;
+import dev.lockstep.services.command.ByteReader;
+import dev.lockstep.services.command.ByteWriter;
+import dev.lockstep.services.command.RefusedException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The secrets in the store. A key is a letter for its kind, the name, a zero byte, and any rest.
+ */
+@NullMarked
+record Records(SortedStore store) {
+  private static final char INFO = 'i';
+
+  /** Holds the writer and the envelope. */
+  private static final char CONTENT = 'v';
+
+  /** Followed by the number of the event. */
+  private static final char EVENT = 'e';
+
+  /** Followed by a reader of the current version. Holds its event's number and one-time keys. */
+  private static final char READS = 'r';
+
+  /** So many reads of one secret by one client can be under way. */
+  private static final int ONE_TIME_KEYS = 64;
+
+  private static final int PAGE_BYTES = 256 << 10;
+
+  record Content(UUID writer, Envelope envelope) {
+    ByteWriter writeTo(ByteWriter out) {
+      return envelope.writeTo(out.client(writer));
+    }
+
+    static Content read(ByteReader in) throws RefusedException {
+      return new Content(in.client(), Envelope.read(in));
+    }
+  }
+
+  private static ByteWriter key(char kind, String name, int end) {
+    ByteWriter key = new ByteWriter().u8(kind);
+    for (byte each : name.getBytes(StandardCharsets.UTF_8)) {
+      key.u8(each & 0xff);
+    }
+    return key.u8(end);
+  }
+
+  private static byte[] first(char kind, String name) {
+    return key(kind, name, 0).toByteArray();
+  }
+
+  private static byte[] after(char kind, String name) {
+    return key(kind, name, 1).toByteArray();
+  }
+
+  private static byte[] eventKey(String name, long number) {
+    return key(EVENT, name, 0).i64(number).toByteArray();
+  }
+
+  private static byte[] readsKey(String name, UUID client) {
+    return key(READS, name, 0).client(client).toByteArray();
+  }
+
+  @Nullable SecretInfo info(String name) throws RefusedException {
+    byte[] stored = store.get(first(INFO, name));
+    return stored == null ? null : SecretInfo.read(new ByteReader(stored));
+  }
+
+  void put(SecretInfo info) {
+    store.put(first(INFO, info.name()), info.writeTo(new ByteWriter()).toByteArray());
+  }
+
+  @Nullable Content content(String name) throws RefusedException {
+    byte[] stored = store.get(first(CONTENT, name));
+    return stored == null ? null : Content.read(new ByteReader(stored));
+  }
+
+  /** Replaces or removes the content. The reads of the one before give no more shares. */
+  void replace(String name, @Nullable Content content) {
+    List<byte[]> reads = new ArrayList<>();
+    store.scan(first(READS, name), after(READS, name), (key, value) -> reads.add(key));
+    reads.forEach(store::delete);
+    if (content == null) {
+      store.delete(first(CONTENT, name));
+    } else {
+      store.put(first(CONTENT, name), content.writeTo(new ByteWriter()).toByteArray());
+    }
+  }
+
+  /** Appends an event, and returns its number. */
+  long log(SecretInfo info, Event.Kind kind, MessageContext context, UUID subject) {
+    long[] next = {0};
+    store.scanBackward(
+        first(EVENT, info.name()),
+        after(EVENT, info.name()),
+        (key, value) -> {
+          next[0] = ByteBuffer.wrap(key).getLong(key.length - Long.BYTES) + 1;
+          return false;
+        });
+    Instant now = Event.instant(context.timestampMicros());
+    put(
+        eventKey(info.name(), next[0]),
+        new Event(kind, info.version(), context.client(), subject, now, 1, now));
+    return next[0];
+  }
+
+  private void put(byte[] key, Event event) {
+    store.put(key, event.writeTo(new ByteWriter()).toByteArray());
+  }
+
+  void logRead(SecretInfo info, MessageContext context, byte[] oneTimeKey) throws RefusedException {
+    byte[] key = readsKey(info.name(), context.client());
+    byte[] before = store.get(key);
+    if (before == null) {
+      before =
+          new ByteWriter().i64(log(info, Event.Kind.READ, context, context.client())).toByteArray();
+    } else {
+      byte[] eventKey = eventKey(info.name(), ByteBuffer.wrap(before).getLong());
+      byte[] event = store.get(eventKey);
+      put(
+          eventKey,
+          Event.read(new ByteReader(event == null ? new byte[0] : event))
+              .again(Event.instant(context.timestampMicros())));
+    }
+    int kept = Math.min(before.length - Long.BYTES, (ONE_TIME_KEYS - 1) * Hpke.KEY_BYTES);
+    store.put(
+        key,
+        ByteBuffer.allocate(Long.BYTES + Hpke.KEY_BYTES + kept)
+            .put(before, 0, Long.BYTES)
+            .put(oneTimeKey)
+            .put(before, Long.BYTES, kept)
+            .array());
+  }
+
+  /** Whether a recent read of the current version by this client named the key. */
+  boolean hasRead(String name, UUID client, byte[] oneTimeKey) {
+    byte[] reads = store.get(readsKey(name, client));
+    for (int at = Long.BYTES;
+        reads != null && at + Hpke.KEY_BYTES <= reads.length;
+        at += Hpke.KEY_BYTES) {
+      if (Arrays.equals(reads, at, at + Hpke.KEY_BYTES, oneTimeKey, 0, oneTimeKey.length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Writes the secrets after this name, as many as make a page. */
+  void list(String last, ByteWriter reply) {
+    page(after(INFO, last), new byte[] {INFO + 1}, reply);
+  }
+
+  void history(String name, long from, ByteWriter reply) {
+    page(eventKey(name, Math.max(0, from)), after(EVENT, name), reply);
+  }
+
+  private void page(byte[] from, byte[] to, ByteWriter reply) {
+    store.scan(from, to, (key, value) -> reply.flag(true).bytes(value).size() < PAGE_BYTES);
+    reply.flag(false);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.lockstep.apps.secret;
+
+import org.jspecify.annotations.NullMarked;
+
+/** An operation on a secret has failed. The message holds no part of its value. */
+@NullMarked
+public final class SecretException extends RuntimeException {
+  /** By their number in a reply. */
+  public enum Reason {
+    UNKNOWN("there is no secret with this name"),
+    NOT_A_READER("this client may not read it"),
+    NOT_AN_OWNER("only its owners may change it, and this client is none"),
+    CHANGED("another client has changed it meanwhile"),
+    LAST_OWNER("it would have no owner left"),
+    TOO_MANY_CLIENTS("it would have more than " + SecretInfo.MAX_CLIENTS + " owners and readers"),
+    NOT_LISTED("that client is neither an owner nor a reader of it"),
+    INVALID_NAME(
+        "a name has 1 to "
+            + SecretInfo.MAX_NAME_BYTES
+            + " of the characters A-Z a-z 0-9 . _ - / and begins with a letter or a digit"),
+    TOO_LARGE("a value has at most " + Envelope.MAX_VALUE_BYTES + " bytes"),
+    TOO_FEW_MEMBERS("fewer than 2f+1 members gave their keys, so it was not written"),
+    TOO_FEW_SHARES("too few members gave a share of it"),
+    WRITER_AT_FAULT("its writer stored shares that do not give its key"),
+    UNSAFE_GROUP("secrets need a Byzantine group");
+
+    private final String text;
+
+    Reason(String text) {
+      this.text = text;
+    }
+  }
+
+  private final Reason reason;
+
+  SecretException(String name, Reason reason) {
+    super(
+        (reason == Reason.INVALID_NAME ? "Secret: " : "Secret '" + name + "': ")
+            + reason.text
+            + ".");
+    this.reason = reason;
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+}
