@@ -119,6 +119,18 @@
                     <exclude>*.xml</exclude>
                   </excludes>
                 </filter>
+                <!-- Only the native libraries for Linux with glibc and macOS, on x86-64 and ARM64. -->
+                <filter>
+                  <artifact>org.rocksdb:rocksdbjni</artifact>
+                  <excludes>
+                    <exclude>*-musl.so</exclude>
+                    <exclude>*-linux32.so</exclude>
+                    <exclude>*-ppc64le.so</exclude>
+                    <exclude>*-riscv64.so</exclude>
+                    <exclude>*-s390x.so</exclude>
+                    <exclude>*.dll</exclude>
+                  </excludes>
+                </filter>
                 <!-- Each module has this one. It is added once, below. -->
                 <filter>
                   <artifact>dev.lockstep:*</artifact>

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.web;
 
+import dev.lockstep.crypto.DurableMove;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
@@ -55,7 +56,7 @@ public final class LocalSecret {
 
   /** Replaces a file with a line that contains a secret. */
   public static void write(Path file, String line) throws IOException {
-    Files.move(draft(file, line), file, StandardCopyOption.ATOMIC_MOVE);
+    DurableMove.replace(draft(file, line), file);
   }
 
   /** Temporary files are created for their owner alone. */
