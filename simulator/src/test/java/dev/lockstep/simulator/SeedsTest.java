@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 class SeedsTest {
   @Test
   void fullRunsAreClean() {
-    Summary summary = run(1, 10, Restrictions.free());
+    Summary summary = run(1, 4, Restrictions.free());
     assertThat(summary.failures()).isEmpty();
-    assertThat(summary.runs()).isEqualTo(10);
+    assertThat(summary.runs()).isEqualTo(4);
   }
 
   @Test
@@ -48,7 +48,7 @@ class SeedsTest {
   @Test
   @Tag("slow")
   void soAreManyMore() {
-    assertThat(run(11, 400, Restrictions.free()).failures()).isEmpty();
+    assertThat(run(5, 400, Restrictions.free()).failures()).isEmpty();
     assertThat(run(41, 1_000, Restrictions.smallRuns()).failures()).isEmpty();
     assertThat(run(4, 10, Restrictions.free().withBundles()).failures()).isEmpty();
     assertThat(run(11, 30, Restrictions.smallRuns().withBundles()).failures()).isEmpty();

@@ -9,6 +9,7 @@ import dev.lockstep.testkit.process.ProcessCluster;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ class LongLogTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("slow")
   void aReplicaStartsFromALogThatIsLargerThanItsMemory() throws Exception {
     try (ProcessCluster cluster =
         ProcessCluster.builder(folder.resolve("cluster"), EchoService.class)

@@ -1,13 +1,12 @@
 package dev.lockstep.cli.web;
 
-import dev.lockstep.crypto.DurableMove;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;

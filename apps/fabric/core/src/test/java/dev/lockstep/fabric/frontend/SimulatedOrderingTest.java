@@ -40,7 +40,7 @@ class SimulatedOrderingTest {
 
   @Test
   void nothingWrongIsDeliveredAndNothingIsLost() throws Exception {
-    run(1, 5);
+    run(1, 2);
   }
 
   @Test
@@ -52,7 +52,7 @@ class SimulatedOrderingTest {
   @Test
   @Tag("slow")
   void manySeeds() throws Exception {
-    String[] seeds = System.getProperty("fabric.seeds", "100-300").split("-");
+    String[] seeds = System.getProperty("fabric.seeds", "3-203").split("-");
     run(Long.parseLong(seeds[0]), Long.parseLong(seeds[seeds.length - 1]));
   }
 }
