@@ -43,9 +43,10 @@ class StoredStateTest {
 
   @Test
   void aRollbackUndoesBothAndACheckpointHoldsOnlyWhatWasDelivered() throws Exception {
-    ClusterConfig cluster = ClusterConfig.builder("test").local(ClusterKeys.generate(1)).build();
+    ClusterKeys keys = ClusterKeys.generate(1);
+    ClusterConfig cluster = ClusterConfig.builder("test").local(keys).build();
     ReplicaSettings settings = ReplicaSettings.embedded(0);
-    ReplicaHost host = ReplicaHost.primary(cluster, settings);
+    ReplicaHost host = ReplicaHost.primary(cluster, settings, keys.replicas().get(0));
     SortedStore store = host.store();
     CheckpointStore checkpoints = CheckpointStore.inMemory(cluster.clusterDigest());
     StoredState state = new StoredState(host, service, settings, checkpoints);
