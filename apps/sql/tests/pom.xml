@@ -38,7 +38,11 @@
         <artifactId>jline-reader</artifactId>
         <version>3.21.0</version>
       </dependency>
-      <dependency>
+    </dependencies>
+  </dependencyManagement>
+
+  <dependencies>
+    <dependency>
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-sql-wire</artifactId>
       <scope>test</scope>
@@ -48,10 +52,6 @@
       <artifactId>lockstep-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
-  </dependencies>
-  </dependencyManagement>
-
-  <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-sql-driver</artifactId>
