@@ -1,6 +1,5 @@
 package dev.lockstep.http;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 
 import java.util.ArrayList;
