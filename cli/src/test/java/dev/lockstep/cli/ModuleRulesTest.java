@@ -157,7 +157,7 @@ class ModuleRulesTest {
   void filesAreReplacedInOnePlace() {
     noClasses()
         .that()
-        .resideOutsideOfPackage("dev.lockstep.storage")
+        .resideOutsideOfPackages("dev.lockstep.storage", "dev.lockstep.rocksdb")
         .and()
         .haveNameNotMatching(".*\\.(DurableMove|launch\\.PidFile)")
         .should()

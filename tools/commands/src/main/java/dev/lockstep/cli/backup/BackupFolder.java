@@ -3,14 +3,12 @@ package dev.lockstep.cli.backup;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -94,11 +92,9 @@ final class BackupFolder {
           "%s holds instance %d, and this replica only %d; use another replica, or a new folder"
               .formatted(target, earlier, instance));
     }
-    Path old = Files.move(target, beside(".old"), StandardCopyOption.ATOMIC_MOVE);
-    Files.move(work, target, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel parent = FileChannel.open(Objects.requireNonNull(target.getParent()))) {
-      parent.force(true);
-    }
+    Path old = beside(".old");
+    DurableMove.replace(target, old);
+    DurableMove.replace(work, target);
     delete(old);
   }
 
