@@ -30,6 +30,11 @@ public interface GroupExtension {
     return Optional.empty();
   }
 
+  /** Whether that service can read a backup of its state on the heap into a store on disk. */
+  default boolean canMoveToDisk() {
+    return false;
+  }
+
   /**
    * What a replica runs in place of the chosen service. Both are {@link
    * dev.lockstep.api.Recoverable} too.

@@ -117,14 +117,13 @@ final class RestorePlan {
           backup.path()
               + " holds a store on disk, which cannot move to the heap; use --store disk");
     }
-    if (movesToDisk()) {
+    if (movesToDisk() && !Applications.extension(target.cluster()).canMoveToDisk()) {
       String service =
           ServiceRecord.read(backup.path().resolve(Backup.STATE))
               .map(ServiceRecord::service)
               .orElse("");
       boolean cannot = Services.names().contains(service) && !service.equals("kv");
-      // Of the applications that fix their service, only shards and the notary can read its old
-      // snapshots into a store.
+      // Of the other applications, only shards and those under a ledger can.
       cannot |=
           Applications.extension(target.cluster())
                   .service()

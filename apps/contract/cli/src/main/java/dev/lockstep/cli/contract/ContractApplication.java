@@ -43,6 +43,11 @@ public final class ContractApplication implements Application, GroupExtension {
   }
 
   @Override
+  public boolean canMoveToDisk() {
+    return true;
+  }
+
+  @Override
   public Optional<String> service() {
     return Optional.of(ContractService.class.getName());
   }

@@ -52,6 +52,11 @@ public final class SecretApplication implements Application, GroupExtension {
   }
 
   @Override
+  public boolean canMoveToDisk() {
+    return true;
+  }
+
+  @Override
   public Optional<String> service() {
     return Optional.of(SecretService.class.getName());
   }

@@ -85,7 +85,7 @@ class SecretCommandsTest extends GroupTest {
     for (int id = 4; id < 8; id++) {
       group.delete("g/replica-" + id + "/data");
     }
-    assertThat(restore("@backup", "")).contains("signing keys");
+    assertThat(restore("@backup", "--store disk")).contains("signing keys");
     assertThat(get("@g")).isEqualTo(VALUE);
   }
 }
