@@ -34,10 +34,5 @@
       <artifactId>lockstep-ledger-cli</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.lockstep</groupId>
-      <artifactId>lockstep-gateway-cli</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>
