@@ -89,7 +89,7 @@ final class IdempotencyKeys {
     if (response.status == 429 || response.status == 503) {
       calls.remove(key);
     } else {
-      long size = ENTRY_BYTES + key.length() + response.body.length;
+      long size = (long) ENTRY_BYTES + key.length() + response.body.length;
       bytes += size;
       expiries.add(new Expiry(key, clock.getAsLong() + KEPT.toNanos(), size));
     }

@@ -1,7 +1,5 @@
 package dev.lockstep.http;
 
-
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
