@@ -20,6 +20,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,12 @@ class EveryThreadTest {
           "log", parts -> threads("lockstep-log-0").forEach(Thread::interrupt));
 
   @TempDir Path data;
+
+  @Test
+  void theManualNamesEachThread() throws IOException {
+    String page = Files.readString(Path.of("../docs/internals/request-path.md"));
+    assertThat(KILLS.keySet()).allMatch(name -> page.contains("\n| " + name + " "));
+  }
 
   private ServiceReplica start() throws IOException {
     try {
