@@ -67,15 +67,27 @@ final class Answers {
     return new Result(Result.Kind.OK, "", text, 0);
   }
 
+  /**
+   * Reads the whole response before it refuses messages. The token at which the parser notices bad
+   * syntax depends on the JVM's version of Unicode.
+   */
   private static String response(JsonParser in, String text) throws IOException {
     int start = (int) in.currentTokenLocation().getCharOffset();
+    boolean hasMessages = false;
     for (String field = in.nextFieldName(); field != null; field = in.nextFieldName()) {
       JsonToken value = in.nextToken();
-      if (!field.equals("messages")) {
+      if (field.equals("messages") && value == JsonToken.START_ARRAY) {
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+          hasMessages = true;
+          in.skipChildren();
+        }
+      } else {
+        hasMessages |= field.equals("messages");
         in.skipChildren();
-      } else if (value != JsonToken.START_ARRAY || in.nextToken() != JsonToken.END_ARRAY) {
-        throw new Trap("its response has messages, and calls between contracts are not available");
       }
+    }
+    if (hasMessages) {
+      throw new Trap("its response has messages, and calls between contracts are not available");
     }
     return text.substring(start, (int) in.currentTokenLocation().getCharOffset() + 1);
   }

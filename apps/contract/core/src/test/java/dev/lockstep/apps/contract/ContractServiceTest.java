@@ -127,9 +127,19 @@ class ContractServiceTest {
         "{\"ok\":{},\"error\":\"\"}",
         "{\"error\":1}",
         "{\"ok\":{\"messages\":1}}",
+        "{\"ok\":{\"messages\":[1",
         "{\"ok\":{\"messages\":[],\"messages\":[1]}}"
       })
   void anAnswerOfAnotherFormTraps(String answer) {
     assertThatThrownBy(() -> Answers.read(answer.getBytes(UTF_8), false)).isInstanceOf(Trap.class);
+  }
+
+  /** U+0870 is a letter from Java 19 on, and the JSON parser asks Java where a word ends. */
+  @ParameterizedTest
+  @ValueSource(strings = {"true\u0870", "[null\u0870]", "truex"})
+  void aReasonDoesNotDependOnTheVersionOfUnicode(String messages) {
+    byte[] answer = ("{\"ok\":{\"messages\":" + messages + "}}").getBytes(UTF_8);
+    assertThatThrownBy(() -> Answers.read(answer, false))
+        .hasMessage("its result is not the JSON that CosmWasm defines");
   }
 }
