@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A module that cannot be a contract is refused when it is stored, with the reason. */
 class ModuleLimitsTest {
@@ -88,6 +90,39 @@ class ModuleLimitsTest {
         sized("0061736d010000000a", sized("01", hex("00" + "03400b".repeat(10_000)))),
         "too complex");
     assertRefused("(module)".getBytes(StandardCharsets.UTF_8), "does not begin");
+  }
+
+  /** The interpreter walks through all open blocks of the function at each branch. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0c00", "4101 0d00", "4100 0e0000"})
+  void aBranchPaysForTheBlocksAroundIt(String branch) {
+    String branches = ("0240" + branch + "0b").repeat(100);
+    String open = "0240".repeat(960);
+    String close = "0b".repeat(960);
+    assertThat(gasOf(open + branches + close) - gasOf(branches + open + close)).isEqualTo(100 * 30);
+  }
+
+  /** Instantiates a module whose entry point runs these instructions, and then traps. */
+  private long gasOf(String instructions) {
+    ByteArrayOutputStream module = new ByteArrayOutputStream();
+    module.writeBytes(
+        sized("0061736d01000000 01", hex("04 600000 60017f017f 60017f00 60037f7f7f017f")));
+    module.writeBytes(hex("03 05 0400010203  05 03 010001"));
+    ByteArrayOutputStream exports = new ByteArrayOutputStream();
+    List<String> names = List.of("interface_version_8", "allocate", "deallocate", "instantiate");
+    exports.write(names.size());
+    for (String name : names) {
+      exports.writeBytes(sized("", name.getBytes(StandardCharsets.UTF_8)));
+      exports.writeBytes(new byte[] {0, (byte) names.indexOf(name)});
+    }
+    module.writeBytes(sized("07", exports.toByteArray()));
+    module.writeBytes(
+        sized("0a", sized("04 02000b 040041100b 02000b", hex("00" + instructions + "000b"))));
+    module.writeBytes(sized("0b", hex("01 00 41100b 08 00100000 00100000"))); // the region at 16
+    Result stored = client.store(module.toByteArray());
+    Result result = client.instantiate(stored.name(), "{}", ContractClient.MAX_GAS);
+    assertThat(result.text()).as(stored.text()).isEqualTo("it executed an instruction that traps");
+    return result.gas();
   }
 
   /** Whatever is stored can be called, and gives a result instead of an exception. */

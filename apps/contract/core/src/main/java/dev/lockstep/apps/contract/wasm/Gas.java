@@ -22,6 +22,9 @@ public final class Gas {
   /** So many bytes cost 1 when they are loaded as code, copied or filled. */
   static final int BULK_BYTES = 16;
 
+  /** So many blocks around a branch add 1 to it. */
+  static final int OPEN_BLOCKS = 32;
+
   private final long limit;
   private long left;
 

@@ -7,6 +7,7 @@ import run.endive.runtime.Instance;
 import run.endive.runtime.InterpreterMachine;
 import run.endive.runtime.MStack;
 import run.endive.runtime.StackFrame;
+import run.endive.wasm.types.AnnotatedInstruction;
 import run.endive.wasm.types.FunctionBody;
 import run.endive.wasm.types.FunctionType;
 import run.endive.wasm.types.Instruction;
@@ -61,12 +62,18 @@ final class MeteredMachine extends InterpreterMachine {
       case PLAIN -> 0;
       // The bits of a NaN differ between processors.
       case FLOAT -> throw new Trap("it executed a floating-point instruction");
-      case BRANCH -> instruction.operand(0);
+      case BRANCH -> nesting(instruction) + instruction.operand(0);
       case BRANCH_TABLE ->
-          instruction.operand((int) Math.min(top(stack), instruction.operandCount() - 1));
+          nesting(instruction)
+              + instruction.operand((int) Math.min(top(stack), instruction.operandCount() - 1));
       case BULK -> top(stack) / Gas.BULK_BYTES;
       case GROW -> Math.min(top(stack), ModuleCheck.MAX_PAGES) * Gas.PAGE;
     };
+  }
+
+  /** At each branch, the interpreter walks through all open blocks of the function. */
+  private static int nesting(Instruction branch) {
+    return ((AnnotatedInstruction) branch).depth() / Gas.OPEN_BLOCKS;
   }
 
   private static long top(MStack stack) {
