@@ -2,6 +2,7 @@ package dev.lockstep.cli.secret;
 
 import dev.lockstep.apps.secret.SecretClient;
 import dev.lockstep.apps.secret.SecretException;
+import dev.lockstep.apps.secret.SecretInfo;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.cli.web.ServiceProblems;
 import dev.lockstep.client.ServiceProxy;
@@ -57,6 +58,8 @@ final class SecretRoutes {
                     ONE,
                     "putSecret",
                     "Create a secret that the gateway's client owns, or replace its value."))
+            .query(
+                "coOwner", boolean.class, "true to replace a secret that another client created.")
             .accepts(byte[].class)
             .returns(Shown.Secret.class)
             .blocking(explained(this::put)),
@@ -89,8 +92,13 @@ final class SecretRoutes {
     if (request.body().length == 0) {
       throw Problem.badRequest("The value is empty.");
     }
-    return Response.json(
-        Shown.secret(secrets.put(request.path("name"), request.body(), List.of()), proxy.view()));
+    SecretInfo written =
+        switch (request.query("coOwner").orElse("false")) {
+          case "false" -> secrets.put(request.path("name"), request.body(), List.of());
+          case "true" -> secrets.putAsCoOwner(request.path("name"), request.body(), List.of());
+          default -> throw Problem.badRequest("The parameter coOwner is true or false.");
+        };
+    return Response.json(Shown.secret(written, proxy.view()));
   }
 
   private Response delete(Request request) {

@@ -52,6 +52,12 @@ final class ValueCommands {
         description = "Adds a reader. " + ClientNames.HELP)
     private List<String> readers = new ArrayList<>();
 
+    @Option(
+        names = "--co-owner",
+        description =
+            "Replace a secret that another client created. Its owners and readers can read the new value.")
+    private boolean coOwner;
+
     @Override
     void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
       List<UUID> added = new ArrayList<>();
@@ -63,7 +69,8 @@ final class ValueCommands {
         throw new IOException(
             "the value is empty, so nothing was written; 'lockstep secret delete' removes a secret");
       }
-      SecretInfo info = secrets.put(name, value, added);
+      SecretInfo info =
+          coOwner ? secrets.putAsCoOwner(name, value, added) : secrets.put(name, value, added);
       out.println(ShareCommands.describeWrite(info, proxy));
     }
 

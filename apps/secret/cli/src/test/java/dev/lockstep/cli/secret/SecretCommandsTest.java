@@ -51,6 +51,9 @@ class SecretCommandsTest extends GroupTest {
     Files.write(group.path("large"), new byte[(64 << 10) + 1]);
     assertThat(group.refused("secret put @g large @large")).contains("at most 65536 bytes");
     assertThat(group.refused("secret put @g =1+1 @value")).contains("a name has");
+    group.ok("secret grant @g db/root bob --owner");
+    assertThat(group.refused("secret put @g/client-bob db/root @value")).contains("co-owner");
+    group.ok("secret put @g/client-bob db/root @value --co-owner");
     assertThat(group.log()).content().doesNotContain("hunter2");
   }
 

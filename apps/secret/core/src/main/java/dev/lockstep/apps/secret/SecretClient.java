@@ -57,22 +57,50 @@ public final class SecretClient {
     cluster = proxy.cluster();
   }
 
-  /** Creates a secret that this client owns, or replaces its value. The readers are added. */
+  /**
+   * Creates a secret that this client owns, or replaces the value of one that it created. The
+   * readers are added.
+   */
   public SecretInfo put(String name, byte[] value, List<UUID> readers) {
-    if (value.length > MAX_VALUE_BYTES) {
-      throw new SecretException(name, Reason.TOO_LARGE);
-    }
-    long version;
+    requireAllowedSize(name, value);
+    long version = 0;
     try {
-      version = describe(name).version();
+      SecretInfo before = describe(name);
+      // Anybody can take a name first, make this client an owner too, and wait for the value.
+      if (!creator(name).equals(proxy.id())) {
+        boolean isOwner = before.owners().contains(proxy.id());
+        throw new SecretException(name, isOwner ? Reason.CREATED_BY_ANOTHER : Reason.NOT_AN_OWNER);
+      }
+      version = before.version();
     } catch (SecretException e) {
       if (e.reason() != Reason.UNKNOWN) {
         throw e;
       }
-      version = 0;
     }
     write(name, version + 1, value, readers);
     return describe(name);
+  }
+
+  /**
+   * Replaces the value of a secret, whoever created it. All its owners and readers can read the new
+   * value, so check them with {@link #describe} first. The readers are added.
+   */
+  public SecretInfo putAsCoOwner(String name, byte[] value, List<UUID> readers) {
+    requireAllowedSize(name, value);
+    write(name, describe(name).version() + 1, value, readers);
+    return describe(name);
+  }
+
+  private static void requireAllowedSize(String name, byte[] value) {
+    if (value.length > MAX_VALUE_BYTES) {
+      throw new SecretException(name, Reason.TOO_LARGE);
+    }
+  }
+
+  private UUID creator(String name) {
+    return call(name, command(Operation.HISTORY, name).i64(0), false, in -> page(in, Event::read))
+        .get(0)
+        .client();
   }
 
   /** Reads a value. The group records that first. */

@@ -22,7 +22,9 @@ public final class SecretException extends RuntimeException {
     TOO_FEW_MEMBERS("fewer than 2f+1 members gave their keys, so it was not written"),
     TOO_FEW_SHARES("too few members gave a share of it"),
     WRITER_AT_FAULT("its writer stored shares that do not give its key"),
-    UNSAFE_GROUP("secrets need a Byzantine group");
+    UNSAFE_GROUP("secrets need a Byzantine group"),
+    CREATED_BY_ANOTHER(
+        "another client created it and chose who can read it, so it was not written; check its history, then write as a co-owner");
 
     private final String text;
 

@@ -276,6 +276,20 @@ class SecrecyTest {
   }
 
   @Test
+  void aNameThatAnotherClientHasPreparedIsNotWrittenUnawares() {
+    as(other).put("planted", new byte[1], List.of());
+    as(other).grant("planted", owner.id(), true);
+    as(other).delete("planted");
+    assertFails(() -> as(owner).put("planted", VALUE, List.of()), Reason.CREATED_BY_ANOTHER);
+    assertFails(() -> as(other).get("planted"), Reason.UNKNOWN);
+
+    as(owner).putAsCoOwner("planted", VALUE, List.of());
+    assertThat(as(other).get("planted")).isEqualTo(VALUE);
+    as(other).revoke("planted", owner.id());
+    assertFails(() -> as(owner).putAsCoOwner("planted", VALUE, List.of()), Reason.NOT_AN_OWNER);
+  }
+
+  @Test
   void copiedSharesAreOfNoUse() {
     as(owner).put("original", VALUE, List.of());
     write(other, "copy", read(owner, "original", Hpke.generate(RANDOM)));
