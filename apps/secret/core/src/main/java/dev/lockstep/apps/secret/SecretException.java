@@ -24,7 +24,8 @@ public final class SecretException extends RuntimeException {
     WRITER_AT_FAULT("its writer stored shares that do not give its key"),
     UNSAFE_GROUP("secrets need a Byzantine group"),
     CREATED_BY_ANOTHER(
-        "another client created it and chose who can read it, so it was not written; check its history, then write as a co-owner");
+        "another client created it and chose who can read it, so it was not written; check its history, then write as a co-owner"),
+    IS_AN_OWNER("that client is an owner; to make it only a reader, revoke it first");
 
     private final String text;
 

@@ -145,6 +145,10 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     command.end();
     SecretInfo before = owned(name, context.client());
     require(kind != Event.Kind.GRANT_READER || !before.isDeleted(), name, Reason.UNKNOWN);
+    require(
+        kind != Event.Kind.GRANT_READER || !before.owners().contains(subject),
+        name,
+        Reason.IS_AN_OWNER);
     require(kind != Event.Kind.REVOKE || before.mayRead(subject), name, Reason.NOT_LISTED);
     List<UUID> one = List.of(subject);
     SecretInfo after =

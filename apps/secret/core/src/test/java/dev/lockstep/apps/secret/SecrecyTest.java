@@ -290,6 +290,14 @@ class SecrecyTest {
   }
 
   @Test
+  void aGrantDoesNotPretendToMakeAnOwnerAReader() {
+    as(owner).put("demoted", VALUE, List.of());
+    as(owner).grant("demoted", other.id(), true);
+    assertThatThrownBy(() -> as(owner).grant("demoted", other.id(), false))
+        .hasMessageContaining("revoke it first");
+  }
+
+  @Test
   void copiedSharesAreOfNoUse() {
     as(owner).put("original", VALUE, List.of());
     write(other, "copy", read(owner, "original", Hpke.generate(RANDOM)));
