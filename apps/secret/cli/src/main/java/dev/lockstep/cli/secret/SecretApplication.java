@@ -96,6 +96,7 @@ public final class SecretApplication implements Application, GroupExtension {
   public List<String> restoreWarnings() {
     return List.of(
         "Secrets, their readers and their histories go back to those of the backup; revoke again whom you have revoked since.",
+        "The replica that made the backup may have added readers. Let only your own client connect until 'lockstep secret list' shows those that you expect.",
         "A secret needs the signing keys of f+1 of the members that had its shares at the backup. Run 'lockstep secret status' afterwards.");
   }
 }
