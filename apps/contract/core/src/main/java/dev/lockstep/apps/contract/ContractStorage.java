@@ -3,9 +3,7 @@ package dev.lockstep.apps.contract;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.apps.contract.wasm.Storage;
 import dev.lockstep.apps.contract.wasm.Trap;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +18,13 @@ final class ContractStorage implements Storage {
   private final byte[] prefix;
   private final byte[] end;
   private final boolean writable;
+  private final EmptyRanges ranges;
   private long growth;
 
   ContractStorage(SortedStore store, String address, boolean writable) {
     this.store = store;
     this.writable = writable;
+    ranges = new EmptyRanges(store);
     prefix = Keys.storage(address);
     end = Keys.afterStorage(address);
   }
@@ -50,6 +50,7 @@ final class ContractStorage implements Storage {
       store.delete(whole);
     } else {
       store.put(whole, value);
+      ranges.written(whole);
     }
   }
 
@@ -62,20 +63,12 @@ final class ContractStorage implements Storage {
       byte @Nullable [] from, byte @Nullable [] to, boolean ascending) {
     byte[] lower = from == null ? prefix : Keys.join(prefix, from);
     byte[] upper = to == null ? end : Keys.join(prefix, to);
-    if (Arrays.compareUnsigned(lower, upper) >= 0) {
-      return null;
-    }
-    List<Map.Entry<byte[], byte[]>> found = new ArrayList<>(1);
-    SortedStore.Visitor first =
-        (key, value) -> {
-          found.add(Map.entry(Arrays.copyOfRange(key, prefix.length, key.length), value));
-          return false;
-        };
-    if (ascending) {
-      store.scan(lower, upper, first);
-    } else {
-      store.scanBackward(lower, upper, first);
-    }
-    return found.isEmpty() ? null : found.get(0);
+    Map.Entry<byte[], byte[]> found =
+        ascending ? ranges.first(lower, upper) : ranges.last(lower, upper);
+    return found == null
+        ? null
+        : Map.entry(
+            Arrays.copyOfRange(found.getKey(), prefix.length, found.getKey().length),
+            found.getValue());
   }
 }
