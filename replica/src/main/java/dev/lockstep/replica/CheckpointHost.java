@@ -85,7 +85,7 @@ final class CheckpointHost {
   }
 
   private void dropImages(LongPredicate instances) {
-    if (index != null) {
+    if (index != null && !thread.isEnding()) {
       thread.later("dropping an image of the index", () -> index.dropImages(instances));
     }
   }
