@@ -106,6 +106,14 @@ public interface Application {
     return List.of();
   }
 
+  /**
+   * Whether an argument like {@code @FILE} stands for the words in that file. A usage error would
+   * print them.
+   */
+  default boolean expandsArgumentFiles() {
+    return true;
+  }
+
   /** Starts a web page that shows a group on a free port, if this application has one. */
   default Optional<GroupPage> page(Path clusterFolder) throws IOException {
     return Optional.empty();

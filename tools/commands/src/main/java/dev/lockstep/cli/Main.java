@@ -136,6 +136,12 @@ public final class Main implements Runnable {
   public static CommandLine commandLine(String... args) {
     CommandLine main = new CommandLine(new Main());
     subcommands(args.length == 0 ? "" : args[0]).forEach(main::addSubcommand);
+    if (Stream.of(args).anyMatch(argument -> argument.startsWith("@"))) {
+      main.setExpandAtFiles(
+          Applications.all().stream()
+              .filter(application -> application.names().contains(args[0]))
+              .allMatch(Application::expandsArgumentFiles));
+    }
     withErrorsReported(main);
     main.getSubcommands()
         .forEach(

@@ -63,6 +63,11 @@ public final class ContractApplication implements Application, GroupExtension {
   }
 
   @Override
+  public boolean expandsArgumentFiles() {
+    return false;
+  }
+
+  @Override
   public List<String> restoreWarnings() {
     return List.of(
         "The deployers go back to those of the backup; check 'lockstep contract deployers'.");

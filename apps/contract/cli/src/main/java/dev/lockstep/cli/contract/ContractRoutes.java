@@ -14,7 +14,9 @@ import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
 import dev.lockstep.services.ServiceException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -56,7 +58,9 @@ final class ContractRoutes {
                         request,
                         client ->
                             client.instantiate(
-                                request.path("hash"), message(request), gas(request)))),
+                                request.path("hash").toLowerCase(Locale.ROOT),
+                                message(request),
+                                gas(request)))),
         ordered(
                 metered(
                     Route.post("/v1/contracts/{address}/execute", "execute", "Call a contract.")))
@@ -99,8 +103,9 @@ final class ContractRoutes {
 
   private static String message(Request request) {
     String text = new String(request.body(), StandardCharsets.UTF_8);
-    if (Calls.json(text).isEmpty()) {
-      throw Problem.badRequest("The body is not JSON.");
+    if (Calls.json(text).isEmpty()
+        || !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), request.body())) {
+      throw Problem.badRequest("The body is not JSON in UTF-8.");
     }
     return text;
   }

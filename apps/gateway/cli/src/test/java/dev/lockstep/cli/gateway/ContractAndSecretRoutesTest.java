@@ -9,6 +9,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,8 @@ class ContractAndSecretRoutesTest extends GroupTest {
               RunningGateway.send(
                   gateway.request("/v1/code").POST(BodyPublishers.ofFile(TOKEN)),
                   HttpResponse.BodyHandlers.ofString()));
-      String instances = "/v1/code/" + code.path("name").asText() + "/contracts";
+      String instances =
+          "/v1/code/" + code.path("name").asText().toUpperCase(Locale.ROOT) + "/contracts";
       JsonNode made = answer(gateway.call("POST", instances, "{\"supply\":9}", JSON));
       String token = "/v1/contracts/" + made.path("name").asText();
       String pay = "{\"transfer\":{\"to\":\"c1-2\",\"amount\":5}}";
