@@ -59,6 +59,14 @@ public interface ServiceHost {
   }
 
   /**
+   * Random bytes that the group's last restore chose, so that no backup made before it can contain
+   * them. Empty if it was never restored. The state and the replies must not depend on them.
+   */
+  default byte[] generation() {
+    return new byte[0];
+  }
+
+  /**
    * 32 secret bytes that only this replica has, one value for each purpose. They follow from its
    * signing key, so they outlast its data folder, are in no backup, and are gone when that key is
    * erased. The state and the replies must not depend on them.

@@ -9,6 +9,7 @@ import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.storage.rolling.RollingStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -136,6 +137,14 @@ final class ReplicaHost implements ServiceHost {
   @Override
   public List<Long> restores() {
     return Generations.restoresUnderSecondRules(cluster.domains(), cluster.view());
+  }
+
+  @Override
+  public byte[] generation() {
+    List<Domains.Restored> all = cluster.restored();
+    return all.isEmpty()
+        ? new byte[0]
+        : new Encoder().digest(all.get(all.size() - 1).id()).toByteArray();
   }
 
   @Override

@@ -89,6 +89,11 @@ final class WatchedHost implements ServiceHost {
   }
 
   @Override
+  public byte[] generation() {
+    return host.generation();
+  }
+
+  @Override
   public byte[] deriveSecret(String purpose) {
     return host.deriveSecret(purpose);
   }

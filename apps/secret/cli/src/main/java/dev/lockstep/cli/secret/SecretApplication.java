@@ -1,10 +1,12 @@
 package dev.lockstep.cli.secret;
 
+import dev.lockstep.apps.secret.Resumption;
 import dev.lockstep.apps.secret.SecretClient;
 import dev.lockstep.apps.secret.SecretInfo;
 import dev.lockstep.apps.secret.SecretService;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.http.Route;
 import dev.lockstep.launch.GroupException;
@@ -93,10 +95,20 @@ public final class SecretApplication implements Application, GroupExtension {
   }
 
   @Override
+  public Optional<ManagerCommand> managerCommand(byte[] statement) {
+    return Resumption.proposedBy(statement).map(ResumeCommand.Resume::new);
+  }
+
+  @Override
+  public boolean expandsArgumentFiles() {
+    return false;
+  }
+
+  @Override
   public List<String> restoreWarnings() {
     return List.of(
         "Secrets, their readers and their histories go back to those of the backup; revoke again whom you have revoked since.",
-        "The replica that made the backup may have added readers. Let only your own client connect until 'lockstep secret list' shows those that you expect.",
+        "The replica that made the backup may have added readers. Nobody can read a value until the managers have checked 'lockstep secret list' and run 'lockstep secret resume'.",
         "A secret needs the signing keys of f+1 of the members that had its shares at the backup. Run 'lockstep secret status' afterwards.");
   }
 }

@@ -30,6 +30,7 @@ import picocli.CommandLine.Command;
       AccessCommands.History.class,
       ShareCommands.Status.class,
       ShareCommands.Reshare.class,
+      ResumeCommand.class,
       SecretCommand.Quota.class
     })
 @NullMarked

@@ -134,7 +134,8 @@ final class SecretRoutes {
           case NOT_A_READER, NOT_AN_OWNER -> Problem.notExecuted(403, "forbidden", detail);
           case INVALID_NAME -> Problem.badRequest(detail);
           case TOO_LARGE -> Problem.notExecuted(413, "too-large", detail);
-          case TOO_FEW_MEMBERS, TOO_FEW_SHARES -> Problem.notExecuted(503, "unavailable", detail);
+          case TOO_FEW_MEMBERS, TOO_FEW_SHARES, HELD ->
+              Problem.notExecuted(503, "unavailable", detail);
           default -> Problem.notExecuted(409, "conflict", detail);
         };
       }

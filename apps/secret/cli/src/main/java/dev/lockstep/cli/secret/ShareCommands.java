@@ -38,7 +38,7 @@ final class ShareCommands {
       name = "status",
       description = {
         "Show how many more members each secret can lose.",
-        "The exit code is 1 if a secret should be shared again."
+        "The exit code is 1 if a secret should be shared again, or reads wait for 'resume'."
       })
   static final class Status extends StoreCommand {
     @Option(names = "--json", description = JSON)
@@ -53,6 +53,10 @@ final class ShareCommands {
         out.println("There are no secrets.");
       } else {
         all.forEach(each -> out.println(describe(each, proxy.view().faults())));
+      }
+      if (secrets.pendingResumption().isPresent()) {
+        throw new CommandFailure(
+            "the group was restored; its managers check 'lockstep secret list', and run 'lockstep secret resume'");
       }
       long stale = all.stream().filter(Shown.Secret::stale).count();
       if (stale > 0) {

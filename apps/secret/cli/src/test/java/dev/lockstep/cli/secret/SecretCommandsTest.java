@@ -48,6 +48,9 @@ class SecretCommandsTest extends GroupTest {
     assertThat(group.refused("secret put @g db/root hunter2"))
         .contains("never from an argument")
         .doesNotContain("hunter2");
+    assertThat(Commands.run("secret", "put", "g", "name", "x", "@" + group.path("value")).err())
+        .isNotEmpty()
+        .doesNotContain("hunter2");
     Files.write(group.path("large"), new byte[(64 << 10) + 1]);
     assertThat(group.refused("secret put @g large @large")).contains("at most 65536 bytes");
     assertThat(group.refused("secret put @g =1+1 @value")).contains("a name has");
@@ -89,6 +92,10 @@ class SecretCommandsTest extends GroupTest {
       group.delete("g/replica-" + id + "/data");
     }
     assertThat(restore("@backup", "--store disk")).contains("signing keys");
+    assertThat(group.refused("secret get @g db/root")).contains("secret resume");
+    group.ok("secret resume @g --propose @p");
+    assertThat(group.approve("@g", "@p")).contains("may read again");
+    group.ok("view @g submit @p");
     assertThat(get("@g")).isEqualTo(VALUE);
   }
 }

@@ -17,12 +17,18 @@ enum Operation {
   GRANT,
   /** A client. */
   REVOKE,
+  /** No name; bytes generation, bytes the managers' approval. Answers whether that was valid. */
+  RESUME,
+
   /** Answers the {@link SecretInfo}, also of a deleted secret. */
   DESCRIBE,
   /** The name is the last one of the page before. Answers some {@link SecretInfo}s. */
   LIST,
   /** i64 number of the first event. Answers some {@link Event}s. */
-  HISTORY;
+  HISTORY,
+
+  /** No name. Answers the generation of the last {@link #RESUME}, as bytes. */
+  RESUMED;
 
   static final int FORMAT = 0x71;
 }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ record Records(SortedStore store) {
 
   /** Followed by a reader of the current version. Holds its event's number and one-time keys. */
   private static final char READS = 'r';
+
+  /** The whole key. Holds the generation of the last {@link Resumption}. */
+  private static final byte[] RESUMED = {'g'};
 
   /** So many reads of one secret by one client can be under way. */
   private static final int ONE_TIME_KEYS = 64;
@@ -68,6 +72,14 @@ record Records(SortedStore store) {
 
   private static byte[] readsKey(String name, UUID client) {
     return key(READS, name, 0).client(client).toByteArray();
+  }
+
+  byte[] resumed() {
+    return Objects.requireNonNullElse(store.get(RESUMED), new byte[0]);
+  }
+
+  void resume(Resumption resumption) {
+    store.put(RESUMED, resumption.generation());
   }
 
   @Nullable SecretInfo info(String name) throws RefusedException {

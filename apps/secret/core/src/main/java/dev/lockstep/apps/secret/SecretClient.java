@@ -2,6 +2,8 @@ package dev.lockstep.apps.secret;
 
 import dev.lockstep.apps.secret.SecretException.Reason;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -156,6 +158,26 @@ public final class SecretClient {
     return pages(name, read -> command(Operation.HISTORY, name).i64(read.size()), Event::read);
   }
 
+  /**
+   * What the managers must approve before values can be read; empty unless a restore needs that.
+   */
+  public Optional<Resumption> pendingResumption() {
+    List<Domains.Restored> restores = proxy.trust().domains().restored();
+    if (restores.isEmpty()) {
+      return Optional.empty();
+    }
+    byte[] generation = new Encoder().digest(restores.get(restores.size() - 1).id()).toByteArray();
+    ByteWriter query = Remote.command(Operation.FORMAT, Operation.RESUMED).text("");
+    return Arrays.equals(call("", query, false, Resumption::read).generation(), generation)
+        ? Optional.empty()
+        : Optional.of(new Resumption(generation));
+  }
+
+  /** Returns false if the approval is not valid. */
+  public boolean resume(Resumption resumption, byte[] approval) {
+    return call("", resumption.command().bytes(approval), true, ByteReader::flag);
+  }
+
   /** The quota of the whole state. */
   public QuotaClient quota() {
     return new QuotaClient(proxy, Operation.FORMAT);
@@ -200,6 +222,9 @@ public final class SecretClient {
   }
 
   private Opened open(String name) {
+    if (pendingResumption().isPresent()) {
+      throw new SecretException(name, Reason.HELD);
+    }
     Hpke oneTime = Hpke.generate(random);
     Map.Entry<SecretInfo, Records.Content> read =
         call(

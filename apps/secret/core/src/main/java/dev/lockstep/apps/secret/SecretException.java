@@ -25,7 +25,9 @@ public final class SecretException extends RuntimeException {
     UNSAFE_GROUP("secrets need a Byzantine group"),
     CREATED_BY_ANOTHER(
         "another client created it and chose who can read it, so it was not written; check its history, then write as a co-owner"),
-    IS_AN_OWNER("that client is an owner; to make it only a reader, revoke it first");
+    IS_AN_OWNER("that client is an owner; to make it only a reader, revoke it first"),
+    HELD(
+        "the group was restored, and gives no value until its managers have run 'lockstep secret resume'");
 
     private final String text;
 

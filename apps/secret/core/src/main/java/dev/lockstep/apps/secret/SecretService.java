@@ -10,6 +10,7 @@ import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Status;
 import dev.lockstep.services.command.StoredQuotaService;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class SecretService extends StoredQuotaService implements DirectQueries {
+  private static final int MAX_APPROVAL_BYTES = 8 << 10;
+  private static final Set<Operation> NAMELESS =
+      Set.of(Operation.LIST, Operation.RESUME, Operation.RESUMED);
+
   private final Records records;
   private final ShareQueries shares;
 
@@ -49,15 +54,20 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     }
     String name = command.string(SecretInfo.MAX_NAME_BYTES);
     try {
-      require(SecretInfo.isName(name) || operation == Operation.LIST, name, Reason.INVALID_NAME);
+      require(SecretInfo.isName(name) || NAMELESS.contains(operation), name, Reason.INVALID_NAME);
       switch (operation) {
         case PUT -> put(name, command, context);
         case DELETE -> delete(name, command, context);
         case GRANT, REVOKE -> changeAccess(operation, name, command, context);
         case READ -> read(name, command, context, reply);
+        case RESUME -> resume(command, reply);
+        case RESUMED -> {
+          command.end();
+          reply.flag(true).bytes(records.resumed());
+        }
         case DESCRIBE, LIST, HISTORY -> describe(operation, name, command, reply);
       }
-      if (operation != Operation.READ && operation.compareTo(Operation.DESCRIBE) < 0) {
+      if (operation != Operation.READ && operation.compareTo(Operation.RESUME) < 0) {
         reply.flag(true);
       }
     } catch (SecretException e) {
@@ -204,6 +214,17 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     require(info.mayRead(context.client()), name, Reason.NOT_A_READER);
     changeBeyondQuota(() -> records.logRead(info, context, oneTimeKey));
     content.writeTo(info.writeTo(reply.flag(true)));
+  }
+
+  private void resume(ByteReader command, ByteWriter reply) throws RefusedException {
+    Resumption resumption = Resumption.read(command);
+    byte[] approval = command.bytes(MAX_APPROVAL_BYTES);
+    command.end();
+    boolean isValid = isApproved(resumption.statement(), approval);
+    if (isValid) {
+      changeBeyondQuota(() -> records.resume(resumption));
+    }
+    reply.flag(true).flag(isValid);
   }
 
   private void describe(Operation operation, String name, ByteReader command, ByteWriter reply)

@@ -4,6 +4,7 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -70,6 +71,7 @@ final class ShareQueries {
       throws RefusedException {
     SecretInfo info = records.info(name);
     if (info == null
+        || !Arrays.equals(records.resumed(), host.generation())
         || info.version() != version
         || !info.mayRead(client)
         || !records.hasRead(name, client, oneTimeKey)) {

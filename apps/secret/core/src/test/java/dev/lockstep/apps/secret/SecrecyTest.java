@@ -20,6 +20,8 @@ import dev.lockstep.services.command.Remote;
 import dev.lockstep.testkit.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -55,6 +57,7 @@ class SecrecyTest {
   private static LocalCluster<Tapped> cluster;
   private static ServiceProxy owner;
   private static ServiceProxy other;
+  private static volatile byte[] generation = {};
 
   /** The service as a replica's operator can see and change it. */
   static final class Tapped implements Service, DirectQueries, ManagedService {
@@ -64,7 +67,16 @@ class SecrecyTest {
 
     Tapped(ServiceHost host) {
       this.host = host;
-      service = new SecretService(host);
+      InvocationHandler restored =
+          (proxy, method, arguments) ->
+              method.getName().equals("generation") ? generation : method.invoke(host, arguments);
+      service =
+          new SecretService(
+              (ServiceHost)
+                  Proxy.newProxyInstance(
+                      ServiceHost.class.getClassLoader(),
+                      new Class<?>[] {ServiceHost.class},
+                      restored));
     }
 
     private byte[] seen(byte[] bytes) {
@@ -177,6 +189,33 @@ class SecrecyTest {
                     .join())
         .filter(answer -> answer.length > 0)
         .toList();
+  }
+
+  private static boolean resume(byte[] resumed) {
+    Resumption resumption = new Resumption(resumed);
+    return as(other)
+        .resume(
+            resumption,
+            new ManagerApprovals(cluster.config(), other.view())
+                .extend(resumption.statement(), new byte[0], cluster.managerKeys()));
+  }
+
+  @Test
+  void afterARestoreNoShareIsGivenUntilTheManagersResume() {
+    as(owner).put("restored", VALUE, List.of());
+    Hpke oneTime = Hpke.generate(RANDOM);
+    read(owner, "restored", oneTime);
+    generation = new byte[] {1};
+    try {
+      assertThat(as(other).resume(new Resumption(generation), new byte[0])).isFalse();
+      assertThat(resume(new byte[] {2})).isTrue();
+      assertThat(answers(owner, "restored", 1, oneTime)).isEmpty();
+      assertThat(resume(generation)).isTrue();
+      assertThat(answers(owner, "restored", 1, oneTime)).isNotEmpty();
+    } finally {
+      generation = new byte[0];
+      resume(generation);
+    }
   }
 
   @Test
