@@ -79,7 +79,9 @@ final class CatchUpMutants {
                     return false;
                   }
                 })
-            .huntedIn(FULL_BFT.withStore().withAdversary("forged-segments")),
+            .onlyIn(
+                "ForgedSegmentsTest",
+                "the victim must choose the forgery and verify it within one round of slices, which no run that was tried did"),
         breaks("unverified-state-attested", "notes are signed from a state that is not verified")
             .at(
                 new Flaw() {
