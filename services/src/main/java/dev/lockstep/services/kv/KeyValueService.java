@@ -41,6 +41,8 @@ public final class KeyValueService extends QuotaService {
   /** What an entry counts towards the quota beside its key and value. Must never change. */
   private static final int ENTRY_HEAP_BYTES = 96;
 
+  private static final long COUNTED_BYTES_MAX = 256L << 20;
+
   private final Entries entries;
   private long lastVersion;
 
@@ -277,7 +279,29 @@ public final class KeyValueService extends QuotaService {
     byte[] from = bound(command);
     byte[] to = bound(command);
     command.end();
-    reply.i64(entries.count(from, to));
+    boolean isWhole = (from == null || from.length == 0) && to == null;
+    reply.i64(isOnDisk() && !isWhole ? countByReading(from, to) : entries.count(from, to));
+  }
+
+  /** Other commands wait meanwhile, so it gives up on a large range. */
+  private long countByReading(byte[] from, byte[] to) throws RefusedException {
+    long[] count = {0};
+    long[] bytes = {0};
+    entries.scan(
+        from,
+        (key, stored) -> {
+          if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
+            return false;
+          }
+          count[0]++;
+          bytes[0] += cost(key, stored.value());
+          return bytes[0] <= COUNTED_BYTES_MAX;
+        });
+    if (bytes[0] > COUNTED_BYTES_MAX) {
+      throw new RefusedException(
+          Status.TOO_LARGE, "A count on disk reads at most 256 MiB; count smaller ranges.");
+    }
+    return count[0];
   }
 
   @Override
