@@ -58,7 +58,7 @@ final class Backend implements AutoCloseable {
   void run() throws IOException, SQLException {
     ready();
     boolean awaitsSync = false;
-    for (Message message = link.next(); message.type() != 'X'; message = link.next()) {
+    for (FrontendMessage message = link.next(); message.type() != 'X'; message = link.next()) {
       boolean endsRound =
           message.type() == 'S'
               || (!awaitsSync && (message.type() == 'Q' || message.type() == 'F'));
@@ -91,7 +91,7 @@ final class Backend implements AutoCloseable {
     link.flush();
   }
 
-  private void handle(Message message) throws IOException, SQLException {
+  private void handle(FrontendMessage message) throws IOException, SQLException {
     switch (message.type()) {
       case 'Q' -> query(message);
       case 'P' -> parse(message);
@@ -109,7 +109,7 @@ final class Backend implements AutoCloseable {
     }
   }
 
-  private void query(Message message) throws IOException, SQLException {
+  private void query(FrontendMessage message) throws IOException, SQLException {
     List<Sql> all = Sql.split(message.string());
     message.end();
     if (all.isEmpty()) {
@@ -142,7 +142,7 @@ final class Backend implements AutoCloseable {
     }
   }
 
-  private void parse(Message message) throws IOException, SQLException {
+  private void parse(FrontendMessage message) throws IOException, SQLException {
     String name = message.string();
     List<Sql> all = Sql.split(message.string());
     List<@Nullable PgType> types = new ArrayList<>();
@@ -158,7 +158,7 @@ final class Backend implements AutoCloseable {
     link.begin('1').send();
   }
 
-  private void bind(Message message) throws IOException, SQLException {
+  private void bind(FrontendMessage message) throws IOException, SQLException {
     String name = message.string();
     Prepared statement = prepared.get(message.string());
     Formats formats = Formats.read(message);
@@ -202,7 +202,7 @@ final class Backend implements AutoCloseable {
     return found;
   }
 
-  private static boolean namesStatement(Message message) throws SQLException {
+  private static boolean namesStatement(FrontendMessage message) throws SQLException {
     byte kind = message.body().get();
     if (kind != 'S' && kind != 'P') {
       throw Errors.malformed("a message names neither a statement nor a portal");
@@ -210,7 +210,7 @@ final class Backend implements AutoCloseable {
     return kind == 'S';
   }
 
-  private void describe(Message message) throws IOException, SQLException {
+  private void describe(FrontendMessage message) throws IOException, SQLException {
     boolean isStatement = namesStatement(message);
     String name = message.string();
     message.end();
@@ -224,7 +224,7 @@ final class Backend implements AutoCloseable {
       return;
     }
     Portal portal = portal(name);
-    Message next = link.peek();
+    FrontendMessage next = link.peek();
     if (next.type() == 'E' && next.string().equals(name)) {
       // The result has the columns, which saves asking the group for them.
       execute(link.next(), true);
@@ -244,7 +244,8 @@ final class Backend implements AutoCloseable {
     Result.describe(link, columns, formats);
   }
 
-  private void execute(Message message, boolean describes) throws IOException, SQLException {
+  private void execute(FrontendMessage message, boolean describes)
+      throws IOException, SQLException {
     Portal portal = portal(message.string());
     int most = message.int32();
     message.end();
@@ -295,7 +296,7 @@ final class Backend implements AutoCloseable {
     return result;
   }
 
-  private void close(Message message) throws IOException, SQLException {
+  private void close(FrontendMessage message) throws IOException, SQLException {
     if (namesStatement(message)) {
       prepared.remove(message.string());
     } else {

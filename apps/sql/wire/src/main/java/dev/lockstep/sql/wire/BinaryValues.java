@@ -135,8 +135,9 @@ final class BinaryValues {
 
   private static Object decode(PgType type, ByteBuffer in) throws SQLException {
     return switch (type.name()) {
-      case "text", "varchar", "bpchar", "name", "json" -> Message.text(take(in, in.remaining()));
-      case "jsonb" -> Message.text(take(in, in.get() == 1 ? in.remaining() : -1));
+      case "text", "varchar", "bpchar", "name", "json" ->
+          FrontendMessage.text(take(in, in.remaining()));
+      case "jsonb" -> FrontendMessage.text(take(in, in.get() == 1 ? in.remaining() : -1));
       case "bytea" -> take(in, in.remaining());
       case "numeric" -> BinaryNumbers.decode(in);
       case "bool" -> in.get() != 0;
@@ -219,7 +220,7 @@ final class BinaryValues {
   }
 
   private static byte[] take(ByteBuffer in, int length) {
-    return new Message(' ', in).bytes(length);
+    return new FrontendMessage(' ', in).bytes(length);
   }
 
   private static SQLException unsupported(PgType type) {

@@ -174,7 +174,7 @@ final class Copy {
 
   private String receive(int mostBytes) throws IOException, SQLException {
     ByteArrayOutputStream data = new ByteArrayOutputStream();
-    for (Message message = link.next(); message.type() != 'c'; message = link.next()) {
+    for (FrontendMessage message = link.next(); message.type() != 'c'; message = link.next()) {
       switch (message.type()) {
         case 'd' -> {
           requireSize((long) data.size() + message.body().remaining(), mostBytes);
@@ -188,7 +188,7 @@ final class Copy {
                 "unexpected message type " + (int) message.type() + " during COPY from stdin");
       }
     }
-    return Message.text(data.toByteArray());
+    return FrontendMessage.text(data.toByteArray());
   }
 
   private static void requireSize(long bytes, int most) throws SQLException {

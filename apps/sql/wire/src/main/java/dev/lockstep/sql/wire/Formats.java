@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 record Formats(List<Boolean> codes) {
   static final Formats TEXT = new Formats(List.of());
 
-  static Formats read(Message message) throws SQLException {
+  static Formats read(FrontendMessage message) throws SQLException {
     List<Boolean> codes = new ArrayList<>();
     for (int left = message.int16(); left > 0; left--) {
       int code = message.int16();

@@ -24,7 +24,7 @@ final class Link {
 
   private final DataInputStream in;
   private final DataOutputStream out;
-  private final List<Message> ahead = new ArrayList<>();
+  private final List<FrontendMessage> ahead = new ArrayList<>();
   private int mostBytes = STARTUP_BYTES_MAX;
 
   Link(Socket socket) throws IOException {
@@ -37,11 +37,11 @@ final class Link {
   }
 
   /** The first message, which has no type. */
-  Message startup() throws IOException, SQLException {
+  FrontendMessage startup() throws IOException, SQLException {
     return read(' ');
   }
 
-  Message next() throws IOException, SQLException {
+  FrontendMessage next() throws IOException, SQLException {
     peek();
     return ahead.remove(0);
   }
@@ -50,14 +50,14 @@ final class Link {
    * The next message, which stays to be read. A client that wants an answer first must send Flush
    * or Sync, so waiting for it is safe.
    */
-  Message peek() throws IOException, SQLException {
+  FrontendMessage peek() throws IOException, SQLException {
     if (ahead.isEmpty()) {
       ahead.add(read((char) in.readUnsignedByte()));
     }
-    return new Message(ahead.get(0).type(), ahead.get(0).body().duplicate());
+    return new FrontendMessage(ahead.get(0).type(), ahead.get(0).body().duplicate());
   }
 
-  private Message read(char type) throws IOException, SQLException {
+  private FrontendMessage read(char type) throws IOException, SQLException {
     int length = in.readInt();
     if (length < Integer.BYTES || length > mostBytes) {
       throw Errors.malformed(
@@ -72,7 +72,7 @@ final class Link {
     if (body.length < length - Integer.BYTES) {
       throw new EOFException();
     }
-    return new Message(type, ByteBuffer.wrap(body));
+    return new FrontendMessage(type, ByteBuffer.wrap(body));
   }
 
   /** Declines TLS and GSSAPI encryption. */

@@ -155,7 +155,8 @@ final class Prepared {
     if (sent == null) {
       return new Argument(type, null);
     }
-    Object value = isBinary ? BinaryValues.decode(typeOf(parameter), sent) : Message.text(sent);
+    Object value =
+        isBinary ? BinaryValues.decode(typeOf(parameter), sent) : FrontendMessage.text(sent);
     if (value instanceof byte[]) {
       return new Argument(type, value);
     }

@@ -49,9 +49,9 @@ final class Scram {
 
   /** Returns if the client knows the password. */
   void authenticate(Link link) throws IOException, SQLException {
-    Message initial = ask(link, link.begin('R').int32(10).string(MECHANISM).int8(0));
+    FrontendMessage initial = ask(link, link.begin('R').int32(10).string(MECHANISM).int8(0));
     boolean isScram = initial.string().equals(MECHANISM);
-    Matcher first = FIRST.matcher(Message.text(initial.bytes(initial.int32())));
+    Matcher first = FIRST.matcher(FrontendMessage.text(initial.bytes(initial.int32())));
     if (!isScram || !first.matches()) {
       throw Errors.malformed("malformed SCRAM message");
     }
@@ -59,7 +59,7 @@ final class Scram {
     String challenge = "r=" + nonce + ",s=" + BASE64.encodeToString(salt) + ",i=" + ITERATIONS;
     Matcher last =
         LAST.matcher(
-            Message.text(
+            FrontendMessage.text(
                 ask(link, link.begin('R').int32(11).bytes(challenge.getBytes(UTF_8)))
                     .body()
                     .array()));
@@ -82,10 +82,11 @@ final class Scram {
         .send();
   }
 
-  private static Message ask(Link link, Link.Outgoing question) throws IOException, SQLException {
+  private static FrontendMessage ask(Link link, Link.Outgoing question)
+      throws IOException, SQLException {
     question.send();
     link.flush();
-    Message answer = link.next();
+    FrontendMessage answer = link.next();
     if (answer.type() != 'p') {
       throw Errors.malformed("expected a SASL response");
     }

@@ -145,7 +145,7 @@ public final class WireServer implements AutoCloseable {
   }
 
   private void converse(Socket socket, Link link) throws IOException, SQLException {
-    Message startup = link.startup();
+    FrontendMessage startup = link.startup();
     int code = startup.int32();
     for (int declined = 0; declined < 2 && (code == TLS || code == GSSAPI); declined++) {
       link.decline();
@@ -184,7 +184,7 @@ public final class WireServer implements AutoCloseable {
    * Returns the startup parameters. A client that asks for more than protocol 3.0 is told what it
    * gets.
    */
-  private static Map<String, String> negotiate(Link link, int version, Message startup)
+  private static Map<String, String> negotiate(Link link, int version, FrontendMessage startup)
       throws IOException, SQLException {
     if (version >>> 16 != 3) {
       throw Errors.unsupported("unsupported frontend protocol; the server supports 3.0");

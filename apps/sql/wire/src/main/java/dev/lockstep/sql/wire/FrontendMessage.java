@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A message from the client. Reading past its end throws {@link BufferUnderflowException}. */
 @NullMarked
-record Message(char type, ByteBuffer body) {
+record FrontendMessage(char type, ByteBuffer body) {
   int int16() {
     return Short.toUnsignedInt(body.getShort());
   }
