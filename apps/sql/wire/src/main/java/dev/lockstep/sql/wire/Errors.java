@@ -19,6 +19,8 @@ final class Errors {
   private static final Pattern TABLE = Pattern.compile("(?:relation|on table) \"(.*?)\" violates");
   private static final Pattern COLUMN =
       Pattern.compile("^null value in column \"(.*?)\" of relation");
+  private static final Pattern UNKNOWN_WORD =
+      Pattern.compile(".* is not possible in a replicated database(: tables, .*)?");
 
   private Errors() {}
 
@@ -67,6 +69,8 @@ final class Errors {
       put(fields, 't', CONSTRAINT.matcher(parts[0]), 2);
       put(fields, 'c', COLUMN.matcher(parts[0]), 1);
       put(fields, 'n', CONSTRAINT.matcher(parts[0]), 1);
+    } else if (UNKNOWN_WORD.matcher(parts[0]).matches()) {
+      fields.put('H', "Check the spelling: unknown statements are refused with these words too.");
     } else if (parts[0].equals(Prepared.RESULT_CHANGED)) {
       // By this name drivers know that they can prepare the statement again.
       fields.put('R', "RevalidateCachedQuery");

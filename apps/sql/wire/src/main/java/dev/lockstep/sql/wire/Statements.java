@@ -5,6 +5,7 @@ import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,6 +145,11 @@ final class Statements {
       transactions.executeBatch(inserts);
       return Result.of("COPY " + inserts.size());
     } catch (SQLException e) {
+      if (e instanceof BatchUpdateException batch && Errors.state(e).matches("2[23].*")) {
+        throw Errors.of(
+            Errors.state(e),
+            e.getMessage() + "\n  Where: COPY, row " + (batch.getUpdateCounts().length + 1));
+      }
       throw Errors.state(e).equals("54000")
           ? Errors.of(
               "54000",

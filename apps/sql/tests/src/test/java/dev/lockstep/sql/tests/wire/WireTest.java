@@ -87,6 +87,12 @@ class WireTest {
         CREATE TABLE large (line text);
         \\copy large from large.txt
         \\copy large to stdout (format binary)
+        CREATE TABLE numbers (n int);
+        COPY numbers FROM STDIN;
+        1
+        oops
+        \\.
+        SELCT 1;
         SELECT 'rows', count(*) FROM large;
         """))
         .containsSubsequence(
@@ -98,6 +104,8 @@ class WireTest {
             "54000",
             "lockstep sql import",
             "0A000: COPY supports",
+            "COPY, row 2",
+            "Check the spelling",
             "rows|0");
   }
 
