@@ -55,6 +55,9 @@ public interface Application {
   default void afterUp(ClusterDirectory directory, PrintWriter out)
       throws IOException, InterruptedException {}
 
+  /** Called by {@code down} for each replica that has ended, also if it had crashed before. */
+  default void afterDown(Path replicaFolder) throws IOException {}
+
   /** May add remarks below the table of {@code lockstep status}, which has these rows. */
   default void afterStatus(
       ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {}

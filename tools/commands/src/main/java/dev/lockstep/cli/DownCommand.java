@@ -51,11 +51,18 @@ public final class DownCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<ProcessSpec> processes =
-        chosen(LocalReplicas.toEnd(folder.open())).stream().map(LocalReplica::spec).toList();
+    List<LocalReplica> replicas = chosen(LocalReplicas.toEnd(folder.open()));
+    List<ProcessSpec> processes = replicas.stream().map(LocalReplica::spec).toList();
     boolean all =
         BackgroundProcesses.printingTo(spec.commandLine().getOut())
             .down(processes, Duration.ofSeconds(timeout));
+    if (all) {
+      for (Application application : Applications.all()) {
+        for (LocalReplica replica : replicas) {
+          application.afterDown(replica.folder());
+        }
+      }
+    }
     if (all && only == null) {
       WanOptions.end(folder.open().path());
     }

@@ -7,6 +7,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.sql.client.SqlClusterFile;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,15 @@ public final class SqlApplication implements Application {
   public boolean owns(Path folder) {
     Path parent = folder.toAbsolutePath().normalize().getParent();
     return isCluster(folder) || (parent != null && isCluster(parent));
+  }
+
+  /** A replica that was killed leaves its PostgreSQL running. Each start makes a new one. */
+  @Override
+  public void afterDown(Path replicaFolder) throws IOException {
+    Path database = replicaFolder.resolve("database");
+    if (owns(replicaFolder) && PostgresServer.process(database).isPresent()) {
+      PostgresServer.discard(database);
+    }
   }
 
   @Override

@@ -79,7 +79,11 @@ final class SqlServeCommand implements Callable<Integer> {
     Path passFile = folder.path().resolve("sql.pgpass");
     try (SqlClient client = SqlClient.open(folder.path())) {
       String password = LocalSecret.in(passwordFile);
-      LocalSecret.write(passFile, "127.0.0.1:*:*:*:" + password);
+      LocalSecret.write(passFile, "127.0.0.1:*:*:*:%s\nlocalhost:*:*:*:%1$s".formatted(password));
+      spec.commandLine()
+          .getErr()
+          .println("Waiting for the replicas; 'lockstep sql up' starts them.");
+      spec.commandLine().getErr().flush();
       try (WireServer server =
           new WireServer(
               client,

@@ -3,6 +3,7 @@ package dev.lockstep.cli.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.bench.ConsistencyOptions;
 import dev.lockstep.sql.bench.ListAppend;
 import dev.lockstep.sql.history.History;
@@ -23,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +66,16 @@ class DatabaseKillTest {
       assertThat(System.nanoTime()).as("replica %s has no database", id).isLessThan(deadline);
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
     }
+  }
+
+  @Test
+  void downStopsTheDatabaseOfAKilledReplica() throws IOException {
+    start("postgres");
+    shop.start(0);
+    awaitDatabase(0, Optional.empty());
+    shop.kill(0);
+    assertThat(Commands.run("sql", "down", folder.resolve("shop").toString()).code()).isZero();
+    assertThat(PostgresServer.process(shop.replica(0).resolve("database"))).isEmpty();
   }
 
   private void killDatabases(List<Integer> replicas) throws IOException {
