@@ -100,7 +100,7 @@ public final class Problem extends RuntimeException {
         case NOT_EXECUTED -> notExecuted(503, "unavailable", detail);
         case EXECUTED, MAY_EXECUTE, MAY_HAVE_EXECUTED ->
             isReadOnly
-                ? notExecuted(503, "unavailable", detail)
+                ? notExecuted(503, "unavailable", "Too few replicas gave the same answer in time.")
                 : failed("no-result", detail, call.outcome(), false);
       };
     }

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.gateway;
 
 import dev.lockstep.apps.gateway.Gateway;
+import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.cluster.Connector;
 import dev.lockstep.cli.options.Quantities;
@@ -63,7 +64,7 @@ final class GatewayCommand implements Callable<Integer> {
 
   @Option(
       names = "--start",
-      description = "First run 'lockstep init DIR' if DIR does not exist, and 'lockstep up DIR'.")
+      description = "First run 'lockstep init DIR' if DIR holds no cluster, and 'lockstep up DIR'.")
   private boolean start;
 
   @Option(
@@ -148,9 +149,16 @@ final class GatewayCommand implements Callable<Integer> {
         certificate == null || key == null ? null : new Access.Tls(certificate, key));
   }
 
-  private int startGroup() {
+  private int startGroup() throws IOException {
     String folder = directory.toString();
-    int code = Files.exists(directory) ? 0 : run("init", "--", folder);
+    boolean exists = Files.exists(directory.resolve("cluster.yaml"));
+    if (exists
+        ? GatewayRoutes.service(ClientFolders.open(directory), service).isEmpty()
+        : service == null) {
+      throw new ParameterException(
+          spec.commandLine(), "--start needs --service for a new group, such as --service kv");
+    }
+    int code = exists ? 0 : run("init", "--", folder);
     if (code == 0) {
       code =
           service == null ? run("up", "--", folder) : run("up", "--service", service, "--", folder);

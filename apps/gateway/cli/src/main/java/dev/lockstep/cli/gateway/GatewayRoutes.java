@@ -55,19 +55,7 @@ record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List
     ServiceProxy proxy = (ServiceProxy) invoker;
     ClientDirectory client = ClientFolders.open(directory);
     GroupExtension extension = Applications.extension(client.cluster());
-    String known =
-        className(extension.service().isPresent() ? extension.service().get() : recorded(client));
-    String service = named == null ? known : className(named);
-    if (!known.isEmpty() && !known.equals(service)) {
-      throw new IOException("the group runs " + Text.printable(known) + "; leave --service out");
-    } else if (!service.isEmpty() && !service.equals(known) && !service.contains(".")) {
-      throw new IOException(
-          "--service is '"
-              + Text.printable(service)
-              + "' but must be "
-              + String.join(", ", Services.names())
-              + " or a class with its package");
-    }
+    String service = service(client, named);
     List<Route> routes =
         new ArrayList<>(
             ServiceRoutes.calls(
@@ -84,6 +72,25 @@ record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List
     return Applications.all().stream()
         .flatMap(application -> application.routes(group).stream())
         .toList();
+  }
+
+  /** The class of the group's service, or "" if it is neither named nor known here. */
+  static String service(ClientDirectory client, @Nullable String named) throws IOException {
+    GroupExtension extension = Applications.extension(client.cluster());
+    String known =
+        className(extension.service().isPresent() ? extension.service().get() : recorded(client));
+    String service = named == null ? known : className(named);
+    if (!known.isEmpty() && !known.equals(service)) {
+      throw new IOException("the group runs " + Text.printable(known) + "; leave --service out");
+    } else if (!service.isEmpty() && !service.equals(known) && !service.contains(".")) {
+      throw new IOException(
+          "--service is '"
+              + Text.printable(service)
+              + "' but must be "
+              + String.join(", ", Services.names())
+              + " or a class with its package");
+    }
+    return service;
   }
 
   private static String className(String service) {

@@ -1,7 +1,5 @@
 package dev.lockstep.cli.gateway;
 
-import dev.lockstep.cli.fixtures.ServingCommand;
-
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +13,7 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.OutsideProgram;
+import dev.lockstep.cli.fixtures.ServingCommand;
 import dev.lockstep.cli.fixtures.TestGroup;
 import java.io.InputStream;
 import java.net.Socket;
@@ -166,6 +165,7 @@ class GatewayTest extends GroupTest {
   @Tag("slow")
   void anyServiceHasCommandsQueriesAndPushes() throws Exception {
     group.init("--replicas 1");
+    assertThat(group.refused("gateway @g --start")).contains("--service kv");
     try (RunningGateway gateway =
             RunningGateway.of(
                 group, "@g --start --timeout 2 --service " + Pushing.class.getName());
@@ -181,9 +181,12 @@ class GatewayTest extends GroupTest {
       assertThat(gateway.ask("GET", "/v1/kv/a", null)).contains("unknown-route");
       assertThat(gateway.ask("GET", "/v1/group", null))
           .contains("\"leader\":0", "\"healthy\":true");
+      assertThat(group.refused("gateway @g --start --service kv")).contains("leave --service out");
       group.ok("down @g");
       TestGroup.await("no health", () -> gateway.ask("GET", "/health", null).startsWith("503"));
-      assertThat(gateway.ask("POST", "/v1/queries", "ask")).contains("503", "not_executed");
+      assertThat(gateway.ask("POST", "/v1/queries", "ask"))
+          .contains("503", "not_executed")
+          .doesNotContain("may still");
     }
   }
 
