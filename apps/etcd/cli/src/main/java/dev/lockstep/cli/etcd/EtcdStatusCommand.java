@@ -87,7 +87,8 @@ final class EtcdStatusCommand implements Callable<Integer> {
         Units.SIZE.format(status.getQuotaBytes()));
     if (isFull) {
       EtcdCommand.say(
-          spec, "It is full, and refuses puts. Delete keys and compact, or raise the quota.");
+          spec,
+          "It is full, and refuses puts that do not fit. Delete keys and compact, or raise the quota.");
     }
     EtcdCommand.say(spec, "%s", EtcdRetentionCommand.describe(policy.getRetention()));
     if (status.getImporting()) {
