@@ -42,10 +42,10 @@ public record ContractParameters(long clientGas, long storageBytes) {
             "there is no parameter " + name + "; contracts have " + CLIENT_GAS + " and " + STORAGE);
       }
     }
-    String gas = parameters.getOrDefault(CLIENT_GAS, "10000000");
+    String gas = parameters.getOrDefault(CLIENT_GAS, "4000000");
     if (!gas.matches("[1-9][0-9]{0,14}")) {
       throw new IllegalArgumentException(
-          CLIENT_GAS + " must be a whole number from 1, like 10000000");
+          CLIENT_GAS + " must be a whole number from 1, like 4000000");
     }
     long storage = Units.SIZE.parse(parameters.getOrDefault(STORAGE, "1GiB")).orElse(0L);
     if (storage < 1) {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Gas {
   /** The most that a call may use. */
-  public static final long MAX = 3_000_000;
+  public static final long MAX = 2_000_000;
 
   /** Any call, whatever it does. */
   public static final int ENTRY = 5_000;
