@@ -29,6 +29,11 @@ public abstract class StoredInitCommand extends InitCommand {
     }
   }
 
+  @Override
+  protected boolean canStoreOnDisk() {
+    return true;
+  }
+
   /** Replicas that are started here get this process's Java options, and so the same heap. */
   @Override
   protected Map<String, String> firstQuota(OptionalLong heapBytes) {
