@@ -22,7 +22,7 @@ class FormatVersionsTest {
     "`views`, config.KnownViews",
     "`log.header`, storage.LogHeader",
     "segment, storage.SegmentHeader",
-    "checkpoint file, storage.CheckpointFile",
+    "checkpoint file, storage.CheckpointFile#SHARED_VERSION",
     "manifest, storage.CheckpointManifest",
     "session table, protocol.state.Sessions",
     "'view, ', protocol.view.View",
@@ -34,7 +34,8 @@ class FormatVersionsTest {
             .filter(row -> row.get(0).contains(format))
             .map(row -> row.get(2))
             .toList();
-    Field version = Class.forName("dev.lockstep." + type).getDeclaredField("VERSION");
+    String[] names = (type + "#VERSION").split("#");
+    Field version = Class.forName("dev.lockstep." + names[0]).getDeclaredField(names[1]);
     version.setAccessible(true);
     assertThat(versionsRead).singleElement().asString().endsWith(version.get(null).toString());
   }
