@@ -29,9 +29,18 @@
     </sequential>
   </macrodef>
 
-  <target name="check" depends="checkstyle, error-prone, api"/>
+  <target name="check" depends="inputs">
+    <parallel>
+      <antcall target="error-prone"/>
+      <antcall>
+        <target name="checkstyle"/>
+        <target name="api"/>
+      </antcall>
+    </parallel>
+  </target>
 
-  <target name="inputs">
+  <target name="inputs" unless="selected">
+    <property name="selected" value="true"/>
     <delete dir="${out}"/>
     <mkdir dir="${out}/classes"/>
     <run failure="Cannot select the files to check:">

@@ -14,6 +14,11 @@
   <name>Lockstep CLI</name>
   <description>The lockstep command with all applications, as one runnable jar</description>
 
+  <properties>
+    <!-- No other module is left to build meanwhile. -->
+    <lockstep.testForks>2</lockstep.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>

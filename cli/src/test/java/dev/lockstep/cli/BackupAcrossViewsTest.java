@@ -180,6 +180,7 @@ class BackupAcrossViewsTest {
   }
 
   @Test
+  @Tag("slow")
   void eachRestoreOfTheSameBackupIsAnotherGeneration() throws Exception {
     start("--replicas 1 --crash-only --rules 1", 10);
     put("kept", 1);

@@ -50,6 +50,7 @@ class RecordedServiceTest {
 
   /** Earlier releases wrote no record, and ran map without being told. */
   @Test
+  @Tag("slow")
   void theDataOfMapIsRecognizedByItsLogAndByItsCheckpoint() throws Exception {
     group.init("--replicas 1");
     Path yaml = group.path("g/cluster.yaml");
@@ -70,6 +71,7 @@ class RecordedServiceTest {
   }
 
   @Test
+  @Tag("slow")
   void dataWithoutARecordNeedsTheServiceNamedOnce() throws Exception {
     group.init("--replicas 1");
     group.ok("up @g --service kv");

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,6 +38,7 @@ class JetcdTest {
   }
 
   @Test
+  @Tag("slow")
   void keysWatchesLeasesLocksAndElectionsSurviveTheLeader() throws Exception {
     try (ReplicatedStore store = new ReplicatedStore(builder -> builder);
         Client alice = connect(store.gateway(true));

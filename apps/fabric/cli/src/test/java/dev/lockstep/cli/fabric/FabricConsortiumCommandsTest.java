@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class FabricConsortiumCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void organizationsExchangeOnlyPublicFiles() throws Exception {
     for (int id = 0; id < 5; id++) {
       keygen("o" + id, id);

@@ -11,6 +11,7 @@ import dev.lockstep.fabric.node.Commands;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import org.hyperledger.fabric.protos.common.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class JoinedChannelTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("slow")
   void frontendsServeItWithoutARestart() throws Exception {
     ByteString genesis = Samples.bytes("genesis/" + ADDED + ".block");
     try (TestNetwork network = new TestNetwork(folder, "raftany10");
