@@ -146,6 +146,7 @@
     <!-- Without the pin Maven takes the 3.x of grpc-protobuf, which lacks what fabric-protos needs. -->
     <protobuf.version>4.33.0</protobuf.version>
     <postgresql.version>42.7.14</postgresql.version>
+    <jna.version>5.19.1</jna.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <vertx.version>5.2.3</vertx.version>
@@ -452,6 +453,11 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

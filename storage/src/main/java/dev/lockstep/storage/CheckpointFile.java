@@ -60,6 +60,9 @@ final class CheckpointFile {
         int count = Math.min(CheckpointManifest.PIECE_BYTES, part.length - from);
         file.write(ByteBuffer.wrap(part, from, count).slice(), start + length);
         length += count;
+        if ((from / CheckpointManifest.PIECE_BYTES + 1) % CheckpointStore.PIECES_PER_FORCE == 0) {
+          file.force(); // the held replies can be 64 MB
+        }
       }
     }
     ByteBuffer trailer = ByteBuffer.allocate(TRAILER).putInt(length).putInt((int) crc.getValue());

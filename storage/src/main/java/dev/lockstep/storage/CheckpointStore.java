@@ -37,7 +37,7 @@ public final class CheckpointStore {
    * After so many pieces the file is forced, long before it must be, so that the log never finds
    * the disk busy with gigabytes at once.
    */
-  static final int PIECES_PER_FORCE = 16;
+  static final int PIECES_PER_FORCE = 4;
 
   /** What a transfer of shared pieces leaves free on the disk, for the log. */
   private static final long RESERVE_BYTES = 256L << 20;

@@ -53,6 +53,11 @@ interface Disk {
     return Files.exists(path);
   }
 
+  /** Advises that the file will not be read soon. */
+  default void evict(Path path) {
+    PageCache.evict(path);
+  }
+
   /** Creates a directory unless it is there. */
   default void createDirectory(Path directory) throws IOException {
     Files.createDirectories(directory);

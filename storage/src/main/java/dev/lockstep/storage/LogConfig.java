@@ -27,7 +27,9 @@ public record LogConfig(
     int forceIntervalMillis,
     String bootId) {
 
-  private static final int SEGMENT_BYTES = 64 << 20;
+  /** Freeing one can occupy the disk for most of a millisecond per MiB. */
+  private static final int SEGMENT_BYTES = 16 << 20;
+
   private static final int LEAST_SEGMENT_BYTES = 4096;
   private static final int FORCE_INTERVAL_MILLIS = 200;
 
@@ -50,7 +52,7 @@ public record LogConfig(
     }
   }
 
-  /** Segments of 64 MiB, forced every 200 ms in {@link LogMode#ASYNC}. */
+  /** Segments of 16 MiB, forced every 200 ms in {@link LogMode#ASYNC}. */
   public static LogConfig of(
       Digest cluster, Digest configuration, int replica, LogMode mode, CodecLimits limits) {
     return new LogConfig(

@@ -4,16 +4,25 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /** Forces a log to the disk, and looks whether its files are still there. On the log's thread. */
 final class LogForce {
+  /**
+   * How often the file's identity is compared. That reads its times, and Linux then updates the
+   * inode with the next write, which can make the following sync a third slower.
+   */
+  private static final long COMPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final Disk disk;
   private final Path directory;
   private final ConcurrentSkipListMap<Long, Segment> segments;
   private final LogMonitor monitor;
   private final LongUnaryOperator confirm;
   private final LogListener listener;
+
+  private long comparedAt = System.nanoTime() - COMPARE_NANOS;
 
   /** Highest ordinal that is on the disk itself; read by any thread. */
   private volatile long synced;
@@ -67,6 +76,11 @@ final class LogForce {
       return;
     }
     Segment last = newest.getValue();
+    long now = System.nanoTime();
+    if (now - comparedAt < COMPARE_NANOS && disk.exists(last.path())) {
+      return;
+    }
+    comparedAt = now;
     Object there;
     try {
       there = disk.identity(last.path());

@@ -193,7 +193,7 @@ public final class ReplicaLog implements Closeable {
         appender.remember(wrote, position.segment(), position.offset());
       }
     }
-    closer = new SegmentCloser(config.replica(), this::fail);
+    closer = new SegmentCloser(disk, config.replica(), this::fail);
     truncation =
         new LogTruncation(
             disk, directory, segments, index, monitor, appender, force, closer, header);
@@ -227,6 +227,11 @@ public final class ReplicaLog implements Closeable {
     public void onBegun(Segment segment) {
       segments.put(segment.number(), segment);
       monitor.begun(segment);
+      // The segment just before may be unsynced, and a lagging peer may still ask for it.
+      Segment older = segments.get(segment.number() - 2);
+      if (older != null) {
+        closer.evict(older);
+      }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.lockstep.storage;
 
 import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -10,9 +11,17 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Closes deleted segments on a separate thread. The operating system frees a deleted file at its
  * last close, which can take a second per gigabyte. On the log's thread, that would delay votes.
+ *
+ * <p>A file system that discards freed blocks keeps the device busy meanwhile. So the closer rests
+ * after each segment, or a sync would wait for many of them in a row.
  */
 @NullMarked
 final class SegmentCloser {
+  /** The rest after each segment is so many times as long as freeing it took. */
+  private static final int REST_FACTOR = 3;
+
+  private final CountDownLatch finishing = new CountDownLatch(1);
+  private final Disk disk;
   private final ExecutorService executor;
   private final Consumer<Throwable> onFailure;
 
@@ -21,7 +30,8 @@ final class SegmentCloser {
    *
    * @param onFailure fails the log; called on the closer's thread
    */
-  SegmentCloser(int replica, Consumer<Throwable> onFailure) {
+  SegmentCloser(Disk disk, int replica, Consumer<Throwable> onFailure) {
+    this.disk = disk;
     this.onFailure = onFailure;
     executor =
         Executors.newSingleThreadExecutor(
@@ -32,12 +42,21 @@ final class SegmentCloser {
             });
   }
 
+  /** Takes a full segment out of the page cache in the background. */
+  void evict(Segment segment) {
+    executor.execute(() -> disk.evict(segment.path()));
+  }
+
   /** Releases the log's hold on a segment in the background. */
   void release(Segment segment) {
     executor.execute(
         () -> {
           try {
+            long begin = System.nanoTime();
             segment.release();
+            finishing.await(REST_FACTOR * (System.nanoTime() - begin), TimeUnit.NANOSECONDS);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
           } catch (IOException | RuntimeException e) {
             onFailure.accept(e);
           }
@@ -46,6 +65,7 @@ final class SegmentCloser {
 
   /** Waits until all segments are released, and ends the thread. */
   void finish() throws InterruptedException {
+    finishing.countDown();
     executor.shutdown();
     executor.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
   }

@@ -6,9 +6,11 @@ import dev.lockstep.protocol.record.Record;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +59,15 @@ class SegmentCloserTest {
     assertThat(disk.open).isEmpty();
   }
 
+  @ParameterizedTest
+  @EnumSource(LogMode.class)
+  void evictsAllButTheLastTwoSegmentsFromThePageCache(LogMode mode) throws Exception {
+    openWithDecisions(mode).close();
+
+    List<Path> segments = LogFixture.segments(directory);
+    assertThat(disk.evicted).isNotEmpty().isEqualTo(segments.subList(0, segments.size() - 2));
+  }
+
   @Test
   void failsTheLogIfFreeingFails() throws Exception {
     disk.freed.completeExceptionally(new IOException("device error"));
@@ -73,7 +84,13 @@ class SegmentCloserTest {
     private final CompletableFuture<Void> freeing = new CompletableFuture<>();
     private final CompletableFuture<Void> freed = new CompletableFuture<>();
     private final Set<String> open = ConcurrentHashMap.newKeySet();
+    private final List<Path> evicted = new CopyOnWriteArrayList<>();
     private volatile boolean deleted;
+
+    @Override
+    public void evict(Path path) {
+      evicted.add(path);
+    }
 
     @Override
     public DiskFile create(Path path) throws IOException {
