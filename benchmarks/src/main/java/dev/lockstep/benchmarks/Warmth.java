@@ -15,7 +15,7 @@ public final class Warmth {
   private static final int LOOKS = 5;
 
   /** Part of the processor time that compilers may still take. */
-  private static final double MOST_COMPILING = 0.1;
+  private static final double MOST_COMPILING = 0.05;
 
   private record Look(long compilerNanos, long cpuNanos) {}
 

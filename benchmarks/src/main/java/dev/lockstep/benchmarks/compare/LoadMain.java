@@ -25,13 +25,16 @@ final class LoadMain {
   static final String PREFIX = "compare: ";
 
   /** A load that follows another takes other paths, which are compiled: for so long at most. */
-  static final int SETTLE_SECONDS = 5;
+  static final int SETTLE_SECONDS = 25;
 
   /**
    * A measurement lasts until each call in flight was made so often, or so many times as long as
    * planned: a shorter one sees only how queues fill.
    */
   static final int TURNS = 4;
+
+  /** One calm second is often only a pause between two compilations. */
+  private static final int SETTLE_LOOKS = 2;
 
   /** A group is young so long after its start. */
   private static final int YOUNG_SECONDS = 10;
@@ -111,7 +114,14 @@ final class LoadMain {
       for (Load load : order.loads) {
         try (Group.Clients clients = group.connect(load)) {
           Figure figure =
-              measure(group, clients, load, new Warmth(1), SETTLE_SECONDS, order.seconds, timer);
+              measure(
+                  group,
+                  clients,
+                  load,
+                  new Warmth(SETTLE_LOOKS),
+                  SETTLE_SECONDS,
+                  order.seconds,
+                  timer);
           say(new Report(figure, null, 0, null));
         }
       }

@@ -21,7 +21,7 @@ public record Plan(List<Stage> stages, int rounds, int seconds, int warmupSecond
   static final long MOST_BYTES = 64 << 20;
 
   private static final int START_SECONDS = 4;
-  private static final double BETWEEN_SECONDS = 3.5;
+  private static final double BETWEEN_SECONDS = 6;
   private static final int MOST_FAULTS = 3;
   private static final int OWN_CLIENTS = 200;
 
