@@ -40,6 +40,17 @@ class RepeatingValuesTest {
   }
 
   @Test
+  void withLeasedReads() throws Exception {
+    try (RunningGroup group = new RunningGroup(folder.resolve("cluster"))) {
+      String port = "" + TestGroup.freePorts();
+      group.run("init", "--base-port", port, "--crash-only", "--replicas", "3");
+      group.up();
+      group.run("view", "set-policy", "--lease", "1s", "--replies", "early");
+      disturbUnderLoad(group, 3);
+    }
+  }
+
+  @Test
   void withTentativeExecution() throws Exception {
     try (RunningGroup group = new RunningGroup(folder.resolve("cluster"))) {
       group.run("init", "--base-port", "" + TestGroup.freePorts());

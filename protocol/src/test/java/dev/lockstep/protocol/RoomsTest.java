@@ -54,6 +54,7 @@ class RoomsTest {
               "catchup", List.of(),
               "checkpoint", List.of(),
               "membership", List.of(),
+              "lease", List.of(),
               "delivery", List.of("admission"),
               "transfer", List.of("checkpoint", "catchup")));
 
@@ -101,7 +102,8 @@ class RoomsTest {
               "replica.catchup",
               "replica.checkpoint",
               "replica.recovery",
-              "replica.membership"),
+              "replica.membership",
+              "replica.lease"),
           Set.of("replica.facts"),
           Set.of("replica.requests"),
           Set.of("replica.kernel", "client"),

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
@@ -138,6 +139,11 @@ final class LoopPorts implements Actions {
   public void reply(ClientId client, Message.ToClient message) {
     if (DirectQueryServer.isPeer(client) && DirectQuery.isAnswer(message)) {
       peers.send((int) client.low(), Codec.encode(message));
+      return;
+    }
+    if (message instanceof LeasedReply leased
+        && executor.thrown().noticeOf(client, leased.reply().requestDigest()) != null) {
+      reply(client, leased.reply()); // only a quorum of replies reports an exception
       return;
     }
     if (message instanceof TentativeReply tentative

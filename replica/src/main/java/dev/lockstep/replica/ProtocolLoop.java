@@ -7,6 +7,8 @@ import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
@@ -195,10 +197,15 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
           () -> {
             inTurn = true;
             loop.execute(this::endTurn);
-            replica.onTime(nowMicros(), wallMicros());
+            readClocks();
           });
     }
     return !failStop.hasStopped();
+  }
+
+  /** Once per turn, and again for leases: the process may have been paused within the turn. */
+  private void readClocks() {
+    replica.onTime(nowMicros(), wallMicros());
   }
 
   private void endTurn() {
@@ -305,6 +312,9 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
       return;
     }
     flooding.onMessage(peer);
+    if (message instanceof Lease) {
+      guarded(this::readClocks);
+    }
     if (message instanceof Message.ReplicaMessage fromReplica) {
       guarded(() -> replica.onMessage(peer, fromReplica));
     } else if (DirectQuery.isAnswer(message)) {
@@ -338,6 +348,9 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     feed(
         core -> {
           for (Incoming incoming : requests) {
+            if (LeasedReply.isAsked(incoming.request().replier())) {
+              readClocks();
+            }
             if (space.isLow() && RequestIntake.isMore(incoming.request().request())) {
               counters.refusedForSpace();
               ports.reply(

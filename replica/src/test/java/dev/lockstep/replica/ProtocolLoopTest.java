@@ -17,6 +17,8 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.Outcome;
@@ -34,7 +36,7 @@ import dev.lockstep.storage.CheckpointStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.EventLoopGroup;
 import java.io.InputStream;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -154,7 +156,8 @@ class ProtocolLoopTest {
   private final ClientRoutes routes = new ClientRoutes();
   private final WithholdingLog log = new WithholdingLog();
   private final ProtocolLoop protocol =
-      new ProtocolLoop(0, turns.loop(), view, counters, failStop, space, InstantSource.system());
+      new ProtocolLoop(0, turns.loop(), view, counters, failStop, space, this::readWallClock);
+  private int clockReadings;
   private final ServiceExecutor executor;
   private final SignatureWorker signatures;
   private final CheckpointHost checkpoints;
@@ -252,6 +255,27 @@ class ProtocolLoopTest {
             ports);
     protocol.start(core, ports, StartState.fresh());
     turns.run();
+  }
+
+  private Instant readWallClock() {
+    clockReadings++;
+    return Instant.now();
+  }
+
+  /** A pause of the process within a turn must not leave a lease with the time from before it. */
+  @Test
+  void leasesNeverUseTheTimeAtWhichTheTurnBegan() {
+    start();
+    Request read = new Request(Request.Kind.UNORDERED, ALICE, 0, 1, Bytes.EMPTY, Bytes.EMPTY);
+    protocol.onRequests(List.of(open(1)));
+    int before = clockReadings;
+    protocol.onRequests(List.of(new Incoming(ALICE, new Message.ClientRequest(read, 0))));
+    assertThat(clockReadings).isEqualTo(before);
+    protocol.onRequests(
+        List.of(new Incoming(ALICE, new Message.ClientRequest(read, LeasedReply.asking(0)))));
+    assertThat(clockReadings).isEqualTo(before + 1);
+    protocol.onMessage(1, Codec.encode(new Lease(Lease.Step.ASK, 0, 0, 1, 1)));
+    assertThat(clockReadings).isEqualTo(before + 2);
   }
 
   private static Incoming open(long nonce) {

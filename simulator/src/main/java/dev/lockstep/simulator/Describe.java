@@ -2,6 +2,7 @@ package dev.lockstep.simulator;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.LatencyReport;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Reference;
 import dev.lockstep.protocol.message.Request;
@@ -69,6 +70,8 @@ public final class Describe {
       return "LATENCIES " + m.roundTripMicros();
     } else if (message instanceof TentativeReply m) {
       return "TENTATIVE g" + m.regency() + " " + message(m.reply());
+    } else if (message instanceof LeasedReply m) {
+      return "LEASED " + message(m.reply());
     } else if (message instanceof Message.Reply m) {
       return "REPLY s"
           + m.session()

@@ -46,6 +46,19 @@ class SeedsTest {
   }
 
   @Test
+  void soAreRunsWithLeases() {
+    assertThat(run(1, 6, Restrictions.smallRuns().withLeases()).failures()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void soAreManyRunsWithLeases() {
+    assertThat(run(7, 200, Restrictions.smallRuns().withLeases()).failures()).isEmpty();
+    assertThat(run(1, 100, Restrictions.smallRuns().withLeases().withChanges()).failures())
+        .isEmpty();
+  }
+
+  @Test
   @Tag("slow")
   void soAreManyMore() {
     assertThat(run(5, 400, Restrictions.free()).failures()).isEmpty();

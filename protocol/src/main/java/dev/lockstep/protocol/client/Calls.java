@@ -248,6 +248,9 @@ final class Calls {
       sender.schedule(read);
       return;
     }
+    if (sender.widen(read)) {
+      return;
+    }
     if (!read.ballot.hasResults()) {
       sender.readTimes().onAbandoned(read, sender.quorums());
     }
@@ -320,6 +323,12 @@ final class Calls {
       complete(pending, ClientResult.of(Status.REFUSED));
       sender.schedule(pending);
     }
+  }
+
+  /** The member at this position answered a read under its lease. */
+  void onReadLeased(Pending read, int position, Bytes result) {
+    sender.onLeased(read, position);
+    finish(read, ClientResult.executed(result));
   }
 
   /** A quorum answered a read. */

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.LatencyReport;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
@@ -349,7 +350,10 @@ public final class Client {
     if (SkippedPushes.isNotice(message)) {
       gaps.onInterrupted(replica);
     } else if (message instanceof Message.Reply reply) {
-      onReply(replica, view().indexOf(replica), reply);
+      onReply(replica, view().indexOf(replica), reply, false);
+      calls.sendWaiting();
+    } else if (message instanceof LeasedReply leased) {
+      onReply(replica, view().indexOf(replica), leased.reply(), true);
       calls.sendWaiting();
     } else if (message instanceof TentativeReply tentative) {
       onTentative(replica, view().indexOf(replica), tentative);
@@ -370,7 +374,7 @@ public final class Client {
     }
   }
 
-  private void onReply(int replica, int position, Message.Reply reply) {
+  private void onReply(int replica, int position, Message.Reply reply, boolean isLeased) {
     Pending pending = sender.underWayOrNull(reply.requestDigest());
     Ignored reason = quorum.reasonToIgnore(position, pending, reply);
     if (reason == Ignored.OTHER_VIEW) {
@@ -382,6 +386,11 @@ public final class Client {
       actions.ignored(replica, reason);
       return;
     }
+    if (isLeased && quorum.completesAlone(pending, reply)) {
+      calls.onReadLeased(pending, position, reply.result());
+      return;
+    }
+    sender.widen(pending);
     if (reply.outcome() == Outcome.BUSY) {
       sender.onBusy(pending, position); // and no vote
       return;

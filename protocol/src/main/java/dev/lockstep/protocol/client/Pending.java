@@ -50,6 +50,12 @@ final class Pending {
   /** Position of the member that is to answer whole. */
   int replier;
 
+  /** It is a read that a leased reply may complete. */
+  boolean takesLease;
+
+  /** Position of the only member that it was sent to, or {@link KnownLease#NOBODY}. */
+  int alone = KnownLease.NOBODY;
+
   /** When its request was sent first. */
   long launchedAt;
 

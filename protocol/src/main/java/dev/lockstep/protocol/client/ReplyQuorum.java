@@ -100,6 +100,14 @@ final class ReplyQuorum {
     return members == 0 ? null : new Answer(Outcome.EXECUTED, members);
   }
 
+  /** Whether this reply completes the read if it was sent under a lease (RULES 47). */
+  boolean completesAlone(Pending pending, Message.Reply reply) {
+    return pending.takesLease
+        && reply.outcome() == Outcome.EXECUTED
+        && reply.result() != null
+        && !actions.needsQuorum(pending.callId);
+  }
+
   /** Whether tentative replies can complete the call. */
   boolean takesTentative(Pending pending) {
     return sender.view().limits().policy().replies() == Policy.Replies.TENTATIVE

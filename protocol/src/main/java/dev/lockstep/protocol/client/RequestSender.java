@@ -3,6 +3,7 @@ package dev.lockstep.protocol.client;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Signer;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
@@ -37,6 +38,7 @@ final class RequestSender {
   private BusyMembers busy;
 
   private Repliers repliers;
+  private KnownLease lease;
 
   private long now;
   private long wall;
@@ -90,6 +92,7 @@ final class RequestSender {
     held = new HeldResults(next.size());
     busy = new BusyMembers(quorums);
     repliers = new Repliers(next.size());
+    lease = new KnownLease(next);
   }
 
   private static boolean isSigned(View view) {
@@ -212,6 +215,12 @@ final class RequestSender {
   private void start(Pending pending) {
     pending.replier = repliers.choose(pending, now);
     pending.ballot = new Ballot(quorums, held);
+    pending.takesLease =
+        lease.isOn()
+            && pending.kind == Request.Kind.UNORDERED
+            && !pending.isCustom()
+            && !actions.needsQuorum(pending.callId);
+    pending.alone = pending.takesLease ? lease.holder(now) : KnownLease.NOBODY;
     pending.launchedAt = now;
     pending.intervalMicros = config.timing().retransmitMicros();
     if (isSigned(view) && pending.kind != Request.Kind.UNORDERED) {
@@ -270,6 +279,9 @@ final class RequestSender {
    * @return whether it was sent
    */
   boolean retransmit(Pending pending) {
+    if (widen(pending)) {
+      return false;
+    }
     long lostAt = lostAt(pending);
     if (now < lostAt) {
       pending.sendAt = lostAt;
@@ -282,6 +294,31 @@ final class RequestSender {
     pending.replier = (pending.replier + 1) % view.size();
     sendToAll(pending);
     return true;
+  }
+
+  /**
+   * Starts a read again with all members, if it went to the holder of a lease alone.
+   *
+   * @return whether it was such a read
+   */
+  boolean widen(Pending read) {
+    if (read.alone == KnownLease.NOBODY) {
+      return false;
+    }
+    lease.onFailed(read.alone);
+    read.alone = KnownLease.NOBODY;
+    read.launchedAt = now;
+    read.orderAt = after(config.timing().readTimeoutMicros());
+    sendToAll(read);
+    return true;
+  }
+
+  /** The leased reply of the member at this position completes the read. */
+  void onLeased(Pending read, int member) {
+    if (read.alone == KnownLease.NOBODY) {
+      lease.onWon(member, now);
+    }
+    readTimes.onAnswered(now - read.launchedAt);
   }
 
   /**
@@ -309,6 +346,10 @@ final class RequestSender {
       return;
     }
     Message.ClientRequest message = message(pending);
+    if (pending.alone != KnownLease.NOBODY) {
+      actions.send(view.members().get(pending.alone).replica(), message);
+      return;
+    }
     for (View.Member member : view.members()) {
       actions.send(member.replica(), message);
     }
@@ -380,7 +421,10 @@ final class RequestSender {
     int replier =
         pending.isCustom() ? -1 : view.members().get(pending.replier % view.size()).replica();
     return new Message.ClientRequest(
-        pending.request, replier, pending.session.answered(pending), pending.repeated);
+        pending.request,
+        pending.takesLease ? LeasedReply.asking(replier) : replier,
+        pending.session.answered(pending),
+        pending.repeated);
   }
 
   /** The channel to the replica was made anew; what was sent on the old one may be lost. */

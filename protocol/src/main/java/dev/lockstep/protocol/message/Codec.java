@@ -77,6 +77,8 @@ public final class Codec {
   private static final int VOUCHED = 31;
   private static final int TENTATIVE_REPLY = 32;
   private static final int LATENCY_REPORT = 33;
+  private static final int LEASE = 34;
+  private static final int LEASED_REPLY = 35;
 
   private Codec() {}
 
@@ -139,6 +141,10 @@ public final class Codec {
       ClientCodec.encode(out.u8(TENTATIVE_REPLY).i64(tentative.regency()), tentative.reply());
     } else if (message instanceof LatencyReport report) {
       report.encodeTo(out.u8(LATENCY_REPORT));
+    } else if (message instanceof Lease lease) {
+      lease.encodeTo(out.u8(LEASE));
+    } else if (message instanceof LeasedReply leased) {
+      ClientCodec.encode(out.u8(LEASED_REPLY), leased.reply());
     } else if (message instanceof Push push) {
       ClientCodec.encode(out.u8(PUSH), push);
     } else if (message instanceof Certify certify) {
@@ -188,6 +194,8 @@ public final class Codec {
           case REPLY -> ClientCodec.reply(in);
           case TENTATIVE_REPLY -> new TentativeReply(in.i64(), ClientCodec.reply(in));
           case LATENCY_REPORT -> LatencyReport.decode(in);
+          case LEASE -> Lease.decode(in);
+          case LEASED_REPLY -> new LeasedReply(ClientCodec.reply(in));
           case PUSH -> ClientCodec.push(in);
           case FETCHED -> fetched(in);
           case FETCH_OFFERS -> new FetchOffers();

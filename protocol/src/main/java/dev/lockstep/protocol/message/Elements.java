@@ -148,6 +148,8 @@ public final class Elements {
   static int capacity(Message message) {
     if (message instanceof Message.Reply reply) {
       return REPLY_BYTES + (reply.result() == null ? 0 : 4 + reply.result().length());
+    } else if (message instanceof LeasedReply leased) {
+      return capacity(leased.reply());
     } else if (message instanceof Message.ClientRequest request) {
       return 2 + size(request.request()) + 4 + 8 + 1;
     } else if (message instanceof Message.Propose propose) {

@@ -16,12 +16,15 @@ public sealed interface Message {
     void handle(int from, MessageHandler to);
   }
 
+  /** Replica messages that have a file of their own. */
+  sealed interface Separate extends ReplicaMessage permits Lease {}
+
   /** Messages from a client to a replica. */
   sealed interface FromClient extends Message {}
 
   /** Messages from a replica to a client. */
   sealed interface ToClient extends Message
-      permits Reply, TentativeReply, LatencyReport, Push, Views {}
+      permits Reply, TentativeReply, LeasedReply, LatencyReport, Push, Views {}
 
   // ---- normal phase -------------------------------------------------------------------------
 
@@ -244,11 +247,7 @@ public sealed interface Message {
     }
   }
 
-  /**
-   * Asks for a piece of a checkpoint.
-   *
-   * @param piece counted as in {@link Manifest}; -1 for the manifest itself
-   */
+  /** Asks for a piece of a checkpoint, counted as in {@link Manifest}; -1 for the manifest. */
   record FetchPiece(long instance, int piece) implements ReplicaMessage {
     /** Stands for the manifest. */
     public static final int MANIFEST = -1;

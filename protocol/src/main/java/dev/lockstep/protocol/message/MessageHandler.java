@@ -83,4 +83,6 @@ public interface MessageHandler {
   void onCertify(int from, Certify message);
 
   void onViews(int from, Views message);
+
+  void onLease(int from, Lease message);
 }

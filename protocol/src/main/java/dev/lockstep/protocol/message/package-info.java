@@ -93,9 +93,12 @@
  * 32 TENTATIVE_REPLY  i64 regency, the fields of a REPLY
  * 33 LATENCY_REPORT   i32 replica, i32 view, i64 timeMicros, i64 regency, i32* roundTripMicros,
  *                     i64 objections, bytes signature
+ * 34 LEASE            u8 step, i32 view, i64 regency, i64 tenure, i64 askedMicros
+ * 35 LEASED_REPLY     the fields of a REPLY
  * </pre>
  *
- * Types 32 and 33 go only to clients that know a view with a policy, or that asked for them.
+ * Types 32, 33 and 35 go only to clients that know a view with a policy, or that asked for them.
+ * Type 34 is sent only under version 2 of the rules.
  *
  * <p>Types from 64 on are records of the vote file: {@link
  * dev.lockstep.protocol.record.RecordCodec}.

@@ -55,5 +55,7 @@ public enum Event {
   /** Batches that were executed tentatively are undone. */
   ROLLED_BACK,
   /** Most clients have waited longer than expected, so this replica wants another leader. */
-  SLOW_LEADER
+  SLOW_LEADER,
+  /** The leader answers a read alone. */
+  LEASED_READ
 }

@@ -11,6 +11,7 @@ import dev.lockstep.protocol.replica.checkpoint.ReplicatedState;
 import dev.lockstep.protocol.replica.facts.Clocks;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Early;
+import dev.lockstep.protocol.replica.facts.Grants;
 import dev.lockstep.protocol.replica.facts.Incarnations;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.facts.Peers;
@@ -63,6 +64,7 @@ abstract class AllFacts {
   final Peers peers;
   final Voice voice;
   final Incarnations incarnations;
+  final Grants grants;
   final PeerCosts costs;
   final RequestCarrier carrier;
   final Timeouts timeouts;
@@ -93,6 +95,7 @@ abstract class AllFacts {
     peers = new Peers(self, genesis, views, log, clock, rules.progress(), timing.statusPeriod());
     voice = new Voice(genesis, log, regency, peers, rules.voting(), rules.restart(), ports, work);
     incarnations = new Incarnations(views);
+    grants = new Grants(views, log, clock, rules.lease());
     costs = new PeerCosts(views, clock, out, config.budgets().transferBytes());
     carrier = new RequestCarrier(out, costs);
     timeouts =

@@ -23,6 +23,8 @@ import dev.lockstep.protocol.replica.delivery.Deliverer;
 import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
 import dev.lockstep.protocol.replica.delivery.ResultComparison;
 import dev.lockstep.protocol.replica.delivery.RunAhead;
+import dev.lockstep.protocol.replica.lease.LeaseGrantor;
+import dev.lockstep.protocol.replica.lease.LeaseHolder;
 import dev.lockstep.protocol.replica.membership.LatencyReporter;
 import dev.lockstep.protocol.replica.membership.Membership;
 import dev.lockstep.protocol.replica.membership.Retirement;
@@ -84,6 +86,8 @@ final class Assembly extends CatchUpAssembly {
   final ValueFetcher valueFetcher;
   final Voter voter;
   final Proposer proposer;
+  final LeaseGrantor leaseGrantor;
+  final LeaseHolder leaseHolder;
   final InstanceWatch instanceWatch;
   final Decisions decisions;
   final ExecutionQueue executing;
@@ -97,7 +101,7 @@ final class Assembly extends CatchUpAssembly {
     super(config, rules, signer, verifier, ports);
 
     // A change of leader.
-    stops = new Stops(self, views, clock, out, log, regency, voice, timeouts, life);
+    stops = new Stops(self, views, clock, out, log, regency, voice, timeouts, grants, life);
     leaderWatch = new LeaderWatch(clock, regency, timeouts, trial, pool, stops, rules.progress());
     entries = entries();
     syncFollower = syncFollower();
@@ -186,6 +190,11 @@ final class Assembly extends CatchUpAssembly {
     valueFetcher = valueFetcher();
     voter = voter();
     proposer = proposer();
+    leaseGrantor = new LeaseGrantor(out, regency, voice, grants, rules.lease());
+    leaseHolder =
+        new LeaseHolder(
+            views, clock, out, log, regency, voice, proposer, rules.lease(), config.entropy());
+    readBarrier.setLeases(leaseHolder);
     instanceWatch =
         new InstanceWatch(clock, window, regency, timeouts, pool, stops, rules.progress());
     decisions = decisions();
@@ -248,6 +257,7 @@ final class Assembly extends CatchUpAssembly {
         regency,
         voice,
         incarnations,
+        grants,
         signer,
         rules.entries(),
         own -> syncLeader.onStopData(self, own),

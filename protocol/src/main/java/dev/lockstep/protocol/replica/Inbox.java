@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica;
 
+import dev.lockstep.protocol.message.Lease;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.MessageHandler;
 import dev.lockstep.protocol.port.Event;
@@ -233,6 +234,17 @@ final class Inbox implements MessageHandler {
   public void onRecoverReply(int from, Message.RecoverReply reply) {
     parts.recovery.onReply(from, reply);
     parts.reads.onReply(from, reply);
+  }
+
+  // -------- leases
+
+  @Override
+  public void onLease(int from, Lease lease) {
+    switch (lease.step()) {
+      case ASK -> parts.leaseGrantor.onAsk(from, lease);
+      case GRANT -> parts.leaseHolder.onGrant(from, lease);
+      case RELEASE -> parts.leaseGrantor.onRelease(from, lease);
+    }
   }
 
   // -------- changes of the view

@@ -115,6 +115,9 @@ public final class Replica {
   public void start(StartState state, long nowMicros, long wallMicros) {
     begin(state, nowMicros, wallMicros);
     started = true;
+    if (state.kind() != StartState.Kind.FRESH) {
+      parts.grants.onRestart();
+    }
     long promise = parts.startup.restore(state);
     parts.membership.review();
     parts.certifier.start();
@@ -149,7 +152,9 @@ public final class Replica {
 
   /**
    * To be called before every other event but the first, with monotonic time and the wall clock,
-   * both in microseconds; fires timers.
+   * both in microseconds; fires timers. One call may serve several events, but a {@link
+   * dev.lockstep.protocol.message.Lease} and a read that asks for a leased reply need a time that
+   * was taken after they had arrived (RULES 47).
    */
   public void onTime(long nowMicros, long wallMicros) {
     clock.set(nowMicros, wallMicros);
@@ -388,6 +393,7 @@ public final class Replica {
       while (parts.proposer.maybePropose()) {
         advance();
       }
+      parts.leaseHolder.review();
     }
   }
 

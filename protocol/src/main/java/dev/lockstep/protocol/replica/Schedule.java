@@ -21,6 +21,8 @@ final class Schedule {
   void set() {
     Timers timers = parts.timers;
     timers.on(Timer.LINK, parts.leaderLink::nextDeadline, parts.leaderLink::onTime);
+    timers.on(Timer.LEASE, parts.leaseHolder::nextDeadline, parts.leaseHolder::review);
+    timers.on(Timer.TESTIMONY, parts.testimony::nextDeadline, parts.testimony::maybeMake);
     timers.on(Timer.SYNC, parts.stops::nextDeadline, parts.stops::onTime);
     timers.on(
         Timer.STATUS,

@@ -19,7 +19,8 @@ public record Rules(
     ViewChangeRule views,
     TentativeRule tentative,
     TuningRule tuning,
-    ProgressRule progress) {
+    ProgressRule progress,
+    LeaseRule lease) {
 
   private static final Rules STANDARD =
       new Rules(
@@ -35,9 +36,10 @@ public record Rules(
           ViewChangeRule.STANDARD,
           TentativeRule.STANDARD,
           TuningRule.STANDARD,
-          ProgressRule.STANDARD);
+          ProgressRule.STANDARD,
+          LeaseRule.STANDARD);
 
-  /** With the standard {@link ProgressRule}. */
+  /** With the standard {@link ProgressRule} and {@link LeaseRule}. */
   public Rules(
       QuorumRule quorum,
       VotingRule voting,
@@ -64,7 +66,8 @@ public record Rules(
         views,
         tentative,
         tuning,
-        ProgressRule.STANDARD);
+        ProgressRule.STANDARD,
+        LeaseRule.STANDARD);
   }
 
   public static Rules standard() {
@@ -86,6 +89,7 @@ public record Rules(
         views,
         tentative,
         tuning,
-        progress);
+        progress,
+        lease);
   }
 }

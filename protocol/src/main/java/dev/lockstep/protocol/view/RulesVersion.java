@@ -29,8 +29,11 @@ public final class RulesVersion {
     return revoked.contains(SECOND_MARK) ? SECOND : FIRST;
   }
 
+  /** The entries without this mark and that of the {@link LeasePolicy}. */
   static List<Bytes> withoutMark(List<Bytes> revoked) {
-    return revoked.stream().filter(each -> !each.equals(SECOND_MARK)).toList();
+    return revoked.stream()
+        .filter(each -> !each.equals(SECOND_MARK) && !LeasePolicy.isMark(each))
+        .toList();
   }
 
   /** The entries of {@link View#revoked} for a view that has at least this version. */

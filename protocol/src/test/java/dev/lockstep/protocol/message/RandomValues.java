@@ -88,6 +88,10 @@ public final class RandomValues {
             i64(),
             new Message.Reply(
                 i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),
+        new Lease(oneOf(Lease.Step.values()), i32(), i64(), i64(), i64()),
+        new LeasedReply(
+            new Message.Reply(
+                i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),
         new LatencyReport(i32(), i32(), i64(), i64(), list(4, this::i32), i64(), Bytes.EMPTY),
         new Message.Fetched(i64(), i64(), i64(), i64()),
         new Message.FetchOffers(),

@@ -20,6 +20,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.facts.Clocks;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.Grants;
 import dev.lockstep.protocol.replica.facts.Incarnations;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.facts.Peers;
@@ -105,6 +106,7 @@ public final class PartFixture implements Actions {
   public final Peers peers;
   public final Voice voice;
   public final Incarnations incarnations;
+  public final Grants grants;
   public final PeerCosts costs;
   public final Timeouts timeouts;
   public final Clocks clocks;
@@ -158,6 +160,7 @@ public final class PartFixture implements Actions {
     peers = all.peers;
     voice = all.voice;
     incarnations = all.incarnations;
+    grants = all.grants;
     costs = all.costs;
     timeouts = all.timeouts;
     clocks = all.clocks;

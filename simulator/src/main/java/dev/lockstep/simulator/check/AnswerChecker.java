@@ -2,8 +2,10 @@ package dev.lockstep.simulator.check;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.TentativeReply;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.simulator.Observer;
 import dev.lockstep.simulator.Sighting;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.NullMarked;
 final class AnswerChecker implements Observer {
   /** Stands for the regency of replies that are not tentative. */
   private static final long FINAL = -1;
+
+  /** The same for leased replies. */
+  private static final long LEASED = -2;
 
   private record Answer(ClientId client, int view, Digest request, Digest result) {
     static Answer of(ClientId client, Message.Reply reply) {
@@ -47,6 +52,8 @@ final class AnswerChecker implements Observer {
     } else if (sighting instanceof Sighting.Heard seen) {
       if (seen.message() instanceof Message.Reply reply) {
         add(seen, reply, FINAL);
+      } else if (seen.message() instanceof LeasedReply leased) {
+        add(seen, leased.reply(), LEASED);
       } else if (seen.message() instanceof TentativeReply tentative) {
         add(seen, tentative.reply(), Math.max(0, tentative.regency()));
       }
@@ -64,9 +71,12 @@ final class AnswerChecker implements Observer {
   private boolean isEnough(Sighting.Completed seen) {
     Group group = Objects.requireNonNull(groups.get(seen.reply().view()));
     Map<Long, Long> replies = heard.getOrDefault(Answer.of(seen.client(), seen.reply()), Map.of());
-    long certain = replies.getOrDefault(FINAL, 0L);
+    long certain = replies.getOrDefault(FINAL, 0L) | replies.getOrDefault(LEASED, 0L);
     boolean isRead = seen.reply().session() == 0;
     Policy.Replies policy = group.view().limits().policy().replies();
+    if (isRead && LeasePolicy.of(group.view()) > 0 && replies.containsKey(LEASED)) {
+      return true;
+    }
     if (isRead || policy == Policy.Replies.QUORUM) {
       return group.isVoteQuorum(certain);
     }

@@ -30,6 +30,7 @@ public final class Checkers {
         new NeedlessChangeChecker(context.settleMicros(), context.changeAllowance()),
         new ResultChecker(context),
         new ReplyChecker(context),
+        new LeaseChecker(context),
         new ReadChecker(context),
         new RollbackChecker(),
         new AnswerChecker(context),

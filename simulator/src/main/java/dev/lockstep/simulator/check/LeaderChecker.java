@@ -2,6 +2,7 @@ package dev.lockstep.simulator.check;
 
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Observer;
@@ -106,6 +107,11 @@ final class LeaderChecker implements Observer {
     return groups.newest().view().limits().policy();
   }
 
+  /** How far a replica's clock may misjudge a term. Only runs with leases have drifting clocks. */
+  private long drift() {
+    return LeasePolicy.of(context.view()) > 0 ? policy().termMicros() / 20 : 0;
+  }
+
   private void suspected(Sighting.Suspected seen, boolean isSettled) {
     isSuspected = true;
     boolean canBeSlowed =
@@ -133,7 +139,7 @@ final class LeaderChecker implements Observer {
         && !isSuspected
         && context.byzantine().isEmpty()
         && groups.newest().view().id() == 0) {
-      if (policy().termMicros() == 0 || now - termSince < policy().termMicros()) {
+      if (policy().termMicros() == 0 || now - termSince < policy().termMicros() - drift()) {
         throw new Violation("V7", "regency " + clock.regency() + " begins before a term is over");
       }
       checkSuccessor(groups.newest().view());
@@ -157,7 +163,7 @@ final class LeaderChecker implements Observer {
   }
 
   private void checkTerm(long now) {
-    if (policy().termMicros() > 0 && now - commandAt > policy().termMicros()) {
+    if (policy().termMicros() > 0 && now - commandAt > policy().termMicros() + drift()) {
       termOverSince = Math.min(termOverSince, clock.now());
       if (clock.since(termOverSince) > SETTLING) {
         throw new Violation("V7", "the term of regency " + clock.regency() + " does not end");

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.client.ClientResult;
 import dev.lockstep.protocol.client.Invocation;
 import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenedResult;
 import dev.lockstep.protocol.message.Outcome;
@@ -236,7 +237,9 @@ final class ClientHost implements ClientActions {
     heard =
         message instanceof TentativeReply tentative
             ? tentative.reply()
-            : message instanceof Message.Reply reply ? reply : null;
+            : message instanceof LeasedReply leased
+                ? leased.reply()
+                : message instanceof Message.Reply reply ? reply : null;
     client.onReply(replica, message);
     heard = null;
     after();

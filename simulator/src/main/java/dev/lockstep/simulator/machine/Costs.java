@@ -2,6 +2,7 @@ package dev.lockstep.simulator.machine;
 
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.TentativeReply;
@@ -47,6 +48,8 @@ final class Costs {
     } else if (message instanceof Message.Reply m) {
       return SHORT_BYTES + (m.result() == null ? 0 : m.result().length());
     } else if (message instanceof TentativeReply m) {
+      return bytes(m.reply());
+    } else if (message instanceof LeasedReply m) {
       return bytes(m.reply());
     } else if (message instanceof Message.Push m) {
       return SHORT_BYTES + m.payload().length();

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.Sighting;
 import dev.lockstep.simulator.Violation;
+import dev.lockstep.simulator.plan.LeaseDraw;
 import dev.lockstep.simulator.plan.RunConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -54,6 +55,8 @@ final class ReplicaProcess implements SimReplica {
   /** What the monotonic clock showed when virtual time began. */
   private final long clockBase;
 
+  private final int clockSpeed;
+
   private long wakeAt = NEVER;
   private boolean flushDue;
   private int flushes;
@@ -80,6 +83,7 @@ final class ReplicaProcess implements SimReplica {
     this.world = world;
     this.machine = machine;
     this.clockBase = clockBase;
+    clockSpeed = LeaseDraw.clockSpeed(world.config(), machine.id());
     id = machine.id();
     life = machine.lives();
     RunConfig config = world.config();
@@ -158,7 +162,13 @@ final class ReplicaProcess implements SimReplica {
   }
 
   private long monotonic() {
-    return world.now() + clockBase;
+    return world.now() * clockSpeed / LeaseDraw.EXACT + clockBase;
+  }
+
+  /** The first virtual time at which the monotonic clock shows this. */
+  private long virtual(long monotonic) {
+    long since = Math.max(0, Math.min(monotonic - clockBase, NEVER / 2 / LeaseDraw.EXACT));
+    return (since * LeaseDraw.EXACT + clockSpeed - 1) / clockSpeed;
   }
 
   // ---- events
@@ -342,7 +352,7 @@ final class ReplicaProcess implements SimReplica {
     if (deadline == NEVER) {
       return;
     }
-    long at = Math.max(world.now() + TIMER_GRAIN, deadline - clockBase);
+    long at = Math.max(world.now() + TIMER_GRAIN, virtual(deadline));
     if (at < wakeAt) {
       wakeAt = at;
       world.schedule(at, new Wake(at));

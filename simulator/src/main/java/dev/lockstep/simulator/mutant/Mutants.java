@@ -33,7 +33,8 @@ public final class Mutants {
             ViewBoundaryMutants.all(),
             TentativeMutants.all(),
             TuningMutants.all(),
-            ProgressMutants.all())
+            ProgressMutants.all(),
+            LeaseMutants.all())
         .flatMap(List::stream)
         .toList();
   }

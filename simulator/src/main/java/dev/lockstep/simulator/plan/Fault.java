@@ -85,7 +85,9 @@ public enum Fault {
   /**
    * A replica fails to install its next states. The plan makes the group depend on its transfer.
    */
-  STRANDED("stranded");
+  STRANDED("stranded"),
+  /** The leader is cut off while it holds a lease, and clients go on reading from it. */
+  STALE_LEADER("stale-leader");
 
   private final String label;
 

@@ -21,7 +21,7 @@ final class FaultDraw {
       EnumSet.of(Fault.ISOLATION, Fault.TRANSFER_CRASH, Fault.LEADERLESS);
 
   private static final Set<Fault> ONCE =
-      EnumSet.of(Fault.LOST_LOCK, Fault.ROLLING_RESTART, Fault.STRANDED);
+      EnumSet.of(Fault.LOST_LOCK, Fault.ROLLING_RESTART, Fault.STRANDED, Fault.STALE_LEADER);
 
   /** Those that a run has for good; they count against f, and are drawn with the adversaries. */
   private static final Set<Fault> PERMANENT = EnumSet.of(Fault.WRONG_CLOCK, Fault.GONE);
@@ -46,6 +46,9 @@ final class FaultDraw {
   private int percent(Fault fault, Restrictions restrictions) {
     if (fault == Fault.LOST_LOCK) {
       return 100; // it strikes only where replicas execute tentatively
+    }
+    if (fault == Fault.STALE_LEADER) {
+      return restrictions.leases() ? 75 : 0;
     }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
@@ -208,7 +211,7 @@ final class FaultDraw {
         at = dice.nextLong(healAt / 3);
         until = healAt - dice.nextLong(healAt / 8);
       }
-      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE, LOST_LOCK -> {
+      case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE, LOST_LOCK, STALE_LEADER -> {
         // It lies in wait, and draws the rest when it strikes.
         targets = correct;
         at = fault == Fault.LOST_LOCK ? 0 : dice.nextLong(healAt / 4);

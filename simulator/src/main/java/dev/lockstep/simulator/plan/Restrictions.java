@@ -17,6 +17,7 @@ import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
  * @param bundles clients make many calls at a time, and send them together
  * @param geo groups span the world, and use the options that are meant for that
  * @param store the service has rolling checkpoints, or the interval between checkpoints grows
+ * @param leases the group tolerates only crashes, its leader has leases, and clocks drift
  */
 public record Restrictions(
     Integer replicas,
@@ -29,15 +30,21 @@ public record Restrictions(
     boolean changes,
     boolean bundles,
     boolean geo,
-    boolean store) {
+    boolean store,
+    boolean leases) {
 
   /** In {@link #adversary} and {@link #fault}: none at all. */
   public static final String NONE = "none";
 
   private static final Restrictions FREE =
-      new Restrictions(null, null, null, null, null, null, false, false, false, false, false);
+      new Restrictions(
+          null, null, null, null, null, null, false, false, false, false, false, false);
 
   public Restrictions {
+    if (leases && mode == View.Mode.BYZANTINE) {
+      throw new IllegalArgumentException("only crash mode has leases");
+    }
+    mode = leases ? View.Mode.CRASH : mode;
     if (fault != null && !fault.equals(NONE) && Fault.byLabelOrNull(fault) == null) {
       throw new IllegalArgumentException("there is no fault named " + fault);
     }
@@ -56,52 +63,67 @@ public record Restrictions(
   }
 
   public static Restrictions smallRuns() {
-    return new Restrictions(null, null, null, null, null, null, true, false, false, false, false);
+    return new Restrictions(
+        null, null, null, null, null, null, true, false, false, false, false, false);
   }
 
   public Restrictions withAdversary(String name) {
     return new Restrictions(
-        replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo, store);
+        replicas, tolerate, mode, window, name, fault, small, changes, bundles, geo, store, leases);
   }
 
   public Restrictions withFault(String name) {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, name, small, changes, bundles, geo, store);
+        replicas, tolerate, mode, window, adversary, name, small, changes, bundles, geo, store,
+        leases);
   }
 
   public Restrictions withMode(View.Mode newMode) {
     return new Restrictions(
-        replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles, geo, store);
+        replicas, tolerate, newMode, window, adversary, fault, small, changes, bundles, geo, store,
+        leases);
   }
 
   public Restrictions withWindow(int newWindow) {
     return new Restrictions(
-        replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles, geo, store);
+        replicas, tolerate, mode, newWindow, adversary, fault, small, changes, bundles, geo, store,
+        leases);
   }
 
   public Restrictions withReplicas(int number, int faults) {
     return new Restrictions(
-        number, faults, mode, window, adversary, fault, small, changes, bundles, geo, store);
+        number, faults, mode, window, adversary, fault, small, changes, bundles, geo, store,
+        leases);
   }
 
   public Restrictions withChanges() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, true, bundles, geo, store);
+        replicas, tolerate, mode, window, adversary, fault, small, true, bundles, geo, store,
+        leases);
   }
 
   public Restrictions withBundles() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, changes, true, geo, store);
+        replicas, tolerate, mode, window, adversary, fault, small, changes, true, geo, store,
+        leases);
   }
 
   public Restrictions withGeo() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, true, store);
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, true, store,
+        leases);
   }
 
   public Restrictions withStore() {
     return new Restrictions(
-        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, true);
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, true,
+        leases);
+  }
+
+  public Restrictions withLeases() {
+    return new Restrictions(
+        replicas, tolerate, mode, window, adversary, fault, small, changes, bundles, geo, store,
+        true);
   }
 
   /** As options of {@code ./lockstep sim}, with a leading space if there are any. */
@@ -122,13 +144,16 @@ public record Restrictions(
     if (store) {
       out.append(" --store");
     }
+    if (leases) {
+      out.append(" --leases");
+    }
     if (replicas != null) {
       out.append(" --replicas ").append(replicas);
     }
     if (tolerate != null) {
       out.append(" --tolerate ").append(tolerate);
     }
-    if (mode != null) {
+    if (mode != null && !leases) {
       out.append(" --mode ").append(mode == View.Mode.BYZANTINE ? "bft" : "cft");
     }
     if (window != null) {

@@ -147,8 +147,9 @@ public record RunConfig(
 
   /** Draws a configuration. */
   public static RunConfig draw(long seed, Restrictions restrictions) {
-    return StoreDraw.apply(
-        QuietDraw.apply(StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw())));
+    return LeaseDraw.apply(
+        StoreDraw.apply(
+            QuietDraw.apply(StrandedDraw.apply(new RunConfigDraw(seed, restrictions).draw()))));
   }
 
   /** Whether the service has a store with rolling checkpoints. */
@@ -268,6 +269,9 @@ public record RunConfig(
     labels.add(network.distance().name().toLowerCase(java.util.Locale.ROOT));
     if (network.codec()) {
       labels.add("codec");
+    }
+    if (origin.leases()) {
+      labels.add("leases");
     }
     if (workload.pushes()) {
       labels.add("pushes");

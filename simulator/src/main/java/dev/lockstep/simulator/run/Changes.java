@@ -1,6 +1,7 @@
 package dev.lockstep.simulator.run;
 
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.RulesVersion;
@@ -14,6 +15,7 @@ import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.SimManager;
 import dev.lockstep.simulator.machine.Cluster;
 import dev.lockstep.simulator.machine.World;
+import dev.lockstep.simulator.plan.LeaseDraw;
 import dev.lockstep.simulator.plan.Pace;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -237,6 +239,10 @@ final class Changes {
   private ViewChange other(View view, ViewChange same) {
     if (world.config().origin().geo() && random.nextBoolean()) {
       return geoChange(view, same);
+    }
+    if (world.config().origin().leases() && random.nextInt(4) == 0) {
+      return LeasePolicy.with(
+          same, random.nextInt(3) == 0 ? 0 : LeaseDraw.length(world.config(), random));
     }
     Limits limits = view.limits();
     long patience = world.config().timing().requestTimeout();

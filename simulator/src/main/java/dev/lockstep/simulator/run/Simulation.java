@@ -50,6 +50,7 @@ public final class Simulation {
   private final List<ClientNode> clients = new ArrayList<>();
   private final ChangeFaults changeFaults;
   private final LostLocks lostLocks;
+  private final StaleLeaders staleLeaders;
   private final List<ByzantineClient> liars = new ArrayList<>();
   private Violation violation;
 
@@ -74,11 +75,14 @@ public final class Simulation {
     }
     changeFaults = new ChangeFaults(cluster, RunConfigDraw.stream(config.seed(), "change faults"));
     lostLocks = new LostLocks(cluster, clients, RunConfigDraw.stream(config.seed(), "lost locks"));
+    staleLeaders =
+        new StaleLeaders(cluster, clients, RunConfigDraw.stream(config.seed(), "stale leaders"));
     cluster
         .network()
         .intercept(
             (from, to, message) ->
                 changeFaults.onSend(from, to, message) == SimNetwork.Fate.PASS
+                        && !staleLeaders.loses(from, to, message)
                     ? lostLocks.onSend(from, to, message)
                     : SimNetwork.Fate.DROP);
   }
@@ -245,6 +249,7 @@ public final class Simulation {
       case CHANGE_SPLIT, CHANGE_POWER, CHANGE_ABSENCE ->
           world.schedule(event.at(), () -> changeFaults.arm(event));
       case LOST_LOCK -> world.schedule(event.at(), () -> lostLocks.arm(event));
+      case STALE_LEADER -> world.schedule(event.at(), staleLeaders::strike);
       case STRANDED -> forTargets(event, node -> node.machine().failInstalls((int) event.amount()));
       case ROLLING_RESTART -> RollingRestart.plan(cluster, event);
       default -> {

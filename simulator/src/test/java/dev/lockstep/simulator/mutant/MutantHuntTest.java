@@ -58,6 +58,15 @@ class MutantHuntTest {
     hunt(QUICK.subList(IN_EVERY_BUILD, QUICK.size()));
   }
 
+  @Test
+  @Tag("slow")
+  void everyConditionOfLeasesIsNeeded() {
+    List<String> names =
+        Mutants.all().stream().map(Mutant::name).filter(name -> name.startsWith("lease-")).toList();
+    assertThat(names).isNotEmpty();
+    hunt(names);
+  }
+
   private static void hunt(List<String> names) {
     for (String name : names) {
       MutantHunt.Finding finding = MutantHunt.hunt(Mutants.named(name), 100);

@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.replica.admission;
 
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
@@ -12,6 +13,8 @@ import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.replica.kernel.ReadLeases;
+import dev.lockstep.protocol.replica.kernel.ReadLeases.Leased;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.rules.TentativeRule;
@@ -19,6 +22,7 @@ import dev.lockstep.protocol.state.ReplyCache;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes unordered reads, and holds each one until the service has executed every instance that this
@@ -30,7 +34,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ReadBarrier implements DeliveryListener, RegencyListener {
-  private record Waiting(Request read, int replier, long instance, long sinceMicros) {}
+  private record Waiting(
+      Request read, int replier, long instance, long sinceMicros, @Nullable Leased lease) {}
 
   private final Clock clock;
   private final Outbox out;
@@ -47,6 +52,8 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
   private final HeldReads held = new HeldReads();
+
+  private @Nullable ReadLeases leases;
 
   /**
    * The last instance that was handed to the service tentatively, and the last that it executed.
@@ -86,7 +93,13 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
     this.execution = execution;
   }
 
-  void onRead(Request read, int replier) {
+  /** Names the source of leases, which is made later than this. Once, before the start. */
+  public void setLeases(ReadLeases source) {
+    leases = source;
+  }
+
+  void onRead(Request read, int replierField) {
+    int replier = LeasedReply.replierOf(replierField);
     if (!voice.mayAnswerReads()) {
       return;
     }
@@ -94,7 +107,10 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
       drop(read, replier);
       return;
     }
-    waiting.add(new Waiting(read, replier, window.readBarrier(), clock.now()));
+    Leased lease =
+        leases != null && LeasedReply.isAsked(replierField) ? leases.leaseOrNull() : null;
+    long barrier = lease == null ? window.readBarrier() : lease.barrier();
+    waiting.add(new Waiting(read, replier, barrier, clock.now(), lease));
     release();
   }
 
@@ -124,7 +140,11 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
     long reached = Math.max(executed.lastInstance(), sentAhead);
     while (!waiting.isEmpty() && waiting.getFirst().instance() <= reached) {
       Waiting next = waiting.removeFirst();
-      execution.read(next.read().client(), next.read(), next.replier());
+      boolean isLeased = leases != null && next.lease() != null && leases.isConfirmed(next.lease());
+      if (isLeased) {
+        out.count(Event.LEASED_READ);
+      }
+      execution.read(next.read().client(), next.read(), isLeased ? Replies.LEASED : next.replier());
     }
   }
 
@@ -149,7 +169,7 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
   }
 
   private void repeat(Request read, int replier) {
-    waiting.addFirst(new Waiting(read, replier, redone(), clock.now()));
+    waiting.addFirst(new Waiting(read, replier, redone(), clock.now(), null));
   }
 
   /** What a read must see of the instances that were undone: those that no SYNC has freed. */
@@ -157,7 +177,7 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
     return Math.min(undone, window.readBarrier());
   }
 
-  /** Reads wait no longer for the locks that the SYNC has freed. */
+  /** Reads wait no longer for the locks that the SYNC has freed, and so lose their leases. */
   @Override
   public void onSynced(List<Batch> values) {
     long barrier = window.readBarrier();
@@ -165,7 +185,11 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
       Waiting each = waiting.removeFirst();
       waiting.add(
           new Waiting(
-              each.read(), each.replier(), Math.min(each.instance(), barrier), each.sinceMicros()));
+              each.read(),
+              each.replier(),
+              Math.min(each.instance(), barrier),
+              each.sinceMicros(),
+              null));
     }
     release();
   }

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.admission;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
@@ -25,6 +26,9 @@ import java.util.List;
  * as a digest. Says nothing while this replica's state is not proved.
  */
 public final class Replies implements ViewListener {
+  /** In place of the replier of a read: this replica answers it alone (RULES 47). */
+  static final int LEASED = Integer.MIN_VALUE;
+
   /** Results no longer than this are sent whole by everybody: a digest would save nothing. */
   private static final int SMALL_RESULT = 64;
 
@@ -141,8 +145,13 @@ public final class Replies implements ViewListener {
       refuse(request, replier, Outcome.REFUSED);
       return;
     }
-    Outcome executed = Outcome.EXECUTED;
-    answer(client, replier, reply(view.id(), request, executed, result.digest(), result.bytes()));
+    Message.Reply reply =
+        reply(view.id(), request, Outcome.EXECUTED, result.digest(), result.bytes());
+    if (replier == LEASED && voice.mayReply() && views.isCertified(view.id())) {
+      transport.reply(client, new LeasedReply(reply));
+    } else {
+      answer(client, replier, reply);
+    }
   }
 
   /** Id of the view of the next instance: what is said of the state as it is names that. */

@@ -7,6 +7,10 @@ package dev.lockstep.protocol.replica.kernel;
 public enum Timer {
   /** The link to the leader stays closed, or the reports of that have changed. */
   LINK,
+  /** The leader asks for a lease again: a quarter of its length. */
+  LEASE,
+  /** The leases that held this replica's STOPDATA back have ended. */
+  TESTIMONY,
   /** An installed regency does not get going: the request timeout, doubled as regencies fail. */
   SYNC,
   /**

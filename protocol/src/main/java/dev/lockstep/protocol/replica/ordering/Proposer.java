@@ -18,6 +18,7 @@ import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
+import dev.lockstep.protocol.replica.kernel.Leadership;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.kernel.Suspicion;
@@ -36,7 +37,7 @@ import java.util.function.BiFunction;
  * What this replica proposes while it leads, and when. One that does not lead watches, for
  * learners, whether anything is proposed at all.
  */
-public final class Proposer implements RegencyListener, DeliveryListener {
+public final class Proposer implements RegencyListener, DeliveryListener, Leadership {
   /** Between two questions for the same vouches there may be so many for new ones. */
   private static final int FIRST_QUESTIONS = 50;
 
@@ -126,7 +127,7 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   public boolean maybePropose() {
     long installed = regency.installed();
     long instance = nextInstance();
-    if (!regency.leads(instance) || !regency.isSynced() || abdicated == installed) {
+    if (!regency.leads(instance) || !regency.isSynced() || hasAbdicated()) {
       return false;
     }
     if (log.last() < regency.selection().prefix() || !hasFixedValues() || !clocks.agree()) {
@@ -278,6 +279,16 @@ public final class Proposer implements RegencyListener, DeliveryListener {
   public void abdicate(String reason) {
     abdicated = regency.installed();
     suspicion.suspect(reason);
+  }
+
+  @Override
+  public boolean hasAbdicated() {
+    return abdicated == regency.installed();
+  }
+
+  @Override
+  public long lastProposed() {
+    return lastProposed;
   }
 
   @Override

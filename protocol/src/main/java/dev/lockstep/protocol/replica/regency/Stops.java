@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.regency;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.Grants;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -43,6 +44,7 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   private final Regency regency;
   private final Voice voice;
   private final Timeouts timeouts;
+  private final Grants grants;
   private final RegencyListener life;
   private final PeerTable<Wanted> stops;
 
@@ -64,6 +66,7 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
       Regency regency,
       Voice voice,
       Timeouts timeouts,
+      Grants grants,
       RegencyListener life) {
     this.self = self;
     this.views = views;
@@ -73,6 +76,7 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     this.regency = regency;
     this.voice = voice;
     this.timeouts = timeouts;
+    this.grants = grants;
     this.life = life;
     stops = views.perPeer(id -> new Wanted());
   }
@@ -190,9 +194,9 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     }
   }
 
-  /** The regency has this long to get going. */
+  /** The regency has this long to get going, once leases no longer hold its SYNC back. */
   void arm() {
-    armedAt = clock.now();
+    armedAt = regency.isSynced() ? clock.now() : Math.max(clock.now(), grants.end());
     deadline = armedAt + timeouts.current();
   }
 

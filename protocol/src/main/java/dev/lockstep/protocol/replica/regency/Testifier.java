@@ -10,6 +10,7 @@ import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.Grants;
 import dev.lockstep.protocol.replica.facts.Incarnations;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Slot;
@@ -20,6 +21,7 @@ import dev.lockstep.protocol.replica.kernel.Durable;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.kernel.Resends;
+import dev.lockstep.protocol.replica.kernel.Timers;
 import dev.lockstep.protocol.rules.EntryRule;
 import dev.lockstep.protocol.view.Genesis;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
   private final Regency regency;
   private final Voice voice;
   private final Incarnations incarnations;
+  private final Grants grants;
   private final Signer signer;
   private final EntryRule rule;
   private final Consumer<StopData> collector;
@@ -51,6 +54,9 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
 
   /** The leader of the view in force when {@link #own} was made. */
   private int firstStarter;
+
+  /** The STOPDATA of the installed regency waits for leases to end (RULES 47). */
+  private boolean isWithheld;
 
   /** Regencies up to here may have had a STOPDATA of this replica before it started again. */
   private long testifiedBefore;
@@ -70,6 +76,7 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
       Regency regency,
       Voice voice,
       Incarnations incarnations,
+      Grants grants,
       Signer signer,
       EntryRule rule,
       Consumer<StopData> collector,
@@ -83,6 +90,7 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
     this.regency = regency;
     this.voice = voice;
     this.incarnations = incarnations;
+    this.grants = grants;
     this.signer = signer;
     this.rule = rule;
     this.collector = collector;
@@ -118,17 +126,27 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
     maybeMake();
   }
 
+  /** When {@link #maybeMake} must be called, in microseconds. */
+  public long nextDeadline() {
+    return isWithheld ? grants.end() : Timers.NEVER;
+  }
+
   private boolean isMade() {
     return own != null && own.testimony().core().regency() == regency.installed();
   }
 
   /** Makes the STOPDATA of the installed regency if it may be made now; frozen from then on. */
   public void maybeMake() {
+    isWithheld = false;
     if (isMade() || regency.isSynced() || regency.installed() == 0 || !voice.mayTestify()) {
       return;
     }
     if (rule.hasOneRecipient(genesis.mode()) && regency.installed() <= testifiedBefore) {
       return; // the earlier one may have gone to another starter
+    }
+    if (grants.areBinding()) {
+      isWithheld = true;
+      return;
     }
     firstStarter = regency.leader();
     long last = log.last();

@@ -39,6 +39,7 @@ class LeaderWatchTest {
             facts.regency,
             facts.voice,
             facts.timeouts,
+            facts.grants,
             facts.life);
     trial = new LeaderTrial(facts.pool, ProgressRule.STANDARD);
     watch =

@@ -34,6 +34,7 @@ final class RegencyParts {
             facts.regency,
             facts.voice,
             facts.timeouts,
+            facts.grants,
             facts.life);
     entries =
         new Entries(

@@ -34,6 +34,7 @@ class StopsTest {
         facts.regency,
         facts.voice,
         facts.timeouts,
+        facts.grants,
         facts.life);
   }
 

@@ -28,6 +28,7 @@ class TestifierTest {
           facts.regency,
           facts.voice,
           facts.incarnations,
+          facts.grants,
           facts.crypto.signer(facts.self),
           EntryRule.STANDARD,
           collected::add,
@@ -61,6 +62,19 @@ class TestifierTest {
     facts.regency.install(3);
     facts.becomeDurable();
     assertThat(facts.sent).isEmpty();
+  }
+
+  @Test
+  void waitsForTheEndOfALeaseThatItGranted() {
+    facts.grants.grant(0, 7, 1_000);
+    install(1);
+    facts.becomeDurable();
+    assertThat(facts.sent).isEmpty();
+    assertThat(testimony.nextDeadline()).isEqualTo(1_000);
+    facts.at(1_000);
+    testimony.maybeMake();
+    assertThat(only().regency()).isEqualTo(1);
+    assertThat(testimony.nextDeadline()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

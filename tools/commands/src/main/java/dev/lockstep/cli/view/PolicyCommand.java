@@ -1,7 +1,9 @@
 package dev.lockstep.cli.view;
 
+import dev.lockstep.cli.options.LeaseOption;
 import dev.lockstep.config.Units;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Policy;
 import java.io.IOException;
 import java.util.Objects;
@@ -9,6 +11,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -53,6 +56,8 @@ public final class PolicyCommand implements Callable<Integer> {
           "Let 'view tune' move the weights and the leader without a manager's key. Implies --depose-slow-leader and excludes a term. In crash mode, any client can invent the measurements.")
   private @Nullable Boolean tuning;
 
+  @Mixin private LeaseOption lease;
+
   @ParentCommand private ViewCommand parent;
   @Spec private CommandSpec spec;
 
@@ -66,7 +71,11 @@ public final class PolicyCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "give at least one option");
     }
     try (GroupSession group = parent.open()) {
-      group.change(now -> now.withPolicy(changed(now.limits().policy())));
+      long micros = lease.micros(spec, group.manager().view());
+      group.change(
+          now ->
+              (lease.isGiven() ? LeasePolicy.with(now, micros) : now)
+                  .withPolicy(changed(now.limits().policy())));
       return 0;
     }
   }

@@ -6,6 +6,7 @@ import dev.lockstep.config.Units;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -84,6 +85,9 @@ public final class ViewDifference {
     all.add("request-timeout " + ViewReport.requestTimeout(view.limits()));
     all.add("approvals needed " + view.managers().needed());
     all.add("policy " + ViewReport.policy(view.limits().policy()));
+    if (LeasePolicy.of(view) > 0) {
+      all.add("lease " + Units.DURATION.format(LeasePolicy.of(view)));
+    }
     if (!view.leaderOrder().isEmpty()) {
       all.add("leader order " + view.leaderOrder());
     }
@@ -114,7 +118,7 @@ public final class ViewDifference {
 
   /** Whatever the lines above do not cover is shown raw, so that nothing is signed unseen. */
   private void addTheRest() {
-    ViewChange shown = before;
+    ViewChange shown = LeasePolicy.with(before, LeasePolicy.of(after));
     for (View.Member old :
         Stream.concat(before.members().stream(), before.learners().stream()).toList()) {
       shown = shown.without(old.replica());

@@ -6,6 +6,7 @@ import dev.lockstep.config.Units;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.View;
@@ -45,6 +46,9 @@ final class ViewReport {
     out.println(ViewUpgradeRulesCommand.describe(view.rulesVersion()));
     if (!limits.policy().equals(Policy.DEFAULT)) {
       out.println("policy " + policy(limits.policy()));
+    }
+    if (LeasePolicy.of(view) > 0) {
+      out.println("lease " + Units.DURATION.format(LeasePolicy.of(view)));
     }
     for (View.Member member : view.everybody().toList()) {
       ClusterConfig.Member contact = group.contact(member);
@@ -108,6 +112,7 @@ final class ViewReport {
     summary.put("approvals_needed", view.managers().needed());
     summary.put("leader_order", view.leaderOrder());
     summary.put("policy", policy(view.limits().policy()));
+    summary.put("lease_us", LeasePolicy.of(view));
     return summary;
   }
 

@@ -4,7 +4,10 @@ import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.input.MatrixFile;
+import dev.lockstep.cli.options.LeaseOption;
 import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.protocol.view.LeasePolicy;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.lab.Lab;
 import dev.lockstep.simulator.lab.LabResult;
@@ -55,6 +58,8 @@ final class LabCommand implements Callable<Integer> {
   @Mixin private SiteOptions sites;
 
   @Mixin private GroupShape shape;
+
+  @Mixin private LeaseOption lease;
 
   @Option(
       names = "--heavy",
@@ -169,7 +174,7 @@ final class LabCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Load load = load();
     Geography geography = sites.geography(spec, within("--jitter", jitter, 0, 100));
-    View view = view(geography);
+    View view = leased(view(geography));
     if (svg != null && Files.exists(svg)) {
       throw new FileAlreadyExistsException(svg.toString());
     }
@@ -255,6 +260,12 @@ final class LabCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw bad(String.valueOf(e.getMessage()));
     }
+  }
+
+  private View leased(View view) {
+    View current = view.withRulesVersion(RulesVersion.SECOND);
+    long micros = lease.micros(spec, current);
+    return micros == 0 ? view : LeasePolicy.with(current, micros);
   }
 
   private View weighted(View equal, Geography geography) {

@@ -114,6 +114,9 @@ final class SimCommand implements Callable<Integer> {
       description = "Use rolling checkpoints, or a growing checkpoint interval.")
   private boolean store;
 
+  @Option(names = "--leases", description = "Use crash mode with leased reads and drifting clocks.")
+  private boolean leases;
+
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
   private Integer replicas;
 
@@ -210,7 +213,8 @@ final class SimCommand implements Callable<Integer> {
     }
     try {
       return new Restrictions(
-          replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles, geo, store);
+          replicas, tolerate, drawn, window, adversary, fault, small, changes, bundles, geo, store,
+          leases);
     } catch (IllegalArgumentException e) {
       throw bad(e.getMessage() + "; 'lockstep sim --list' names all");
     }

@@ -1,0 +1,93 @@
+package dev.lockstep.protocol.replica.facts;
+
+import dev.lockstep.protocol.replica.kernel.Clock;
+import dev.lockstep.protocol.rules.LeaseRule;
+import dev.lockstep.protocol.view.LeasePolicy;
+import dev.lockstep.protocol.view.ViewHistory;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The leases that this replica has granted, or may have granted before a restart. It makes no
+ * STOPDATA until they have ended (RULES 47). Times are in microseconds.
+ */
+@NullMarked
+public final class Grants {
+  private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
+  private static final class Grant {
+    long tenure;
+    long until = LONG_AGO;
+    long unreleasedUntil = LONG_AGO;
+  }
+
+  private final ViewHistory views;
+  private final DecisionLog log;
+  private final Clock clock;
+  private final LeaseRule rule;
+
+  /** The newest grant to each leader. */
+  private final Map<Integer, Grant> grants = new HashMap<>();
+
+  private long restartedAt = LONG_AGO;
+
+  /** Of a replica that has granted nothing. */
+  public Grants(ViewHistory views, DecisionLog log, Clock clock, LeaseRule rule) {
+    this.views = views;
+    this.log = log;
+    this.clock = clock;
+    this.rule = rule;
+  }
+
+  /** An earlier process of this replica may have granted leases until now. */
+  public void onRestart() {
+    restartedAt = clock.now();
+  }
+
+  /** A lease of this length begins now. */
+  public void grant(int leader, long tenure, long length) {
+    grants.values().removeIf(each -> each.until <= clock.now());
+    Grant grant = grants.computeIfAbsent(leader, any -> new Grant());
+    if (grant.tenure != tenure) {
+      // An earlier tenure that was not released binds until its own end.
+      grant.unreleasedUntil = Math.max(grant.unreleasedUntil, grant.until);
+    }
+    grant.tenure = tenure;
+    grant.until = Math.max(grant.until, clock.now() + rule.silenceAfterGrant(length));
+  }
+
+  /** The leader has given up this tenure. */
+  public void release(int leader, long tenure) {
+    Grant grant = grants.get(leader);
+    if (grant != null && grant.tenure == tenure) {
+      grant.until = grant.unreleasedUntil;
+    }
+  }
+
+  /** Whether this replica must make no STOPDATA now. */
+  public boolean areBinding() {
+    return clock.now() < end();
+  }
+
+  /** When the last lease ends that can bind this replica; perhaps long ago. */
+  public long end() {
+    long end = endAfterRestart();
+    for (Grant grant : grants.values()) {
+      end = Math.max(end, grant.until);
+    }
+    return end;
+  }
+
+  /**
+   * Views that it has forgotten or completed do not count, because its testimony settles none of
+   * their open instances.
+   */
+  private long endAfterRestart() {
+    long longest = 0;
+    for (int id = views.at(log.last() + 1).id(); id <= views.newest().id(); id++) {
+      longest = Math.max(longest, LeasePolicy.of(views.byIdOrNull(id)));
+    }
+    return longest == 0 ? LONG_AGO : restartedAt + rule.silenceAfterRestart(longest);
+  }
+}
