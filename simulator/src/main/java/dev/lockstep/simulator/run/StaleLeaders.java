@@ -107,8 +107,9 @@ final class StaleLeaders {
     world.trace("world", "STRIKES stale-leader at replica " + leader + " with " + twist);
   }
 
+  /** A client that lacks links needs a timeout for each ordered read, and would never catch up. */
   private void probe(ClientNode reader) {
-    if (!world.isHealed()) {
+    if (!world.isHealed() && reader.unreachable() == 0) {
       reader.probe();
     }
   }
