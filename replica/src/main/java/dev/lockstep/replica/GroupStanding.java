@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contact;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
@@ -70,6 +71,7 @@ record GroupStanding(
     json.put("role", view.contains(self) ? "member" : role)
         .put("faults", view.faults())
         .put("rules", view.rulesVersion())
+        .put("leaseMicros", LeasePolicy.of(view))
         .put("needsRestore", needsRestore)
         .put("misplaced", misplaced());
     ArrayNode members = json.putArray("members");

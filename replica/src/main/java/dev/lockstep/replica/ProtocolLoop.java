@@ -475,6 +475,8 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
           replica == null ? 0 : replica.regency(),
           instance,
           event == Event.INSTALLED_REGENCY ? "installed the regency" : "suspects the leader");
+    } else if (event == Event.WAITED_FOR_LEASE) {
+      LOG.info("replica {}: the change of leader waits for a lease to end", self);
     } else if (event == Event.DIVERGED) {
       LOG.error(
           "replica {} instance {}: the service's results diverge from those of other"

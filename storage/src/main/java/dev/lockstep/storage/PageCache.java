@@ -3,6 +3,7 @@ package dev.lockstep.storage;
 import com.sun.jna.Function;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,10 @@ final class PageCache {
 
   private static @Nullable Calls load() {
     try {
-      return Calls.loadOrNull();
+      // JNA would log a stack trace if it found no place to unpack its library.
+      return Files.isWritable(Path.of(System.getProperty("java.io.tmpdir")))
+          ? Calls.loadOrNull()
+          : null;
     } catch (LinkageError | RuntimeException unavailable) {
       return null;
     }

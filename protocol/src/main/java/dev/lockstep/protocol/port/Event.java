@@ -57,5 +57,7 @@ public enum Event {
   /** Most clients have waited longer than expected, so this replica wants another leader. */
   SLOW_LEADER,
   /** The leader answers a read alone. */
-  LEASED_READ
+  LEASED_READ,
+  /** A change of leader waits for a lease that this replica may have granted. */
+  WAITED_FOR_LEASE
 }

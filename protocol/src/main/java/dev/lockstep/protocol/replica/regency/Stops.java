@@ -194,9 +194,9 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     }
   }
 
-  /** The regency has this long to get going, once leases no longer hold its SYNC back. */
+  /** The regency has this long to get going. */
   void arm() {
-    armedAt = regency.isSynced() ? clock.now() : Math.max(clock.now(), grants.end());
+    armedAt = clock.now();
     deadline = armedAt + timeouts.current();
   }
 
@@ -209,9 +209,13 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
 
   /** When {@link #onTime} wants to be called, in microseconds. */
   public long nextDeadline() {
-    return deadline != Long.MAX_VALUE && timeouts.isLeaderLost()
-        ? Math.min(deadline, armedAt + timeouts.forLeader())
-        : deadline;
+    if (deadline == Long.MAX_VALUE) {
+      return deadline;
+    }
+    // No SYNC can come while leases hold the STOPDATAs back.
+    long held = regency.isSynced() ? 0 : Math.max(0, grants.end() - armedAt);
+    return held
+        + (timeouts.isLeaderLost() ? Math.min(deadline, armedAt + timeouts.forLeader()) : deadline);
   }
 
   public void onTime() {

@@ -137,6 +137,7 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
 
   /** Makes the STOPDATA of the installed regency if it may be made now; frozen from then on. */
   public void maybeMake() {
+    boolean wasWithheld = isWithheld;
     isWithheld = false;
     if (isMade() || regency.isSynced() || regency.installed() == 0 || !voice.mayTestify()) {
       return;
@@ -146,6 +147,9 @@ public final class Testifier implements RegencyListener, DeliveryListener, Resen
     }
     if (grants.areBinding()) {
       isWithheld = true;
+      if (!wasWithheld) {
+        out.count(Event.WAITED_FOR_LEASE);
+      }
       return;
     }
     firstStarter = regency.leader();

@@ -109,6 +109,15 @@ class StopsTest {
   }
 
   @Test
+  void timeForTheSyncBeginsWhenGrantedLeasesEndOrAreReleased() {
+    facts.grants.grant(0, 7, 5_000_000);
+    stops.restore(1);
+    assertThat(stops.nextDeadline()).isEqualTo(5_000_000 + PartFixture.TIMEOUT);
+    facts.grants.release(0, 7);
+    assertThat(stops.nextDeadline()).isEqualTo(PartFixture.TIMEOUT);
+  }
+
+  @Test
   void saysItsStopAgainWhileItAsks() {
     Resends.Lack lack = new Resends.Lack(3, 0, true, 0, 0);
     stops.resend(lack);

@@ -12,6 +12,7 @@ import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.Units;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.LocalProcesses;
 import dev.lockstep.launch.ProcessSpec;
@@ -121,8 +122,21 @@ public final class RollCommand implements Callable<Integer> {
                     + " replicas %s; see its replica.log. The others were left alone")
                 .formatted(replica.id(), timeout, before.available()));
       }
+      outwaitLease(replica);
     }
     return 0;
+  }
+
+  /** For so long after its restart a replica cannot help to replace the leader (RULES 47). */
+  private void outwaitLease(LocalReplica replica) throws IOException, InterruptedException {
+    JsonNode status = replica.ask().statusOrNull();
+    long micros = status == null ? 0 : status.path("leaseMicros").asLong();
+    if (micros > 0) {
+      say(
+          "replica %d: waits %s for leases from before its restart to end",
+          replica.id(), Units.DURATION.format(micros));
+      TimeUnit.MICROSECONDS.sleep(micros);
+    }
   }
 
   /** Waits until the replica may be stopped: others may be just coming back. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Leased reads on real processes whose leader is paused (RULES 47). */
 @Tag("slow")
 @Timeout(600)
-class LeasesTest {
+class LeasedGroupTest {
   private static final int ROUNDS = 6;
 
   @TempDir private Path folder;
@@ -119,6 +119,20 @@ class LeasesTest {
       assertThat(leased).isGreaterThan(ROUNDS * 50);
       System.out.printf(
           "[measured] %d operations, %d leased reads%n", load.completions().count(), leased);
+    }
+  }
+
+  /** A follower that has just restarted cannot help to replace the leader. */
+  @Test
+  void rollLetsEachRestartedReplicaOutwaitItsGrants() throws Exception {
+    try (RunningGroup group = leased("10s")) {
+      assertThat(group.run("roll")).contains("waits 10 s");
+
+      group.run("down");
+      group.up();
+      assertThat(folder.resolve("replica-2").resolve("replica.log"))
+          .content()
+          .contains("waits for a lease");
     }
   }
 
