@@ -53,19 +53,14 @@ public final class ProcessCluster implements AutoCloseable {
   /**
    * How processes of Lockstep compile: the second compiler makes smaller pieces of code. Left alone
    * it copies the whole path of a request into each method on it, and takes half of two processors
-   * for the first minute of a group. And the first compiler begins sooner, because much code runs
-   * only once per instance. The launch script has the same.
+   * for the first minute of a group. The launch script has the same.
    */
   public static final List<String> COMPILERS =
       List.of(
           "-XX:FreqInlineSize=150",
           "-XX:InlineSmallCode=1000",
           "-XX:MaxInlineLevel=9",
-          "-XX:LoopOptsCount=5",
-          "-XX:Tier3InvocationThreshold=30",
-          "-XX:Tier3MinInvocationThreshold=16",
-          "-XX:Tier3CompileThreshold=500",
-          "-XX:Tier0InvokeNotifyFreqLog=4");
+          "-XX:LoopOptsCount=5");
 
   /**
    * How replicas use memory: what a request leaves behind lives for milliseconds, so a young
