@@ -168,6 +168,10 @@ class TidyTest {
                 messages)
             .map(found -> found.group(1))
             .collect(Collectors.toCollection(TreeSet::new));
+    matches(
+            Pattern.compile("interface Separate extends ReplicaMessage permits ([^{]+) \\{"),
+            messages)
+        .forEach(found -> declared.addAll(List.of(found.group(1).split(",\\s+"))));
     assertThat(declared).hasSizeGreaterThan(20);
     List<String> wrong = new ArrayList<>();
     String inbox = source("protocol/replica/Inbox.java");
@@ -176,12 +180,13 @@ class TidyTest {
     for (List<String> row : rows(PROTOCOL, "message")) {
       String message = row.get(0);
       described.add(message);
-      String handler = row.get(3).replace("`", "");
       String name = "on" + message;
-      if (!inbox.contains("void " + name + "(")
-          || source(handler + ".java").isEmpty()
-          || !assembly.contains("  final " + handler + " ")) {
-        wrong.add("Inbox." + name + " does not lead to " + handler);
+      for (String handler : row.get(3).replace("`", "").split(", ")) {
+        if (!inbox.contains("void " + name + "(")
+            || source(handler + ".java").isEmpty()
+            || !assembly.contains("  final " + handler + " ")) {
+          wrong.add("Inbox." + name + " does not lead to " + handler);
+        }
       }
       Pattern use = Pattern.compile("\\b" + message + "\\b");
       boolean tested =
