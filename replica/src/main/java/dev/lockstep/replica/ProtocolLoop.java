@@ -7,7 +7,7 @@ import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
@@ -312,7 +312,7 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
       return;
     }
     flooding.onMessage(peer);
-    if (message instanceof Lease) {
+    if (message instanceof LeaseMessage) {
       guarded(this::readClocks);
     }
     if (message instanceof Message.ReplicaMessage fromReplica) {

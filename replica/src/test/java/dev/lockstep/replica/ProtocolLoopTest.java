@@ -17,7 +17,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
@@ -274,7 +274,7 @@ class ProtocolLoopTest {
     protocol.onRequests(
         List.of(new Incoming(ALICE, new Message.ClientRequest(read, LeasedReply.asking(0)))));
     assertThat(clockReadings).isEqualTo(before + 1);
-    protocol.onMessage(1, Codec.encode(new Lease(Lease.Step.ASK, 0, 0, 1, 1)));
+    protocol.onMessage(1, Codec.encode(new LeaseMessage(LeaseMessage.Step.ASK, 0, 0, 1, 1)));
     assertThat(clockReadings).isEqualTo(before + 2);
   }
 

@@ -141,7 +141,7 @@ public final class Codec {
       ClientCodec.encode(out.u8(TENTATIVE_REPLY).i64(tentative.regency()), tentative.reply());
     } else if (message instanceof LatencyReport report) {
       report.encodeTo(out.u8(LATENCY_REPORT));
-    } else if (message instanceof Lease lease) {
+    } else if (message instanceof LeaseMessage lease) {
       lease.encodeTo(out.u8(LEASE));
     } else if (message instanceof LeasedReply leased) {
       ClientCodec.encode(out.u8(LEASED_REPLY), leased.reply());
@@ -194,7 +194,7 @@ public final class Codec {
           case REPLY -> ClientCodec.reply(in);
           case TENTATIVE_REPLY -> new TentativeReply(in.i64(), ClientCodec.reply(in));
           case LATENCY_REPORT -> LatencyReport.decode(in);
-          case LEASE -> Lease.decode(in);
+          case LEASE -> LeaseMessage.decode(in);
           case LEASED_REPLY -> new LeasedReply(ClientCodec.reply(in));
           case PUSH -> ClientCodec.push(in);
           case FETCHED -> fetched(in);

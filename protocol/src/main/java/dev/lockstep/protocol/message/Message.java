@@ -17,7 +17,7 @@ public sealed interface Message {
   }
 
   /** Replica messages that have a file of their own. */
-  sealed interface Separate extends ReplicaMessage permits Lease {}
+  sealed interface Separate extends ReplicaMessage permits LeaseMessage {}
 
   /** Messages from a client to a replica. */
   sealed interface FromClient extends Message {}

@@ -84,5 +84,5 @@ public interface MessageHandler {
 
   void onViews(int from, Views message);
 
-  void onLease(int from, Lease message);
+  void onLeaseMessage(int from, LeaseMessage message);
 }

@@ -1,6 +1,6 @@
 package dev.lockstep.protocol.replica;
 
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.MessageHandler;
 import dev.lockstep.protocol.port.Event;
@@ -239,7 +239,7 @@ final class Inbox implements MessageHandler {
   // -------- leases
 
   @Override
-  public void onLease(int from, Lease lease) {
+  public void onLeaseMessage(int from, LeaseMessage lease) {
     switch (lease.step()) {
       case ASK -> parts.leaseGrantor.onAsk(from, lease);
       case GRANT -> parts.leaseHolder.onGrant(from, lease);

@@ -153,8 +153,8 @@ public final class Replica {
   /**
    * To be called before every other event but the first, with monotonic time and the wall clock,
    * both in microseconds; fires timers. One call may serve several events, but a {@link
-   * dev.lockstep.protocol.message.Lease} and a read that asks for a leased reply need a time that
-   * was taken after they had arrived (RULES 47).
+   * dev.lockstep.protocol.message.LeaseMessage} and a read that asks for a leased reply need a time
+   * that was taken after they had arrived (RULES 47).
    */
   public void onTime(long nowMicros, long wallMicros) {
     clock.set(nowMicros, wallMicros);

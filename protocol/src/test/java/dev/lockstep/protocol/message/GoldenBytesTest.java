@@ -147,7 +147,7 @@ class GoldenBytesTest {
           new TentativeReply(
               9, new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)),
           new LatencyReport(2, 1, 1000, 9, List.of(70_000, -1), 1, SIGNATURE),
-          new Lease(Lease.Step.GRANT, 1, 9, 7, 1000),
+          new LeaseMessage(LeaseMessage.Step.GRANT, 1, 9, 7, 1000),
           new LeasedReply(new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)));
 
   private static final List<Record> RECORDS =

@@ -88,7 +88,7 @@ public final class RandomValues {
             i64(),
             new Message.Reply(
                 i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),
-        new Lease(oneOf(Lease.Step.values()), i32(), i64(), i64(), i64()),
+        new LeaseMessage(oneOf(LeaseMessage.Step.values()), i32(), i64(), i64(), i64()),
         new LeasedReply(
             new Message.Reply(
                 i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),

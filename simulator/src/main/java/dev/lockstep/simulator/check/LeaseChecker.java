@@ -1,7 +1,7 @@
 package dev.lockstep.simulator.check;
 
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Testimony;
@@ -84,7 +84,7 @@ final class LeaseChecker implements Observer {
   }
 
   private void sent(int from, Message message) {
-    if (message instanceof Lease lease && lease.step() == Lease.Step.ASK) {
+    if (message instanceof LeaseMessage lease && lease.step() == LeaseMessage.Step.ASK) {
       tenures.put(from, new Tenure(lease.view(), lease.regency()));
     } else if (message instanceof Message.StopData stopData) {
       testimonies.add(stopData.testimony().core());

@@ -1,6 +1,6 @@
 package dev.lockstep.simulator.run;
 
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.CoreStatus;
@@ -149,10 +149,12 @@ final class StaleLeaders {
     if (isWithLeader(from) == isWithLeader(to)) {
       return false;
     }
-    if (message instanceof Lease && twist == Twist.LEASES_PASS) {
+    if (message instanceof LeaseMessage && twist == Twist.LEASES_PASS) {
       return false;
     }
-    if (message instanceof Lease && twist == Twist.LATE_GRANTS && world.now() < cutAt + lease / 4) {
+    if (message instanceof LeaseMessage
+        && twist == Twist.LATE_GRANTS
+        && world.now() < cutAt + lease / 4) {
       return to == leader && delay(from, to, message);
     }
     return world.now() >= cutAt;

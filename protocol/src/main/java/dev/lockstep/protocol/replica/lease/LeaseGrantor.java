@@ -1,6 +1,6 @@
 package dev.lockstep.protocol.replica.lease;
 
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.replica.facts.Grants;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -32,7 +32,7 @@ public final class LeaseGrantor {
    * Grants the lease, unless this replica wants another leader or does not know what it testified
    * in an earlier life. A refusal is silent: the leader asks again.
    */
-  public void onAsk(int from, Lease ask) {
+  public void onAsk(int from, LeaseMessage ask) {
     View view = regency.view();
     long length = LeasePolicy.of(view);
     if (length > 0
@@ -48,7 +48,7 @@ public final class LeaseGrantor {
   }
 
   /** The leader has given up its lease, so a change of leader need not wait for it. */
-  public void onRelease(int from, Lease release) {
+  public void onRelease(int from, LeaseMessage release) {
     grants.release(from, release.tenure());
   }
 }

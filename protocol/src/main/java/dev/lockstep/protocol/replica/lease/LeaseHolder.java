@@ -2,7 +2,7 @@ package dev.lockstep.protocol.replica.lease;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -93,7 +93,7 @@ public final class LeaseHolder implements ReadLeases {
   /** Begins or ends a tenure, and asks for grants when that is due. */
   public void review() {
     if (tenure != null && !isCurrent(tenure)) {
-      out.broadcast(message(Lease.Step.RELEASE, tenure));
+      out.broadcast(message(LeaseMessage.Step.RELEASE, tenure));
       tenure = null;
     }
     if (tenure == null) {
@@ -137,16 +137,16 @@ public final class LeaseHolder implements ReadLeases {
     own.rounds.headMap(clock.now() - length).clear();
     own.rounds.put(
         clock.now(), new Round(clock.wall(), views.quorums(own.view.firstInstance()).none()));
-    out.broadcast(message(Lease.Step.ASK, own));
+    out.broadcast(message(LeaseMessage.Step.ASK, own));
     count(own, regency.self(), clock.now());
   }
 
-  private Lease message(Lease.Step step, Tenure own) {
-    return new Lease(step, own.view.id(), own.regency, own.id, clock.now());
+  private LeaseMessage message(LeaseMessage.Step step, Tenure own) {
+    return new LeaseMessage(step, own.view.id(), own.regency, own.id, clock.now());
   }
 
   /** A follower has granted a lease. */
-  public void onGrant(int from, Lease grant) {
+  public void onGrant(int from, LeaseMessage grant) {
     if (tenure != null && grant.tenure() == tenure.id) {
       count(tenure, from, grant.askedMicros());
     }

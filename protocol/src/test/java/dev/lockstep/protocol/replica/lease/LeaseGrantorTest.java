@@ -2,7 +2,7 @@ package dev.lockstep.protocol.replica.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.rules.LeaseRule;
 import dev.lockstep.protocol.view.LeasePolicy;
@@ -24,11 +24,11 @@ class LeaseGrantorTest {
         facts.out, facts.regency, facts.voice, facts.grants, LeaseRule.STANDARD);
   }
 
-  private static Lease ask(int view, long regency, long tenure) {
-    return new Lease(Lease.Step.ASK, view, regency, tenure, 5);
+  private static LeaseMessage ask(int view, long regency, long tenure) {
+    return new LeaseMessage(LeaseMessage.Step.ASK, view, regency, tenure, 5);
   }
 
-  private void assertRefused(int from, Lease ask) {
+  private void assertRefused(int from, LeaseMessage ask) {
     grantor().onAsk(from, ask);
     assertThat(facts.sent).isEmpty();
     assertThat(facts.grants.areBinding()).isFalse();

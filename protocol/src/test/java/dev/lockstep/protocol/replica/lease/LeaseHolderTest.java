@@ -3,7 +3,7 @@ package dev.lockstep.protocol.replica.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.protocol.bytes.Digest;
-import dev.lockstep.protocol.message.Lease;
+import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.kernel.Leadership;
 import dev.lockstep.protocol.rules.LeaseRule;
@@ -27,7 +27,7 @@ class LeaseHolderTest implements Leadership {
           LeaseRule.STANDARD,
           Digest.ZERO);
 
-  private Lease ask;
+  private LeaseMessage ask;
   private boolean abdicated;
 
   @Override
@@ -43,7 +43,7 @@ class LeaseHolderTest implements Leadership {
   @BeforeEach
   void ask() {
     holder.review();
-    ask = (Lease) facts.takeSent().get(0);
+    ask = (LeaseMessage) facts.takeSent().get(0);
   }
 
   @Test
@@ -72,8 +72,10 @@ class LeaseHolderTest implements Leadership {
 
   @Test
   void grantsOfAnotherTenureOrTimeDoNotCount() {
-    holder.onGrant(1, new Lease(Lease.Step.GRANT, 0, 0, ask.tenure() + 1, ask.askedMicros()));
-    holder.onGrant(1, new Lease(Lease.Step.GRANT, 0, 0, ask.tenure(), ask.askedMicros() + 1));
+    holder.onGrant(
+        1, new LeaseMessage(LeaseMessage.Step.GRANT, 0, 0, ask.tenure() + 1, ask.askedMicros()));
+    holder.onGrant(
+        1, new LeaseMessage(LeaseMessage.Step.GRANT, 0, 0, ask.tenure(), ask.askedMicros() + 1));
     assertThat(holder.leaseOrNull()).isNull();
   }
 
@@ -94,7 +96,7 @@ class LeaseHolderTest implements Leadership {
     assertThat(holder.leaseOrNull()).isNull();
     holder.review();
     assertThat(facts.takeSent())
-        .containsExactly(new Lease(Lease.Step.RELEASE, 0, 0, ask.tenure(), 0));
+        .containsExactly(new LeaseMessage(LeaseMessage.Step.RELEASE, 0, 0, ask.tenure(), 0));
     assertThat(holder.nextDeadline()).isEqualTo(Long.MAX_VALUE);
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
  * @param askedMicros the leader's monotonic clock when it asked; only the leader interprets it
  */
 @NullMarked
-public record Lease(Step step, int view, long regency, long tenure, long askedMicros)
+public record LeaseMessage(Step step, int view, long regency, long tenure, long askedMicros)
     implements Message.Separate {
   /** The order is part of the wire format. */
   public enum Step {
@@ -25,20 +25,21 @@ public record Lease(Step step, int view, long regency, long tenure, long askedMi
   }
 
   /** The grant that answers this request. */
-  public Lease granted() {
-    return new Lease(Step.GRANT, view, regency, tenure, askedMicros);
+  public LeaseMessage granted() {
+    return new LeaseMessage(Step.GRANT, view, regency, tenure, askedMicros);
   }
 
   @Override
   public void handle(int from, MessageHandler to) {
-    to.onLease(from, this);
+    to.onLeaseMessage(from, this);
   }
 
   void encodeTo(Encoder out) {
     out.u8(step.ordinal()).i32(view).i64(regency).i64(tenure).i64(askedMicros);
   }
 
-  static Lease decode(Decoder in) throws DecodeException {
-    return new Lease(in.oneOf(Step.values(), "step"), in.i32(), in.i64(), in.i64(), in.i64());
+  static LeaseMessage decode(Decoder in) throws DecodeException {
+    return new LeaseMessage(
+        in.oneOf(Step.values(), "step"), in.i32(), in.i64(), in.i64(), in.i64());
   }
 }
