@@ -5,6 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,6 +21,10 @@ final class SegmentCloser {
   /** The rest after each segment is so many times as long as freeing it took. */
   private static final int REST_FACTOR = 3;
 
+  /** With more segments waiting, it does not rest: they still take their room on the disk. */
+  static final int MAX_RESTING_BACKLOG = 128;
+
+  private final AtomicInteger backlog = new AtomicInteger();
   private final CountDownLatch finishing = new CountDownLatch(1);
   private final Disk disk;
   private final ExecutorService executor;
@@ -49,18 +54,24 @@ final class SegmentCloser {
 
   /** Releases the log's hold on a segment in the background. */
   void release(Segment segment) {
+    backlog.incrementAndGet();
     executor.execute(
         () -> {
           try {
             long begin = System.nanoTime();
             segment.release();
-            finishing.await(REST_FACTOR * (System.nanoTime() - begin), TimeUnit.NANOSECONDS);
+            long rest = restNanos(System.nanoTime() - begin, backlog.decrementAndGet());
+            finishing.await(rest, TimeUnit.NANOSECONDS);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           } catch (IOException | RuntimeException e) {
             onFailure.accept(e);
           }
         });
+  }
+
+  static long restNanos(long freeingNanos, int waiting) {
+    return waiting > MAX_RESTING_BACKLOG ? 0 : REST_FACTOR * freeingNanos;
   }
 
   /** Waits until all segments are released, and ends the thread. */

@@ -8,9 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +68,30 @@ class SegmentCloserTest {
 
     List<Path> segments = LogFixture.segments(directory);
     assertThat(disk.evicted).isNotEmpty().isEqualTo(segments.subList(0, segments.size() - 2));
+  }
+
+  @Test
+  void restsAfterEachSegmentUnlessManyWait() throws Exception {
+    long freeing = TimeUnit.MILLISECONDS.toNanos(20);
+    BlockingQueue<Long> begun = new LinkedBlockingQueue<>();
+    SegmentCloser closer = new SegmentCloser(disk, 2, listener::onFailure);
+    for (int i = 0; i < 2; i++) {
+      Path path = directory.resolve("segment " + i);
+      Runnable slowly =
+          () -> {
+            long begin = System.nanoTime();
+            begun.add(begin);
+            while (System.nanoTime() - begin < freeing) {
+              Thread.onSpinWait();
+            }
+          };
+      closer.release(new Segment(new WatchedFile(disk.create(path), slowly), null, path, null));
+    }
+    long first = begun.take();
+
+    assertThat(begun.take() - first).isGreaterThanOrEqualTo(4 * freeing);
+    assertThat(SegmentCloser.restNanos(freeing, SegmentCloser.MAX_RESTING_BACKLOG + 1)).isZero();
+    closer.finish();
   }
 
   @Test
