@@ -112,7 +112,7 @@
     <lockstep.bothCompilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:LoopOptsCount=5</lockstep.bothCompilers>
     <lockstep.testCompilers>-XX:TieredStopAtLevel=1</lockstep.testCompilers>
 
-    <!-- Releases up to 0.3 were all 0.1.0-SNAPSHOT. An installation leads that version to this one. -->
+    <!-- An installation leads the versions of earlier releases to this one. -->
     <lockstep.relocationPhase>install</lockstep.relocationPhase>
     <lockstep.relocationPom>artifact.xml</lockstep.relocationPom>
 
@@ -804,43 +804,22 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Not install-file: on Maven 3.8 such an aggregator goal breaks the modules that compile meanwhile. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>relocation</id>
             <phase>${lockstep.relocationPhase}</phase>
             <goals>
-              <goal>copy-resources</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/relocation</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${maven.multiModuleProjectDirectory}/bom/src/relocation</directory>
-                  <filtering>true</filtering>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>relocation</id>
-            <phase>${lockstep.relocationPhase}</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>${project.build.directory}/relocation/${lockstep.relocationPom}</file>
-              <pomFile>${project.build.directory}/relocation/${lockstep.relocationPom}</pomFile>
-              <packaging>pom</packaging>
-              <extension>pom</extension>
+              <target>
+                <ant antfile="${maven.multiModuleProjectDirectory}/bom/src/relocation/build.xml"/>
+              </target>
             </configuration>
           </execution>
         </executions>

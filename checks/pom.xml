@@ -57,7 +57,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
         <dependencies>
           <!-- The last versions of Error Prone and Checkstyle that run on Java 17. -->
           <dependency>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.lockstep</groupId>
   <artifactId>${project.artifactId}</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${earlier.version}</version>
   <packaging>pom</packaging>
   <distributionManagement>
     <relocation>
