@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.OutsideProgram;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,29 @@ class LaunchScriptTest {
     try (Stream<Path> files = Files.walk(home)) {
       assertThat(files.filter(Files::isRegularFile)).containsExactlyInAnyOrder(script, jar);
     }
+  }
+
+  @Test
+  void anUnsupportedSystemIsNamed() throws Exception {
+    assertThat(started(Map.of("OSTYPE", "msys")).get(0)).contains("(msys) is not supported");
+    assertThat(started(Map.of("OSTYPE", "darwin24"))).noneMatch(line -> line.contains("supported"));
+  }
+
+  @Test
+  void withoutMavenItBuildsWithTheWrapper() throws Exception {
+    Path bin = Files.createDirectory(folder.resolve("bin"));
+    for (String program : "dirname readlink sed mkdir rm tee touch grep".split(" ")) {
+      Files.createSymbolicLink(bin.resolve(program), OutsideProgram.find(program));
+    }
+    Files.copy(folder.resolve("java/bin/java"), folder.resolve("java/bin/javac"));
+    Path jar = folder.resolve("cli/target/lockstep.jar");
+    Files.delete(jar);
+    Path wrapper = folder.resolve("mvnw");
+    Files.writeString(wrapper, "#!/bin/sh\necho \"$@\" >cli/target/lockstep.jar\n");
+    assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+
+    assertThat(started(Map.of("PATH", bin.toString()))).endsWith("status", "two words");
+    assertThat(jar).content().contains("package");
   }
 
   @Test
