@@ -1,0 +1,69 @@
+"""Installs what a suite needs. All but Debian's packages go into one folder, and are kept."""
+
+import hashlib
+import os
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+from definitions import Failure, Suite
+
+
+def install(suite: Suite, folder: Path) -> dict[str, str]:
+    """Returns the environment in which the suite's steps find their programs."""
+    folder.mkdir(parents=True, exist_ok=True)
+    needs = suite.settings
+    environment = dict(os.environ, PROGRAMS=str(folder))
+    path: list[Path] = []
+    debian = needs["debian"] + (["nodejs", "npm"] if needs["npm"] and not shutil.which("npm") else [])
+    if debian:
+        _call([".ci/install", *debian])
+    if needs["conda"]:
+        path.append(_conda(folder, needs["conda"]) / "bin")
+    for version in needs["java"]:
+        home = _conda(folder, [f"openjdk={version}"]) / "lib/jvm"
+        environment["JAVA_HOME"] = str(home)
+        path.append(home / "bin")
+    if needs["npm"]:
+        modules = _once(folder, ["npm", "install", "--ignore-scripts", *needs["npm"]]) / "node_modules"
+        environment["NODE_MODULES"] = str(modules)
+        path.append(modules / ".bin")
+    for artifact in needs["maven"]:
+        options = [f"-Dartifact={artifact}", "-Dmdep.stripVersion", f"-DoutputDirectory={folder}"]
+        _call(["mvn", "-B", "-q", "-N", "dependency:3.9.0:copy", *options])
+    for commit in needs["release"]:
+        _build_release(commit, folder / f"{commit}.jar")
+    environment["PATH"] = os.pathsep.join([*map(str, path), environment["PATH"]])
+    return environment
+
+
+def _conda(folder: Path, packages: list[str]) -> Path:
+    return _once(folder, ["micromamba", "create", "-y", "--override-channels", "-c", "conda-forge", *packages])
+
+
+def _once(folder: Path, command: list[str]) -> Path:
+    prefix = folder / f"{command[0]}-{hashlib.sha256(str(command).encode()).hexdigest()[:8]}"
+    if not (prefix / "complete").exists():
+        shutil.rmtree(prefix, ignore_errors=True)
+        _call([*command, "--prefix", str(prefix)])
+        (prefix / "complete").touch()
+    return prefix
+
+
+def _build_release(commit: str, jar: Path) -> None:
+    if not jar.exists():
+        with tempfile.TemporaryDirectory() as tree:
+            _call(["git", "clone", "-q", "--shared", "--no-checkout", ".", tree])
+            _call(["git", "checkout", "-q", commit], tree)
+            _call(["mvn", "-B", "-q", "-Dmaven.test.skip=true", "package"], tree)
+            Path(shutil.copy(f"{tree}/cli/target/lockstep.jar", f"{jar}.part")).rename(jar)
+
+
+def _call(command: list[str], directory: str = ".") -> None:
+    if not shutil.which(command[0]):
+        raise Failure(f"{command[0]} is needed; please install it")
+    print(f"  {' '.join(command)}", flush=True)
+    done = subprocess.run(command, cwd=directory, capture_output=True, text=True, errors="replace")
+    if done.returncode:
+        raise Failure(f"{command[0]} failed:\n{(done.stdout + done.stderr)[-2000:].strip()}")

@@ -1,0 +1,90 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A test that the default run leaves out is run by a suite of {@code .ci/suites.txt}. */
+class SlowSuitesTest {
+  private static final Path ROOT = Path.of("..");
+  private static final Pattern SLOW = Pattern.compile("Tag[(][^)]*(?i:slow)");
+
+  @Test
+  void everySlowTestBelongsToASuite() throws IOException {
+    List<String> steps = Files.readAllLines(ROOT.resolve(".ci/suites.txt"));
+    List<Path> all = new ArrayList<>();
+    List<Path> leftOut = new ArrayList<>();
+    for (String module : modules()) {
+      for (Path test : slowTests(ROOT.resolve(module).resolve("src/test/java"))) {
+        all.add(test);
+        if (steps.stream().noneMatch(step -> runs(step, module, test))) {
+          leftOut.add(test);
+        }
+      }
+    }
+    assertThat(all).hasSizeGreaterThan(100);
+    assertThat(leftOut).as("slow tests that .ci/suites.txt does not run").isEmpty();
+  }
+
+  private static List<String> modules() throws IOException {
+    return Pattern.compile("<module>(.*)</module>")
+        .matcher(Files.readString(ROOT.resolve("pom.xml")))
+        .results()
+        .map(module -> module.group(1))
+        .toList();
+  }
+
+  private static boolean runs(String step, String module, Path test) {
+    List<String> words = List.of(step.strip().split("\\s+"));
+    return name(test).endsWith("Test")
+        && List.of("slow", "all").contains(words.get(0))
+        && words.get(1).equals(module)
+        && words.stream()
+            .skip(2)
+            .filter(word -> !word.startsWith("-D"))
+            .map(word -> test.getFileSystem().getPathMatcher("glob:**/" + word + ".java"))
+            .anyMatch(pattern -> pattern.matches(test));
+  }
+
+  /** The concrete classes that have the tag, or get it from a supertype or an annotation. */
+  private static List<Path> slowTests(Path folder) throws IOException {
+    Map<Path, String> sources = new HashMap<>();
+    try (Stream<Path> files = Files.exists(folder) ? Files.walk(folder) : Stream.empty()) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+        sources.put(file, Files.readString(file));
+      }
+    }
+    List<Path> slow = new ArrayList<>();
+    addMatches(sources, SLOW, slow);
+    for (int i = 0; i < slow.size(); i++) {
+      String use = "(?:extends |implements [^{]*|@)\\b" + name(slow.get(i)) + "\\b(?!\\.)";
+      addMatches(sources, Pattern.compile(use), slow);
+    }
+    slow.removeIf(
+        file ->
+            sources.get(file).matches("(?s).*(abstract class|interface) " + name(file) + " .*"));
+    return slow;
+  }
+
+  private static void addMatches(Map<Path, String> sources, Pattern pattern, List<Path> found) {
+    sources.forEach(
+        (file, text) -> {
+          if (!found.contains(file) && pattern.matcher(text).find()) {
+            found.add(file);
+          }
+        });
+  }
+
+  private static String name(Path source) {
+    return source.getFileName().toString().replace(".java", "");
+  }
+}
