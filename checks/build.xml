@@ -72,6 +72,7 @@
         -Xep:MissingOverride:ERROR
         -Xep:StreamResourceLeak:ERROR
         -Xep:StringCaseLocaleUsage:ERROR
+        -Xep:SystemConsoleNull:ERROR
         -Xep:UnusedMethod:ERROR
         -Xep:WaitNotInLoop:ERROR
         -XepOpt:NullAway:OnlyNullMarked=true

@@ -165,6 +165,17 @@ class ModuleRulesTest {
         .check(CLASSES);
   }
 
+  /** Error Prone checks only new files for this. */
+  @Test
+  void terminalsAreRecognizedInOnePlace() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("Terminals")
+        .should()
+        .callMethod(System.class, "console")
+        .check(CLASSES);
+  }
+
   @Test
   void launchAndReportNeedNoTerminal() {
     noClasses()

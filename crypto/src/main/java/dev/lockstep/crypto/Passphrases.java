@@ -66,13 +66,12 @@ public final class Passphrases {
     throw new IOException(file + " is encrypted, and the passphrase is wrong", last);
   }
 
-  @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on Java 17
   private static List<char[]> candidates(Path key) throws IOException {
     String named = System.getProperty(PROPERTY, System.getenv(VARIABLE));
     if (named != null) {
       return read(Path.of(named));
     }
-    Console console = System.console();
+    Console console = Terminals.console();
     char[] typed = console == null ? null : console.readPassword("Passphrase of %s: ", key);
     if (typed == null) {
       throw new IOException(

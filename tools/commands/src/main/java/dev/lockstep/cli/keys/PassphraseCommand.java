@@ -2,6 +2,7 @@ package dev.lockstep.cli.keys;
 
 import dev.lockstep.cli.Main;
 import dev.lockstep.crypto.Passphrases;
+import dev.lockstep.crypto.Terminals;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,9 +78,8 @@ public final class PassphraseCommand implements Callable<Integer> {
     return lines.get(0);
   }
 
-  @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on Java 17
   private static char[] typed() throws IOException {
-    Console console = System.console();
+    Console console = Terminals.console();
     char[] first = console == null ? null : console.readPassword("New passphrase: ");
     if (console == null || first == null || first.length == 0) {
       throw new IOException("type a passphrase on a terminal, or give --new-passphrase-file");

@@ -11,6 +11,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
+import dev.lockstep.crypto.Terminals;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -283,7 +284,7 @@ final class BenchCommand implements Callable<Integer> {
 
   private static void show(String line) {
     PrintStream err = errors();
-    if (System.console() != null) {
+    if (Terminals.isAttached()) {
       err.printf("\r\u001b[K%s", line);
       err.flush();
     }
@@ -302,7 +303,7 @@ final class BenchCommand implements Callable<Integer> {
   }
 
   private static void clearProgress() {
-    if (System.console() != null) {
+    if (Terminals.isAttached()) {
       errors().print("\r\u001b[K");
       errors().flush();
     }

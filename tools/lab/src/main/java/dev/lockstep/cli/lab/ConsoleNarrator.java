@@ -4,6 +4,7 @@ import dev.lockstep.benchmarks.scenario.Demo;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.web.GroupPage;
+import dev.lockstep.crypto.Terminals;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class ConsoleNarrator implements Demo.Narrator, AutoCloseable {
 
   @Override
   public void beforeEnd() {
-    Console terminal = System.console();
+    Console terminal = Terminals.console();
     if (terminal != null) {
       say("Press Enter to stop the replicas and the page.");
       terminal.readLine();

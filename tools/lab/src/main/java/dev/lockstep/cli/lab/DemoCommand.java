@@ -5,6 +5,7 @@ import dev.lockstep.benchmarks.scenario.ScenarioException;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
+import dev.lockstep.crypto.Terminals;
 import dev.lockstep.report.ThroughputChart;
 import dev.lockstep.testkit.process.ProcessCluster;
 import java.io.IOException;
@@ -124,7 +125,7 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   private static boolean isTerminal() {
-    return System.console() != null && !"dumb".equals(System.getenv("TERM"));
+    return Terminals.isAttached() && !"dumb".equals(System.getenv("TERM"));
   }
 
   private static int columns() {

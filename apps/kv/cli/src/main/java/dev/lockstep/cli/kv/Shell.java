@@ -1,6 +1,7 @@
 package dev.lockstep.cli.kv;
 
 import dev.lockstep.cli.Main;
+import dev.lockstep.crypto.Terminals;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ final class Shell {
 
   /** Whether a person sits at the other end of the standard input. */
   static boolean isInteractive() {
-    return System.console() != null;
+    return Terminals.isAttached();
   }
 
   private int reportBadInput(ParameterException e, String[] arguments) {

@@ -5,6 +5,7 @@ import dev.lockstep.apps.secret.SecretInfo;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.crypto.Terminals;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -75,7 +76,7 @@ final class ValueCommands {
     }
 
     private byte[] value() throws IOException {
-      Console terminal = System.console();
+      Console terminal = Terminals.console();
       if (file == null && terminal != null) {
         char[] typed = terminal.readPassword("Value: ");
         return typed == null ? new byte[0] : new String(typed).getBytes(StandardCharsets.UTF_8);
@@ -120,7 +121,7 @@ final class ValueCommands {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.SYNC);
-      } else if (System.console() != null) {
+      } else if (Terminals.isAttached()) {
         out.println(Text.harmless(new String(value, StandardCharsets.UTF_8).stripTrailing()));
       } else {
         // Unlike System.out, this stream reports a full disk.

@@ -4,6 +4,7 @@ import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.sql.script.ScriptException;
 import dev.lockstep.cli.sql.script.ScriptInput;
 import dev.lockstep.cli.sql.script.ScriptReport;
+import dev.lockstep.crypto.Terminals;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ public final class SqlShellCommand implements Callable<Integer> {
       }
       PrintWriter out = spec.commandLine().getOut();
       PrintWriter err = spec.commandLine().getErr();
-      if (sqlOrNull == null && System.console() != null) {
+      if (sqlOrNull == null && Terminals.isAttached()) {
         new SqlShell(connection, json, out, new ScriptReport(err, false, true))
             .interact(Path.of(System.getProperty("user.home"), HISTORY));
         return 0;
