@@ -9,6 +9,8 @@ from pathlib import Path
 
 from definitions import Failure, Suite
 
+SYSTEM_TRUST = Path("/etc/ssl/certs/java/cacerts")
+
 
 def install(suite: Suite, folder: Path) -> dict[str, str]:
     """Returns the environment in which the suite's steps find their programs."""
@@ -25,6 +27,9 @@ def install(suite: Suite, folder: Path) -> dict[str, str]:
         home = _conda(folder, [f"openjdk={version}"]) / "lib/jvm"
         environment["JAVA_HOME"] = str(home)
         path.append(home / "bin")
+        # This JDK brings its own authorities, and would not trust a mirror that the system trusts.
+        if SYSTEM_TRUST.exists():
+            environment["MAVEN_OPTS"] = f"-Djavax.net.ssl.trustStore={SYSTEM_TRUST} {os.getenv('MAVEN_OPTS', '')}"
     if needs["npm"]:
         modules = _once(folder, ["npm", "install", "--ignore-scripts", *needs["npm"]]) / "node_modules"
         environment["NODE_MODULES"] = str(modules)
