@@ -2,8 +2,13 @@ package dev.lockstep.simulator.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.simulator.check.LinearizabilityChecker;
 import dev.lockstep.simulator.machine.Variant;
+import dev.lockstep.simulator.plan.RunConfig;
+import dev.lockstep.simulator.run.RunResult;
+import dev.lockstep.simulator.run.Simulation;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,9 +83,22 @@ class MutantHuntTest {
   @Tag("slow")
   void readsWithoutTheBarrierAreNotLinearizableInBothModes() {
     for (String name : List.of("no-read-barrier", "no-read-barrier-cft")) {
-      MutantHunt.Finding finding = MutantHunt.hunt(Mutants.named(name), 2_000);
-      assertThat(finding.caughtBy()).as(name).isEqualTo("LINEARIZABLE");
+      Mutant mutant = Mutants.named(name);
+      assertThat(MutantHunt.hunt(mutant, 100).caughtBy()).as(name).isEqualTo("I19");
+      assertThat(IntStream.rangeClosed(1, 2_000).anyMatch(seed -> clientsNotice(mutant, seed)))
+          .as(name)
+          .isTrue();
     }
+  }
+
+  /**
+   * Runs without the other checkers, which would end the run before a client gets a stale reply.
+   */
+  private static boolean clientsNotice(Mutant mutant, long seed) {
+    RunConfig config = RunConfig.draw(seed, mutant.hunt());
+    RunResult result =
+        new Simulation(config, mutant.variant(), List.of(new LinearizabilityChecker()), null).run();
+    return result.isViolated() && result.violation().check().equals("LINEARIZABLE");
   }
 
   @Test
