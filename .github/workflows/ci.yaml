@@ -36,14 +36,26 @@ jobs:
           cache: maven
       - run: .ci/run
 
-  nightly:
+  suites:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/slow | jq -Rnc '[inputs | split(" ")[0]]')" >>"$GITHUB_OUTPUT"
+
+  slow:
+    needs: suites
     strategy:
       fail-fast: false
       matrix:
-        java: [17, 25]
+        suite: ${{ fromJSON(needs.suites.outputs.names) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 350
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
@@ -52,13 +64,14 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 17
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
-      - name: All tests, Javadoc and the archive
-        run: .ci/nightly
-      - name: Simulate fresh seeds
-        run: |
-          first=$((GITHUB_RUN_NUMBER * 1000))
-          ./lockstep sim --seeds "$first-$((first + 499))"
-          ./lockstep sim --changes --seeds "$((first + 500))-$((first + 999))"
+      - run: .ci/slow "$SUITE"
+        env:
+          SUITE: ${{ matrix.suite }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.suite }}
+          path: target/suites/*.log
