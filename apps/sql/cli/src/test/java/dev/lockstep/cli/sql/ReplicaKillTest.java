@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Timeout(900)
 class ReplicaKillTest {
-  /** Killed all at once, replicas serve for a second or two of twelve. */
+  /** Killed all at once, replicas serve for only a small part of the time. */
   private static ConsistencyOptions options(boolean all) {
     return new ConsistencyOptions(6, all ? 500 : 2_000, 1);
   }

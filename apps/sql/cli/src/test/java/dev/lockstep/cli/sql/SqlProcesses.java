@@ -178,7 +178,10 @@ final class SqlProcesses implements AutoCloseable {
     void round(int round) throws Exception;
   }
 
-  /** Does harm again and again while a workload runs, which gets some healthy time in between. */
+  /**
+   * Does harm again and again while a workload runs, which gets some healthy time in between. That
+   * time grows, because on a slow machine a cold replica does next to nothing in its first second.
+   */
   <T> T during(Callable<T> workload, Harm harm) throws Exception {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     try {
@@ -187,7 +190,10 @@ final class SqlProcesses implements AutoCloseable {
         harm.round(round);
         awaitHealth(result::isDone);
         awaitService(result::isDone);
-        LockSupport.parkNanos(HEALTHY_NANOS);
+        long end = System.nanoTime() + (round + 1) * HEALTHY_NANOS;
+        while (!result.isDone() && System.nanoTime() < end) {
+          Thread.sleep(50);
+        }
       }
       return result.get();
     } finally {
