@@ -156,7 +156,14 @@ class OperatingGuideTest {
             .redirectErrorStream(true)
             .redirectOutput(Redirect.to(output.toFile()))
             .start();
-    shell.waitFor();
+    try {
+      shell.waitFor();
+    } finally {
+      // After a timeout it would go on, and start replicas that nobody stops.
+      List<ProcessHandle> commands = shell.descendants().toList();
+      shell.destroyForcibly();
+      commands.forEach(ProcessHandle::destroyForcibly);
+    }
     assertThat(shell.exitValue()).as(Files.readString(output)).isZero();
     return Files.readString(output);
   }
