@@ -3,6 +3,7 @@ package dev.lockstep.checks;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * Writes the jar that japicmp compares with: the public types of the API packages and every type
  * that their signatures expose, without code and without private members. The same classes always
  * give the same bytes.
+ *
+ * <p>The types of the jar that it replaces stay, even if no signature exposes them any longer. The
+ * entry {@code left-out.txt} names the other public types, so that {@code DocumentedApiTest} can
+ * tell an unprotected type from one that is newer than the release.
  */
 @NullMarked
 public final class WriteApiBaseline {
@@ -38,11 +43,11 @@ public final class WriteApiBaseline {
 
   private WriteApiBaseline() {}
 
-  /** The arguments are a jar of all classes, the list of API packages, and the jar to write. */
+  /** The arguments are a jar of all classes, the list of API packages, and the jar to replace. */
   public static void main(String[] args) throws IOException {
     Map<String, ClassFile> classes = read(Path.of(args[0]));
     List<String> packages = Files.readAllLines(Path.of(args[1]));
-    Deque<String> pending = new ArrayDeque<>();
+    Deque<String> pending = new ArrayDeque<>(read(Path.of(args[2])).keySet());
     for (ClassFile type : classes.values()) {
       if (isPublic(type, classes)
           && packages.stream().anyMatch(name -> isIn(name, type.getName()))) {
@@ -57,7 +62,13 @@ public final class WriteApiBaseline {
         pending.addAll(exposedBy(type));
       }
     }
-    write(api, Path.of(args[2]));
+    List<String> leftOut =
+        classes.values().stream()
+            .filter(type -> isPublic(type, classes))
+            .map(ClassFile::getName)
+            .filter(name -> !api.containsKey(name))
+            .toList();
+    write(api, leftOut, Path.of(args[2]));
   }
 
   private static boolean isIn(String packageOrType, String type) {
@@ -123,14 +134,21 @@ public final class WriteApiBaseline {
     return attribute instanceof SignatureAttribute signature ? signature.getSignature() : "";
   }
 
-  private static void write(Map<String, ClassFile> api, Path jar) throws IOException {
+  private static void write(Map<String, ClassFile> api, List<String> leftOut, Path jar)
+      throws IOException {
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
       for (ClassFile type : api.values()) {
-        ZipEntry entry = new ZipEntry(type.getName().replace('.', '/') + ".class");
-        entry.setTimeLocal(ENTRY_TIME);
-        zip.putNextEntry(entry);
+        zip.putNextEntry(entry(type.getName().replace('.', '/') + ".class"));
         type.write(new DataOutputStream(zip));
       }
+      zip.putNextEntry(entry("left-out.txt"));
+      zip.write(String.join("\n", leftOut).getBytes(StandardCharsets.UTF_8));
     }
+  }
+
+  private static ZipEntry entry(String name) {
+    ZipEntry entry = new ZipEntry(name);
+    entry.setTimeLocal(ENTRY_TIME);
+    return entry;
   }
 }
