@@ -15,6 +15,10 @@
   <name>Lockstep SQL Driver</name>
   <description>jdbc:lockstep, for programs that use replicated databases</description>
 
+  <properties>
+    <lockstep.licenses>${project.basedir}/../../../cli/src/main/resources/META-INF/licenses</lockstep.licenses>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>
@@ -36,6 +40,30 @@
 
   <build>
     <plugins>
+      <!-- The bundled libraries, for BundledLicensesTest of cli. It leaves out what the artifactSet below does. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <id>bundled-libraries</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>list</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>${project.groupId},software.amazon.cryptools</excludeGroupIds>
+              <excludeArtifactIds>netty-tcnative-boringssl-static,netty-tcnative-classes,netty-transport-native-epoll</excludeArtifactIds>
+              <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+              <outputEncoding>UTF-8</outputEncoding>
+              <outputFile>${project.build.directory}/bundled-libraries.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!--
         The self-contained jar, with the classifier "all", next to the module's own jar. It is built
         in "verify", so that "package", which the lockstep script runs, does not wait for it.
@@ -153,6 +181,30 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/README.md</resource>
+                  <file>${lockstep.licenses}/README.md</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/Apache-2.0.txt</resource>
+                  <file>${lockstep.licenses}/Apache-2.0.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/bouncycastle.txt</resource>
+                  <file>${lockstep.licenses}/bouncycastle.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/jackson.txt</resource>
+                  <file>${lockstep.licenses}/jackson.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/netty.txt</resource>
+                  <file>${lockstep.licenses}/netty.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/slf4j.txt</resource>
+                  <file>${lockstep.licenses}/slf4j.txt</file>
                 </transformer>
               </transformers>
             </configuration>
