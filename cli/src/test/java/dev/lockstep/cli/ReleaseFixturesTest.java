@@ -5,25 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.ReplicaDirectory;
-import dev.lockstep.crypto.ClientAuthority;
-import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.fabric.folder.FabricFolder;
-import dev.lockstep.sql.client.SqlClusterFile;
-import dev.lockstep.sql.server.SqlReplica;
-import dev.lockstep.sql.server.engine.H2Engine;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,12 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Opens folders that releases wrote; see {@code releases/make-fixtures.sh} in the resources. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
 class ReleaseFixturesTest {
-  private static final Pattern PORT =
-      Pattern.compile("(?m)(port: |127\\.0\\.0\\.1:)25[67](\\d\\d)\\b");
-
-  private static final String FABRIC =
-      Path.of("../apps/fabric/core/src/test/resources/fabric").toAbsolutePath().toString();
-
   @TempDir private Path folder;
   private TestGroup group;
   private final List<AutoCloseable> running = new ArrayList<>();
@@ -57,52 +40,6 @@ class ReleaseFixturesTest {
       each.close();
     }
     group.close();
-  }
-
-  /** Changes only the ports, and client certificates that are not valid by this machine's clock. */
-  private void unpack(String release, String name) throws IOException {
-    List<Path> clients = new ArrayList<>();
-    try (InputStream resource =
-            getClass().getResourceAsStream("/releases/" + release + "/" + name + ".zip");
-        ZipInputStream zip = new ZipInputStream(resource)) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path file = folder.resolve(entry.getName());
-        if (entry.isDirectory()) {
-          ClusterDirectory.createPrivate(file);
-          continue;
-        }
-        Files.copy(zip, file);
-        if (entry.getName().endsWith(".pem")
-            && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-          Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        }
-        if (entry.getName().endsWith(".yaml")) {
-          Files.writeString(
-              file,
-              PORT.matcher(Files.readString(file).replace("FABRIC_TEST_DATA", FABRIC))
-                  .replaceAll(
-                      port ->
-                          port.group(1) + (group.basePort() + Integer.parseInt(port.group(2)))));
-        }
-        if (file.endsWith("client.yaml")) {
-          clients.add(file.getParent());
-        }
-      }
-    }
-    for (Path client : clients) {
-      ClientCertificate old = ClientCertificate.load(client);
-      Date now = new Date();
-      if (now.before(old.certificate().getNotBefore())
-          || now.after(old.certificate().getNotAfter())) {
-        ClientAuthority.load(folder.resolve(name + "/authority"))
-            .certify(
-                ClusterDirectory.open(folder.resolve(name)).cluster().clusterDigest(),
-                "client",
-                old.certificate().getPublicKey(),
-                ClientAuthority.LONG)
-            .replace(client);
-      }
-    }
   }
 
   private void assertKeys(int count) {
@@ -123,7 +60,7 @@ class ReleaseFixturesTest {
   @ParameterizedTest
   @ValueSource(strings = {"7ce7ce7", "1e4b0723"})
   void aGroupContinuesAndItsBackupIsRestored(String release) throws Exception {
-    unpack(release, "kv");
+    ReleaseFolders.unpack(group, release, "kv");
     assertThat(group.json("log @kv/replica-1 verify").path("checkpoints")).isNotEmpty();
     assertThat(group.refused("up @kv")).contains("--service");
     group.ok("up @kv --service kv --timeout 150");
@@ -148,7 +85,7 @@ class ReleaseFixturesTest {
   @Test
   @Tag("slow")
   void aReplicaTakesItsStateFromConvertedCheckpoints() throws Exception {
-    unpack("7ce7ce7", "kv");
+    ReleaseFolders.unpack(group, "7ce7ce7", "kv");
     moveDataAway(3);
     group.ok("up @kv --service kv --timeout 150");
     assertThat(Files.readString(group.log()))
@@ -161,7 +98,7 @@ class ReleaseFixturesTest {
 
   @Test
   void aKeyThatTheOldestReleaseDidNotHaveIsNamed() throws Exception {
-    unpack("7ce7ce7", "kv");
+    ReleaseFolders.unpack(group, "7ce7ce7", "kv");
     assertThat(group.ok("replica @kv/replica-0 --print-config"))
         .contains("client-requests: ", "client-bytes: ");
     Path yaml = group.path("kv/cluster.yaml");
@@ -173,18 +110,9 @@ class ReleaseFixturesTest {
 
   @Test
   void aDatabaseContinues() throws Exception {
-    unpack("1e4b0723", "sql");
+    ReleaseFolders.unpack(group, "1e4b0723", "sql");
     for (int id = 0; id < 4; id++) {
-      ReplicaDirectory replica = ReplicaDirectory.open(group.path("sql/replica-" + id));
-      SqlClusterFile sql = SqlClusterFile.read(group.path("sql/sql.yaml"), replica.cluster());
-      running.add(
-          SqlReplica.builder(
-                  replica.cluster(),
-                  replica.settings(),
-                  replica.credentials(),
-                  H2Engine.inFile(replica.path().resolve("database/lockstep")))
-              .sessionPort(sql.port(id))
-              .start());
+      running.add(ReleaseFolders.startSqlReplica(group, id));
     }
     Commands.Output shown =
         Commands.run(
@@ -198,7 +126,7 @@ class ReleaseFixturesTest {
 
   @Test
   void anOrderingServiceKeepsItsChain() throws Exception {
-    unpack("1e4b0723", "fabric");
+    ReleaseFolders.unpack(group, "1e4b0723", "fabric");
     String blocks = "@fabric/frontend-0/blocks/raftsig10";
     group.ok("fabric block verify " + blocks);
     long height = group.json("fabric block show " + blocks).path("number").asLong() + 1;
@@ -219,8 +147,8 @@ class ReleaseFixturesTest {
 
   @Test
   void filesOfTheApplicationsHaveAVersion() throws Exception {
-    unpack("1e4b0723", "sql");
-    unpack("1e4b0723", "fabric");
+    ReleaseFolders.unpack(group, "1e4b0723", "sql");
+    ReleaseFolders.unpack(group, "1e4b0723", "fabric");
     Files.writeString(group.path("fabric/frontend-0/blocks/raftsig10/format.yaml"), "version: 2\n");
     assertThat(group.refused("fabric block verify @fabric/frontend-0/blocks/raftsig10"))
         .contains("format.yaml has format version 2");

@@ -1,0 +1,110 @@
+package dev.lockstep.cli;
+
+import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.crypto.ClientAuthority;
+import dev.lockstep.crypto.ClientCertificate;
+import dev.lockstep.sql.client.SqlClusterFile;
+import dev.lockstep.sql.server.SqlReplica;
+import dev.lockstep.sql.server.engine.H2Engine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** The folders that {@code releases/make-fixtures.sh} wrote with the jar of each release. */
+final class ReleaseFolders {
+  private static final Path ROOT = Path.of("src/test/resources/releases");
+  private static final Pattern RELEASE =
+      Pattern.compile("(?m)^\\| (?!0\\.[12] )[\\d.]+ \\| ([0-9a-f]{7,}) \\|");
+  private static final Pattern PORT =
+      Pattern.compile("(?m)(port: |127\\.0\\.0\\.1:)(?:25[67]|67)(\\d\\d)\\b");
+
+  static final String FABRIC =
+      Path.of("../apps/fabric/core/src/test/resources/fabric").toAbsolutePath().toString();
+
+  private ReleaseFolders() {}
+
+  /** The commits of release 0.3 and later, the newest first, as the manual lists them. */
+  static List<String> releases() throws IOException {
+    return RELEASE
+        .matcher(Files.readString(Path.of("../docs/upgrading.md")))
+        .results()
+        .map(row -> row.group(1))
+        .toList();
+  }
+
+  static List<String> names(String release) throws IOException {
+    try (Stream<Path> zips = Files.list(ROOT.resolve(release))) {
+      return zips.map(zip -> zip.getFileName().toString().replace(".zip", "")).sorted().toList();
+    }
+  }
+
+  /** Changes only the ports, and client certificates that are not valid by this machine's clock. */
+  static void unpack(TestGroup group, String release, String name) throws IOException {
+    List<Path> clients = new ArrayList<>();
+    try (InputStream resource = Files.newInputStream(ROOT.resolve(release + "/" + name + ".zip"));
+        ZipInputStream zip = new ZipInputStream(resource)) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = group.path(entry.getName());
+        if (entry.isDirectory()) {
+          ClusterDirectory.createPrivate(file);
+          continue;
+        }
+        Files.copy(zip, file);
+        if (entry.getName().endsWith(".pem")
+            && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+          Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        }
+        // A backup has checksums of its files.
+        if (entry.getName().endsWith(".yaml") && !entry.getName().startsWith("backup/")) {
+          Files.writeString(
+              file,
+              PORT.matcher(Files.readString(file).replace("FABRIC_TEST_DATA", FABRIC))
+                  .replaceAll(
+                      port ->
+                          port.group(1) + (group.basePort() + Integer.parseInt(port.group(2)))));
+        }
+        if (file.endsWith("client.yaml")) {
+          clients.add(file.getParent());
+        }
+      }
+    }
+    for (Path client : clients) {
+      ClientCertificate old = ClientCertificate.load(client);
+      Date now = new Date();
+      if (now.before(old.certificate().getNotBefore())
+          || now.after(old.certificate().getNotAfter())) {
+        ClientAuthority.load(client.resolveSibling("authority"))
+            .certify(
+                ClusterDirectory.open(client.getParent()).cluster().clusterDigest(),
+                client.getFileName().toString().replace("client-", ""),
+                old.certificate().getPublicKey(),
+                ClientAuthority.LONG)
+            .replace(client);
+      }
+    }
+  }
+
+  /** Starts a replica of the unpacked fixture {@code sql} in this JVM. */
+  static SqlReplica startSqlReplica(TestGroup group, int id) throws Exception {
+    ReplicaDirectory replica = ReplicaDirectory.open(group.path("sql/replica-" + id));
+    SqlClusterFile sql = SqlClusterFile.read(group.path("sql/sql.yaml"), replica.cluster());
+    return SqlReplica.builder(
+            replica.cluster(),
+            replica.settings(),
+            replica.credentials(),
+            H2Engine.inFile(replica.path().resolve("database/lockstep")))
+        .sessionPort(sql.port(id))
+        .start();
+  }
+}
