@@ -248,7 +248,7 @@ class ReceiptsTest {
       assertThat(audit(trust, new Tally()).size()).isEqualTo(70_000);
 
       String text = receipts.get(999).toString();
-      String oneSigner = text.substring(0, text.lastIndexOf("\u2014"));
+      String oneSigner = text.substring(0, text.indexOf('\n', text.indexOf("\u2014")) + 1);
       String signedTwice = oneSigner + oneSigner.substring(oneSigner.lastIndexOf("\u2014"));
       for (String bad :
           List.of(oneSigner, signedTwice, text.replace("index 69999", "index 69998"))) {
