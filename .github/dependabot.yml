@@ -28,7 +28,3 @@ updates:
     directory: /deploy/container
     schedule:
       interval: monthly
-  - package-ecosystem: npm
-    directory: /apps/fabric/core/src/test/node
-    schedule:
-      interval: monthly

@@ -25,12 +25,13 @@ class NodeSdkTest {
 
   private static int run(List<String> words, Path output) throws Exception {
     try {
-      Process process =
+      ProcessBuilder builder =
           new ProcessBuilder(words)
               .directory(WORK.toFile())
               .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
+              .redirectOutput(output.toFile());
+      builder.environment().put("NODE_PATH", System.getProperty("fabric.modules"));
+      Process process = builder.start();
       if (!process.waitFor(5, TimeUnit.MINUTES)) {
         process.destroyForcibly();
         return -1;
@@ -43,14 +44,14 @@ class NodeSdkTest {
 
   @Test
   void theNodeSdkBroadcastsAndReads() throws Exception {
+    String modules = System.getProperty("fabric.modules");
+    assumeTrue(
+        modules != null, "-Dfabric.modules must name a node_modules folder with fabric-network");
     Files.createDirectories(WORK);
-    for (String file : List.of("package.json", "client.js")) {
-      Files.copy(SOURCES.resolve(file), WORK.resolve(file), StandardCopyOption.REPLACE_EXISTING);
-    }
-    Path log = WORK.resolve("npm.log");
-    int installed =
-        run(List.of("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund"), log);
-    assumeTrue(installed == 0, "npm cannot install fabric-network here; see " + log);
+    Files.copy(
+        SOURCES.resolve("client.js"),
+        WORK.resolve("client.js"),
+        StandardCopyOption.REPLACE_EXISTING);
     try (TestNetwork network = new TestNetwork(folder, CHANNEL)) {
       Frontend frontend = network.frontend("frontend", false);
       Path user =
