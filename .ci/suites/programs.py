@@ -36,7 +36,7 @@ def install(suite: Suite, folder: Path) -> dict[str, str]:
         path.append(modules / ".bin")
     for artifact in needs["maven"]:
         options = [f"-Dartifact={artifact}", "-Dmdep.stripVersion", f"-DoutputDirectory={folder}"]
-        _call(["mvn", "-B", "-q", "-N", "dependency:3.9.0:copy", *options])
+        _call(["mvn", "-B", "-q", "-N", "dependency:copy", *options])
     for commit in needs["release"]:
         _build_release(commit, folder / f"{commit}.jar")
     environment["PATH"] = os.pathsep.join([*map(str, path), environment["PATH"]])
