@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.ledger;
 
 import dev.lockstep.config.YamlDocument;
+import dev.lockstep.crypto.DurableMove;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ final class BlockFile implements Closeable {
    * @throws IOException if the folder cannot be read or written
    */
   static BlockFile open(Path folder) throws IOException {
-    Files.createDirectories(folder);
+    create(folder.toAbsolutePath());
     checkVersion(folder);
     FileChannel blocks = channel(folder.resolve(BLOCKS));
     BlockFile file;
@@ -75,10 +76,22 @@ final class BlockFile implements Closeable {
     }
     try {
       file.recover();
+      // A killed process may have left unsynced blocks, which are served from now on.
+      file.sync();
+      DurableMove.syncFolder(folder);
       return file;
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
+    }
+  }
+
+  /** Creates a folder and its parents, durably. */
+  private static void create(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      create(folder.getParent());
+      Files.createDirectories(folder);
+      DurableMove.syncFolder(folder.getParent());
     }
   }
 
@@ -282,6 +295,11 @@ final class BlockFile implements Closeable {
   void sync() throws IOException {
     blocks.force(false);
     index.force(false);
+  }
+
+  /** The same without the index, whose end the next opening makes again. */
+  void syncBlocks() throws IOException {
+    blocks.force(false);
   }
 
   @Override

@@ -109,6 +109,12 @@ public final class Ledger implements Closeable {
    * @throws IOException if the disk fails; nothing may be appended after that
    */
   public synchronized void append(StoredBlock block) throws IOException {
+    stage(block);
+    publish();
+  }
+
+  /** Appends the next block, which no reader sees before {@link #commit}. */
+  public synchronized void stage(StoredBlock block) throws IOException {
     file.append(block);
     recent.put(block.number(), block);
     recentBytes += block.bytes().length;
@@ -119,7 +125,18 @@ public final class Ledger implements Closeable {
     if (unsyncedBytes >= UNSYNCED_BYTES || System.nanoTime() - syncedNanos > UNSYNCED_NANOS) {
       sync();
     }
-    height = block.number() + 1;
+  }
+
+  /** Makes the staged blocks durable, and then shows them to readers. */
+  public synchronized void commit() throws IOException {
+    if (unsyncedBytes > 0) {
+      file.syncBlocks();
+    }
+    publish();
+  }
+
+  private void publish() {
+    height = file.height();
     watchers.forEach(Runnable::run);
   }
 

@@ -1,6 +1,8 @@
 package dev.lockstep.fabric.node;
 
+import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.BlockSigner;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.ledger.Ledger;
@@ -8,6 +10,7 @@ import dev.lockstep.fabric.ledger.StoredBlock;
 import dev.lockstep.fabric.ledger.StoredConfigs;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -20,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.MetadataSignature;
@@ -33,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * come in through {@link #onFetched}. Blocks that it executes meanwhile are held until the gap is
  * closed, so that it can sign them even if too few others have.
  *
+ * <p>The stored chain is the node's record of what it signed. A block is signed only if it extends
+ * that chain, and served only when it is durable.
+ *
  * <pre>
  *   service thread   onOrdered, onRestored; waits here when the disk or the signatures cannot follow
  *   any thread       onFetched, awaitStored
@@ -45,6 +52,9 @@ final class BlockWriter implements AutoCloseable {
 
   /** Bytes of blocks that may wait to be stored. */
   private static final int MOST_WAITING_KB = 64 << 10;
+
+  /** Blocks that wait share a sync. This bounds how long the first one waits for the others. */
+  private static final int MAX_BLOCKS_PER_SYNC = 64;
 
   private final String name;
   private final Map<String, Channel> channels = new ConcurrentHashMap<>();
@@ -72,9 +82,13 @@ final class BlockWriter implements AutoCloseable {
     /** Number of the next block to be queued. Guarded by the channel. */
     private long next;
 
+    /** Hash of the header before it. Guarded by the channel. */
+    private ByteString previousHash;
+
     private Channel(Ledger ledger, SigningIdentity identity) throws IOException {
       this.ledger = ledger;
       next = ledger.height();
+      previousHash = BlockHeaders.hash(Block.parseFrom(ledger.block(next - 1).bytes()).getHeader());
       signer = new NodeSigner(identity, StoredConfigs.after(ledger, next - 1));
     }
   }
@@ -139,7 +153,7 @@ final class BlockWriter implements AutoCloseable {
       }
     }
     if (block.number() < channel.next) {
-      checkStored(channel, block.header());
+      checkStored(channel, block.header(), config -> config == block.lastConfig());
     } else {
       gap.fetchBelow(block.channel(), block.number() + 1);
     }
@@ -152,7 +166,7 @@ final class BlockWriter implements AutoCloseable {
     }
     Channel channel = channels.get(id);
     if (newest.getNumber() < channel.next) {
-      checkStored(channel, newest);
+      checkStored(channel, newest, config -> true);
     } else {
       gap.fetchBelow(id, newest.getNumber() + 1);
     }
@@ -195,6 +209,11 @@ final class BlockWriter implements AutoCloseable {
     if (failed) {
       return;
     }
+    if (!block.header().getPreviousHash().equals(channel.previousHash)) {
+      failAtConflict(channel, block.number() - 1);
+      return;
+    }
+    channel.previousHash = BlockHeaders.hash(block.header());
     BlockSigner signer;
     try {
       signer = channel.signer.next(block);
@@ -223,26 +242,29 @@ final class BlockWriter implements AutoCloseable {
   }
 
   /** What is ordered again must be what is stored: else this disk belongs to another chain. */
-  private void checkStored(Channel channel, BlockHeader header) {
+  private void checkStored(Channel channel, BlockHeader header, LongPredicate isLastConfig) {
     if (header.getNumber() >= channel.ledger.height()) {
       // It waits to be stored, so it was ordered in this life.
       return;
     }
     try {
-      BlockHeader stored =
-          Block.parseFrom(channel.ledger.block(header.getNumber()).bytes()).getHeader();
-      if (!stored.equals(header)) {
-        fail(
-            "the block "
-                + header.getNumber()
-                + " of channel "
-                + channel.ledger.channel()
-                + " that is stored here is not the one that the group ordered; was the group's log"
-                + " or this node's folder of blocks replaced by another one?");
+      Block stored = Block.parseFrom(channel.ledger.block(header.getNumber()).bytes());
+      if (!stored.getHeader().equals(header)
+          || !isLastConfig.test(Blocks.lastConfigNumber(stored))) {
+        failAtConflict(channel, header.getNumber());
       }
     } catch (IOException e) {
       fail(e.getMessage());
     }
+  }
+
+  private void failAtConflict(Channel channel, long number) {
+    fail(
+        ("block %d of channel %s, which this node has signed, is not the one that the group ordered."
+                + " Keep %s, and start the node with the release and the log that made that block."
+                + " If the log is lost, see 'Backup and recovery' in"
+                + " docs/applications/fabric-consortium.md")
+            .formatted(number, channel.ledger.channel(), channel.ledger.folder()));
   }
 
   /** This node must not go on: what comes from here on is dropped. */
@@ -283,11 +305,17 @@ final class BlockWriter implements AutoCloseable {
   // ---- the writer thread --------------------------------------------------------------------
 
   private void run() {
+    List<Ledger> staged = new ArrayList<>();
     try {
       while (true) {
         Task task = queue.take();
         if (task instanceof Store store) {
           write(store);
+          staged.add(store.ledger);
+          if (staged.size() == MAX_BLOCKS_PER_SYNC || !(queue.peek() instanceof Store)) {
+            staged.stream().distinct().forEach(this::commit);
+            staged.clear();
+          }
           roomKb.release(kilobytes(store.block));
         } else if (task instanceof Sync sync) {
           sync(sync);
@@ -310,11 +338,22 @@ final class BlockWriter implements AutoCloseable {
           Blocks.assemble(
                   block.header(), block.data(), block.lastConfig(), List.of(store.signed.join()))
               .toByteArray();
-      store.ledger.append(new StoredBlock(block.number(), bytes, block.isConfig()));
+      store.ledger.stage(new StoredBlock(block.number(), bytes, block.isConfig()));
     } catch (IOException | RuntimeException e) {
       LOG.error("{}: a block cannot be stored", name, e);
       fail(
           "block " + block.number() + " of channel " + block.channel() + " cannot be stored: " + e);
+    }
+  }
+
+  private void commit(Ledger ledger) {
+    if (failed) {
+      return;
+    }
+    try {
+      ledger.commit();
+    } catch (IOException | RuntimeException e) {
+      fail("the blocks of channel " + ledger.channel() + " cannot be stored: " + e);
     }
   }
 

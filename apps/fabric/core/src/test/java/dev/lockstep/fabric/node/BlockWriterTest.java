@@ -11,8 +11,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import jdk.jfr.Event;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +102,68 @@ class BlockWriterTest {
     writer.onOrdered(chain("b").get(7));
     assertThat(fatal).hasSize(1);
     assertThat(fatal.get(0)).contains("block 8").contains("not the one that the group ordered");
+  }
+
+  @Test
+  void aBlockThatDoesNotExtendTheSignedOnesIsNotSigned() throws IOException {
+    chain.subList(0, 20).forEach(writer::onOrdered);
+    OrderedBlock other = chain("b").get(20);
+    for (Runnable arrival :
+        List.<Runnable>of(() -> writer.onOrdered(other), () -> writer.onFetched(other))) {
+      close();
+      open();
+      arrival.run();
+      assertThat(fatal).singleElement().asString().contains("block 20 ", "release");
+      fatal.clear();
+    }
+    close();
+    open();
+    chain.forEach(writer::onOrdered);
+    checkStored(31);
+  }
+
+  @Test
+  void aHeldBlockMustExtendTheFetchedOnes() {
+    writer.onOrdered(chain("b").get(1));
+    writer.onFetched(chain.get(0));
+    assertThat(fatal).singleElement().asString().contains("block 1 ");
+  }
+
+  @Test
+  void theSignedNumberOfTheConfigurationMustNotChange() throws IOException {
+    OrderedBlock first = chain.get(0);
+    writer.onOrdered(first);
+    checkStored(2);
+    writer.onOrdered(new OrderedBlock(CHANNEL, first.header(), first.data(), 1));
+    assertThat(fatal).hasSize(1);
+  }
+
+  private static final class Served extends Event {}
+
+  @Test
+  void blocksShareASyncAndAreServedOnlyAfterIt() throws IOException {
+    Path events = folder.resolve("events.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileWrite").withoutThreshold();
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      close();
+      open();
+      ledger.watch(() -> new Served().commit());
+      synchronized (ledger) { // holds the writer up until all blocks wait
+        chain.forEach(writer::onOrdered);
+      }
+      checkStored(31);
+      recording.dump(events);
+    }
+    String blocks = folder.resolve("blocks").toString();
+    String order =
+        RecordingFile.readAllEvents(events).stream()
+            .filter(each -> !each.hasField("path") || blocks.equals(each.getString("path")))
+            .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+            .map(each -> each.getEventType().getName().replaceAll(".*(File|\\$)", ""))
+            .collect(Collectors.joining(" "));
+    assertThat(order).startsWith("Force").contains("Force Served").containsOnlyOnce("Served");
   }
 
   @Test
