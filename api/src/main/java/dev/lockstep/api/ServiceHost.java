@@ -59,6 +59,22 @@ public interface ServiceHost {
   }
 
   /**
+   * As {@link #restores}, with those under rules version 1. The state and the replies must not
+   * depend on them.
+   */
+  default List<Long> allRestores() {
+    return restores();
+  }
+
+  /**
+   * Whether this replica signs what the service {@linkplain Attesting attests}. The state and the
+   * replies must not depend on it.
+   */
+  default boolean attests() {
+    return false;
+  }
+
+  /**
    * Random bytes that the group's last restore chose, so that no backup made before it can contain
    * them. Empty if it was never restored. The state and the replies must not depend on them.
    */

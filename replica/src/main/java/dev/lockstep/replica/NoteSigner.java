@@ -3,12 +3,16 @@ package dev.lockstep.replica;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.Attesting;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Durability;
+import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.SignedNote;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.crypto.Signer;
+import dev.lockstep.protocol.view.View;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +34,13 @@ final class NoteSigner {
   NoteSigner(Digest generation, Signer signer) {
     prefix = NoteKey.prefix(generation);
     this.signer = signer;
+  }
+
+  /** Whether such a replica signs notes. */
+  static boolean isAllowed(ClusterConfig cluster, ReplicaSettings settings) {
+    return cluster.mode() == View.Mode.BYZANTINE
+        && settings.durability() == Durability.DURABLE
+        && settings.data().isPresent();
   }
 
   /**

@@ -44,6 +44,7 @@ final class ReplicaHost implements ServiceHost {
   private final @Nullable Path place;
 
   private final boolean scratch;
+  private final boolean attests;
   private @Nullable Path created;
   private @Nullable RollingStore store;
   private boolean constructed;
@@ -65,6 +66,7 @@ final class ReplicaHost implements ServiceHost {
     replica = settings.id();
     place = settings.data().map(data -> data.resolve(folder)).orElse(null);
     this.scratch = scratch || place == null;
+    attests = !scratch && NoteSigner.isAllowed(cluster, settings);
   }
 
   /** For the object that executes commands. */
@@ -137,6 +139,16 @@ final class ReplicaHost implements ServiceHost {
   @Override
   public List<Long> restores() {
     return Generations.restoresUnderSecondRules(cluster.domains(), cluster.view());
+  }
+
+  @Override
+  public List<Long> allRestores() {
+    return cluster.restored().stream().map(Domains.Restored::after).toList();
+  }
+
+  @Override
+  public boolean attests() {
+    return attests;
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -84,6 +85,25 @@ final class Archive implements Store, AutoCloseable {
   @Override
   public byte[] commands(long offset, int length) throws IOException {
     return read(COMMANDS, offset, length);
+  }
+
+  boolean hasOtherEntry(long index, byte[] entry) {
+    return hasOther(name(0), index * Entry.BYTES, entry);
+  }
+
+  boolean hasOtherCommands(long offset, byte[] commands) {
+    return hasOther(COMMANDS, offset, commands);
+  }
+
+  /** A stored zero may be part of a hole, so it matches any byte. */
+  private boolean hasOther(String name, long offset, byte[] bytes) {
+    try {
+      byte[] stored = read(name, offset, bytes.length);
+      return IntStream.range(0, bytes.length)
+          .anyMatch(i -> stored[i] != 0 && stored[i] != bytes[i]);
+    } catch (IOException gap) {
+      return false;
+    }
   }
 
   void write(Tile full) throws IOException {

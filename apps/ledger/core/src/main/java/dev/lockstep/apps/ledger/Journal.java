@@ -36,6 +36,8 @@ final class Journal implements AutoCloseable {
 
   /** The replicated state, as it starts a snapshot. */
   record State(long size, long commandBytes, byte[] frontier, boolean withAuditors) {
+    static final State EMPTY = new State(0, 0, new byte[0], false);
+
     void writeTo(OutputStream stream) throws IOException {
       DataOutputStream out = new DataOutputStream(stream);
       out.writeByte(withAuditors ? VERSION_WITH_AUDITORS : VERSION);
@@ -69,10 +71,12 @@ final class Journal implements AutoCloseable {
   private long commandBytes;
   private boolean verified = true;
   private boolean checkWanted = true;
+  private @Nullable SignedHistory signed;
 
   private volatile long usedBytes;
   private volatile boolean complete;
   private volatile @Nullable Repair repair;
+  private volatile @Nullable String whyNotSigning;
 
   Journal(ServiceHost host) {
     this.host = host;
@@ -93,10 +97,45 @@ final class Journal implements AutoCloseable {
     return usedBytes;
   }
 
-  /** Appends the entries of a batch, with their concatenated commands. */
-  synchronized void append(List<byte[]> entries, byte[] commands) {
+  /** Opened at the first use, when the replica has locked its folder and accepted its log. */
+  private synchronized SignedHistory signed() {
+    if (signed == null) {
+      signed = new SignedHistory(host, archive);
+    }
+    return signed;
+  }
+
+  /**
+   * Returns true if the tree of this size may be signed, and is durably remembered. It remembers
+   * the whole ledger, so one sync serves all sizes up to the present one.
+   */
+  synchronized boolean prepareToSign(long size) {
+    if (!verified || !signed().isExtended()) {
+      return false;
+    }
+    if (size > signed().size()) {
+      signed().remember(state(false));
+    }
+    return true;
+  }
+
+  /** Appends the entries of a batch, if it has any, with their concatenated commands. */
+  synchronized void append(long instance, List<byte[]> entries, byte[] commands) {
+    SignedHistory history = signed();
+    if (verified) {
+      history.checkEntries(instance, frontier.size(), entries);
+      history.checkCommands(instance, commandBytes, commands);
+    }
+    if (entries.isEmpty()) {
+      return;
+    }
     List<Tile> filled = new ArrayList<>();
-    entries.forEach(entry -> frontier.append(entry, filled::add));
+    for (byte[] entry : entries) {
+      frontier.append(entry, filled::add);
+      if (verified) {
+        history.onAppended(frontier);
+      }
+    }
     try {
       if (verified) {
         archive.writeCommands(commandBytes, commands);
@@ -123,11 +162,18 @@ final class Journal implements AutoCloseable {
   synchronized void restore(State state) {
     frontier = new Frontier(state.size(), state.frontier());
     setCommandBytes(state.commandBytes());
-    wantCheck();
+    onReplaced();
   }
 
   synchronized void setVerified(boolean isVerified) {
     verified = isVerified;
+    onReplaced();
+  }
+
+  private void onReplaced() {
+    if (verified) {
+      signed().onReplaced(frontier, commandBytes);
+    }
     wantCheck();
   }
 
@@ -176,6 +222,10 @@ final class Journal implements AutoCloseable {
 
   /** Any thread. */
   List<String> warnings() {
+    String reason = whyNotSigning;
+    if (reason != null) {
+      return List.of(reason);
+    }
     Repair running = repair;
     return running == null ? List.of() : running.warnings();
   }
@@ -189,9 +239,11 @@ final class Journal implements AutoCloseable {
             Duration.ZERO);
     try (archive) {
       while (true) {
-        Repair next = new Repair(awaitCheck(), archive, peers);
+        Frontier checked = awaitCheck();
+        Repair next = new Repair(checked, archive, peers);
         repair = next;
-        if (finish(next)) {
+        // In this order, because a repair would replace signed tiles by those of another history.
+        if (finish(() -> compareWithSigned(checked, peers)) && isCurrent() && finish(next::run)) {
           archive.sync();
           onChecked();
         }
@@ -210,11 +262,52 @@ final class Journal implements AutoCloseable {
       checkWanted |= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) > RECHECK_MILLIS / 2;
     }
     checkWanted = false;
+    if (signed().isUnrecorded()) {
+      signed().remember(state(false));
+    }
     return new Frontier(frontier.size(), frontier.encode());
   }
 
+  /** Whether the state was not replaced since {@link #awaitCheck}. */
+  private synchronized boolean isCurrent() {
+    return !checkWanted;
+  }
+
+  /**
+   * Compares a state that skipped the signed size. Its frontier authenticates the peers' tiles, so
+   * they cannot fake a conflict.
+   *
+   * @throws UncheckedIOException if no peer has the tiles
+   */
+  private void compareWithSigned(Frontier checked, Sources peers) {
+    long size;
+    synchronized (this) {
+      size = signed().size();
+      if (signed().isExtended() || checked.size() < size) {
+        whyNotSigning = null;
+        return;
+      }
+    }
+    byte[] root;
+    try {
+      root = new Tree(checked, new Sources(archive).or(peers)).root(size);
+    } catch (UncheckedIOException gap) {
+      whyNotSigning =
+          ("it signs nothing until a peer sends entry %d of the ledger, the last one that it signed;"
+                  + " if no replica has that entry, stop this one and delete %s")
+              .formatted(size - 1, signed().path());
+      throw gap;
+    }
+    synchronized (this) {
+      whyNotSigning = null;
+      if (isCurrent()) {
+        signed().checkRoot(size, root);
+      }
+    }
+  }
+
   /** Retries the gaps. Returns false when a new check is due, which finds the open ones again. */
-  private boolean finish(Repair running) throws InterruptedException {
+  private boolean finish(Runnable running) throws InterruptedException {
     long began = System.nanoTime();
     for (long pause = FIRST_RETRY_MILLIS; ; pause = Math.min(2 * pause, LAST_RETRY_MILLIS)) {
       try {

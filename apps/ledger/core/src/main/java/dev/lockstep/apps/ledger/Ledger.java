@@ -189,13 +189,13 @@ public sealed class Ledger
     if (Operation.of(query) == Operation.HEAD) {
       long size = Operation.number(query, 0);
       byte[] root = at(size, Tree::root);
-      return root == null ? null : TreeHead.statement(size, root);
+      return root == null || !journal.prepareToSign(size) ? null : TreeHead.statement(size, root);
     }
     Statement stated = service instanceof Attesting own ? own.attest(query, context) : null;
     if (stated != null && stated.topic().equals(TreeHead.TOPIC)) {
       throw new IllegalStateException("the topic '" + TreeHead.TOPIC + "' is the ledger's own");
     }
-    return stated;
+    return stated != null && journal.prepareToSign(journal.size()) ? stated : null;
   }
 
   @Override

@@ -27,6 +27,7 @@ final class LedgerBatch {
   private final List<byte[]> replies = new ArrayList<>();
   private final List<byte[]> entries = new ArrayList<>();
   private final ByteArrayOutputStream archived = new ByteArrayOutputStream();
+  private long instance;
 
   /** Adjacent commands that the service has not seen yet. */
   private final List<Call> group = new ArrayList<>();
@@ -51,6 +52,7 @@ final class LedgerBatch {
   }
 
   void add(byte[] bytes, MessageContext context) {
+    instance = context.instance();
     Operation operation = Operation.of(bytes, approvals.rulesVersion());
     if (!group.isEmpty()
         && !InnerService.areAdjacent(group.get(group.size() - 1).context, context)) {
@@ -133,8 +135,8 @@ final class LedgerBatch {
   /** Appends the entries, and returns a reply for each command. */
   byte[][] finish() {
     executeGroup();
-    if (!entries.isEmpty()) {
-      journal.append(entries, archived.toByteArray());
+    if (!replies.isEmpty()) {
+      journal.append(instance, entries, archived.toByteArray());
     }
     return replies.toArray(byte[][]::new);
   }

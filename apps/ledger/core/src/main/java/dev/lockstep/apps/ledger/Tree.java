@@ -1,6 +1,7 @@
 package dev.lockstep.apps.ledger;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,17 @@ record Tree(Frontier frontier, Loader loader) {
      * @throws java.io.UncheckedIOException if it is not available
      */
     Tile load(int level, long index, byte[] root);
+
+    /** Asks the other loader for the tiles that this one lacks. */
+    default Loader or(Loader other) {
+      return (level, index, root) -> {
+        try {
+          return load(level, index, root);
+        } catch (UncheckedIOException gap) {
+          return other.load(level, index, root);
+        }
+      };
+    }
   }
 
   long size() {
