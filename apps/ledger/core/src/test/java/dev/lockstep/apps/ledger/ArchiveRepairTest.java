@@ -67,7 +67,7 @@ class ArchiveRepairTest {
       cluster.restart(4, Misbehaviour.falseReplies().interceptor());
       Trust trust = Trust.of(cluster.config(), cluster.manager().chain());
       assertThat(trust.view().members()).map(View.Member::replica).containsExactly(4, 5, 6, 7);
-      assertThatThrownBy(() -> early.verify(trust)).hasMessageContaining("has 0");
+      assertThatThrownBy(() -> early.verify(trust)).isInstanceOf(EarlierViewException.class);
       assertThat(client.receipt(5).verify(trust).commandHash())
           .isEqualTo(early.verify(trust.atView(0)).commandHash());
       // Each mirror starts at a random replica.
