@@ -33,6 +33,7 @@ final class Journal implements AutoCloseable {
   private static final long FIRST_RETRY_MILLIS = 250;
   private static final long LAST_RETRY_MILLIS = 8_000;
   private static final long RECHECK_MILLIS = TimeUnit.DAYS.toMillis(1);
+  private static final long STALLED_REPLAY_MILLIS = 5_000;
 
   /** The replicated state, as it starts a snapshot. */
   record State(long size, long commandBytes, byte[] frontier, boolean withAuditors) {
@@ -72,6 +73,7 @@ final class Journal implements AutoCloseable {
   private boolean verified = true;
   private boolean checkWanted = true;
   private @Nullable SignedHistory signed;
+  private @Nullable SignerError conflict;
 
   private volatile long usedBytes;
   private volatile boolean complete;
@@ -121,6 +123,48 @@ final class Journal implements AutoCloseable {
 
   /** Appends the entries of a batch, if it has any, with their concatenated commands. */
   synchronized void append(long instance, List<byte[]> entries, byte[] commands) {
+    boolean wasReplaying = isReplayingSigned();
+    try {
+      checkAndAppend(instance, entries, commands);
+    } catch (SignerError e) {
+      conflict = e;
+      throw e;
+    } finally {
+      if (wasReplaying && !isReplayingSigned()) {
+        notifyAll();
+      }
+    }
+  }
+
+  private boolean isReplayingSigned() {
+    return verified && conflict == null && (size() < signed().size() || signed().isUnrecorded());
+  }
+
+  /**
+   * Holds a checkpoint back while signed entries are replayed. A changed service may have changed
+   * its state before any result shows it, and the previous version would then start from that
+   * state. It stops waiting when the replay stalls, which may in turn wait for the checkpoint. Not
+   * on the executing thread.
+   *
+   * @throws IOException if the replay found a conflict
+   */
+  synchronized void awaitReplay() throws IOException {
+    try {
+      long seen = -1;
+      while (isReplayingSigned() && seen < size()) {
+        seen = size();
+        wait(STALLED_REPLAY_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while the ledger is replayed", e);
+    }
+    if (conflict != null) {
+      throw new IOException(conflict.getMessage());
+    }
+  }
+
+  private void checkAndAppend(long instance, List<byte[]> entries, byte[] commands) {
     SignedHistory history = signed();
     if (verified) {
       history.checkEntries(instance, frontier.size(), entries);
@@ -264,6 +308,7 @@ final class Journal implements AutoCloseable {
     checkWanted = false;
     if (signed().isUnrecorded()) {
       signed().remember(state(false));
+      notifyAll();
     }
     return new Frontier(frontier.size(), frontier.encode());
   }

@@ -204,9 +204,13 @@ public sealed class Ledger
     Journal.State own = journal.state(named.serial() > 0);
     Snapshot quota = limit.snapshot();
     Snapshot rest = state.snapshot();
+    Thread executing = Thread.currentThread();
     return new Snapshot() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
+        if (!Thread.currentThread().equals(executing)) {
+          journal.awaitReplay();
+        }
         journal.sync(); // the log is truncated behind this checkpoint, and cannot rewrite it then
         own.writeTo(out);
         quota.writeTo(out);

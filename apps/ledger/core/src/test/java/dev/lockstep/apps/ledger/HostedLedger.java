@@ -3,6 +3,7 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.Snapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
 /** One run of a ledger in a folder, driven as a replica would. Each instance has one command. */
 final class HostedLedger implements ServiceHost {
@@ -60,6 +63,21 @@ final class HostedLedger implements ServiceHost {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ledger.snapshot().writeTo(out);
     return out.toByteArray();
+  }
+
+  /** Writes a snapshot on another thread, and returns when that thread waits or has ended. */
+  Future<?> beginCheckpoint() throws InterruptedException {
+    Snapshot snapshot = ledger.snapshot();
+    FutureTask<?> written =
+        new FutureTask<>(
+            () -> {
+              snapshot.writeTo(new ByteArrayOutputStream());
+              return null;
+            });
+    Thread thread = new Thread(written);
+    thread.start();
+    Ledgers.await(() -> written.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+    return written;
   }
 
   HostedLedger restore(byte[] snapshot) throws IOException {

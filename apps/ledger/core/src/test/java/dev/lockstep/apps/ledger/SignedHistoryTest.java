@@ -13,8 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +91,27 @@ class SignedHistoryTest {
       assertThat(root.resolve(ENTRIES)).hasBinaryContent(archived);
     }
     assertThat(start("a").execute(1, 601).sign(600)).isEqualTo(signed);
+  }
+
+  @Test
+  void aReplayThatEndsInAConflictLeavesNoCheckpoint() throws Exception {
+    start("a").execute(1, 9).sign(9);
+    HostedLedger changed = start("a", changedAt(8)).execute(1, 5);
+    Future<?> refused = changed.beginCheckpoint();
+    assertStops(() -> changed.execute(6, 9), "entry 7");
+    assertThatThrownBy(refused::get).hasMessageContaining("entry 7");
+
+    HostedLedger same = start("a").execute(1, 5);
+    Future<?> written = same.beginCheckpoint();
+    same.execute(6, 9);
+    written.get();
+  }
+
+  @Test
+  @Tag("slow")
+  void aStalledReplayDoesNotHoldACheckpointForever() throws Exception {
+    start("a").execute(1, 9).sign(9);
+    start("a").execute(1, 5).beginCheckpoint().get();
   }
 
   @Test
