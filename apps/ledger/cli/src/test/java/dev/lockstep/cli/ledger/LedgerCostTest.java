@@ -53,6 +53,9 @@ class LedgerCostTest {
   private static final int IN_FLIGHT = 200;
   private static final byte[] VALUE = new byte[256];
 
+  /** A replica starts only if they fit in half its heap. */
+  private static final int STATES = 3_000_000;
+
   private final Map<String, List<Double>> figures = new LinkedHashMap<>();
   private final List<RunningGroup> groups = new ArrayList<>();
 
@@ -167,7 +170,7 @@ class LedgerCostTest {
     groups.remove(0).close();
     LedgerClient notary =
         new LedgerClient(
-            start(folder.resolve("notary"), "notary init --parameter notary.states=50000000"));
+            start(folder.resolve("notary"), "notary init --parameter notary.states=" + STATES));
     for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
       if (round == 0) {
         figures.clear();
@@ -179,6 +182,7 @@ class LedgerCostTest {
       }
     }
     System.out.printf("[measured] states after: %d%n", 2 * notary.size());
+    assertThat(2 * notary.size()).as("a full notary only refuses").isLessThan(STATES);
     report();
   }
 
