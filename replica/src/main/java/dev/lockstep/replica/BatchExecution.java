@@ -84,6 +84,15 @@ final class BatchExecution {
     results = new ArrayList<>(requests.size());
   }
 
+  static MessageContext.BatchContext contextOf(Delivery delivery) {
+    return new MessageContext.BatchContext(
+        delivery.instance(),
+        delivery.regency(),
+        delivery.leader(),
+        delivery.timestampMicros(),
+        delivery.nonceSeed().a());
+  }
+
   /** Does all that is left. */
   Executed finish() {
     advance(Long.MAX_VALUE);

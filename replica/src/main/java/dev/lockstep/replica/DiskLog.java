@@ -5,6 +5,7 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.storage.EffectFiles;
 import dev.lockstep.storage.LogConfig;
 import dev.lockstep.storage.LogListener;
 import dev.lockstep.storage.LogMode;
@@ -21,11 +22,13 @@ final class DiskLog implements VoteLog {
 
   private final int self;
   private final ReplicaLog log;
+  private final EffectFiles effects;
 
   DiskLog(
       int self, Path directory, Durability durability, ClusterConfig cluster, LogListener listener)
       throws IOException {
     this.self = self;
+    effects = EffectFiles.open(directory);
     LogMode mode =
         switch (durability) {
           case DURABLE -> LogMode.DURABLE;
@@ -42,6 +45,11 @@ final class DiskLog implements VoteLog {
                 mode,
                 cluster.view().codecLimits()),
             listener);
+  }
+
+  /** The digests of the instances in this log. They are truncated and closed with it. */
+  EffectFiles effects() {
+    return effects;
   }
 
   @Override
@@ -85,10 +93,15 @@ final class DiskLog implements VoteLog {
   @Override
   public void truncate(long below) {
     log.truncateBelow(below);
+    effects.truncateBelow(below);
   }
 
   @Override
   public void close() throws IOException {
-    log.close();
+    try {
+      effects.close();
+    } finally {
+      log.close();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.port.Delivery;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -62,6 +63,13 @@ final class ReadAccounts {
 
   private long latestAt = NEVER;
   private long otherAt = NEVER;
+
+  /** The service executes this batch. */
+  void onBatch(Delivery delivery, long now) {
+    for (Delivery.Command command : delivery.commands()) {
+      onWork(command.client(), now);
+    }
+  }
 
   /** The service executes an ordered command of this identity. */
   void onWork(ClientId client, long now) {

@@ -18,7 +18,6 @@ import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.rules.Rules;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointStore;
-import dev.lockstep.storage.LogListener;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -61,6 +60,7 @@ final class ReplicaAssembly {
 
   private final CheckpointHost checkpoints;
   private final ServiceExecutor executor;
+  private final ServiceWatch serviceWatch;
   private final SignatureWorker signatures;
   private final ClientRoutes routes = new ClientRoutes();
   private final ReplicaNetwork network;
@@ -122,7 +122,9 @@ final class ReplicaAssembly {
             failStop);
 
     try {
-      log = openLog(given.first);
+      log =
+          ReplicaStorage.log(
+              given, ticket -> loop.execute(() -> protocol.onPersisted(ticket)), failStop::stop);
       store = ReplicaStorage.checkpoints(cluster, settings);
       stored = ReplicaStorage.state(given, store);
       checkpoints =
@@ -156,6 +158,8 @@ final class ReplicaAssembly {
               threads.named("service"),
               results -> loop.execute(() -> protocol.onResults(results)),
               failStop::stop);
+      serviceWatch = new ServiceWatch(given, log, stored, executor, failStop::stop);
+      serviceWatch.bindTo(metrics.registry());
       signatures =
           new SignatureWorker(
               threads.named("signatures"),
@@ -235,25 +239,6 @@ final class ReplicaAssembly {
     metrics.close();
   }
 
-  private VoteLog openLog(boolean first) throws IOException {
-    if (settings.data().isEmpty()) {
-      return VoteLog.forgetful(first ? StartState.Kind.FRESH : StartState.Kind.LOST);
-    }
-    LogListener listener =
-        new LogListener() {
-          @Override
-          public void onDurable(long ticket) {
-            protocol.loop().execute(() -> protocol.onPersisted(ticket));
-          }
-
-          @Override
-          public void onFailure(Throwable cause) {
-            failStop.stop("the log failed: " + cause);
-          }
-        };
-    return new DiskLog(self, settings.data().get(), settings.durability(), cluster, listener);
-  }
-
   /**
    * Takes up what is on the disk, starts the core, and listens; in this order. Once. Whoever gets
    * an exception has to {@link #release}.
@@ -331,6 +316,7 @@ final class ReplicaAssembly {
   private List<String> warnings(Executable service, ReplicaWatch watch) {
     List<String> all = new ArrayList<>(clients.certificates().warnings());
     all.addAll(watch.warnings());
+    serviceWatch.warning().ifPresent(all::add);
     if (service instanceof ServiceWarnings own) {
       all.addAll(own.warnings());
     }

@@ -3,15 +3,41 @@ package dev.lockstep.replica;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.LogListener;
 import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Opens what a replica keeps beside its log. The log's lock guards these files too. */
+/** Opens a replica's log and the files beside it, which the log's lock guards too. */
 @NullMarked
 final class ReplicaStorage {
   private ReplicaStorage() {}
+
+  static VoteLog log(ServiceReplica.Builder given, LongConsumer onDurable, Consumer<String> onFatal)
+      throws IOException {
+    ReplicaSettings settings = given.settings;
+    if (settings.data().isEmpty()) {
+      return VoteLog.forgetful(given.first ? StartState.Kind.FRESH : StartState.Kind.LOST);
+    }
+    LogListener listener =
+        new LogListener() {
+          @Override
+          public void onDurable(long ticket) {
+            onDurable.accept(ticket);
+          }
+
+          @Override
+          public void onFailure(Throwable cause) {
+            onFatal.accept("the log failed: " + cause);
+          }
+        };
+    return new DiskLog(
+        settings.id(), settings.data().get(), settings.durability(), given.cluster, listener);
+  }
 
   static CheckpointStore checkpoints(ClusterConfig cluster, ReplicaSettings settings)
       throws IOException {

@@ -135,6 +135,7 @@ final class ServiceExecutor {
   private final TentativeBatches tentative;
   private final Thread thread;
   private Consumer<Delivery> beforeBatch = delivery -> {};
+  private EffectDigests effects;
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
   /**
@@ -191,6 +192,7 @@ final class ServiceExecutor {
             && service instanceof SingleExecutable single
             && single.isQuick();
     tentative = new TentativeBatches(state);
+    effects = new EffectDigests(service, null, digest -> {});
     this.resultBytes = resultBytes;
     failures = new ServiceFailures(self, counters, clock);
     readExecution = new ReadExecution(service, resultBytes, failures, thrown);
@@ -203,6 +205,11 @@ final class ServiceExecutor {
   /** Called on the executing thread before the commands of a batch. Set it before the start. */
   void beforeEachBatch(Consumer<Delivery> listener) {
     beforeBatch = listener;
+  }
+
+  /** Set it before the start. */
+  void observe(EffectDigests digests) {
+    effects = digests;
   }
 
   void start() {
@@ -236,13 +243,13 @@ final class ServiceExecutor {
         rest.add(work);
       } else {
         Delivery delivery = ((Batch) work).delivery();
-        noteWork(delivery);
+        accounts.onBatch(delivery, clock.getAsLong());
         BatchExecution execution = begin(delivery);
         room = execution.advance(room);
         if (room < 0) {
           rest.add(new Begun(execution));
         } else {
-          finished.add(execution.finish());
+          finished.add(delivered(effects.end(execution.finish())));
         }
       }
     }
@@ -272,14 +279,7 @@ final class ServiceExecutor {
     try {
       restored.get();
     } catch (ExecutionException e) {
-      throw new IOException(
-          "the service cannot read the checkpoint at instance "
-              + checkpoint.manifest().instance()
-              + " ("
-              + e.getCause()
-              + "); start it with the service and the version that wrote it, or see 'lockstep log"
-              + " --help' on how to drop it",
-          e.getCause());
+      throw StartCheckpoint.unreadable(checkpoint, e.getCause());
     }
   }
 
@@ -313,6 +313,8 @@ final class ServiceExecutor {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (EffectCheck.Stopped e) {
+      // The check has reported why.
     } catch (VirtualMachineError | LinkageError e) {
       // Out of memory here does not mean the same on the other replicas: going on could make this
       // replica's state another one.
@@ -396,15 +398,16 @@ final class ServiceExecutor {
 
   private Result execute(Work work) {
     if (work instanceof Batch batch) {
-      return tentative.isEmpty() ? execute(batch.delivery()) : tentative.confirm();
+      return delivered(tentative.isEmpty() ? execute(batch.delivery()) : tentative.confirm());
     } else if (work instanceof RunAhead ahead) {
       Executed executed = tentative.run(last, () -> execute(ahead.delivery()));
       return new RanAhead(executed.instance(), executed.results());
     } else if (work instanceof RollBack rollBack) {
       last = tentative.rollBack(rollBack.instance());
+      effects.rollBack(rollBack.instance());
       return rollBack;
     } else if (work instanceof Begun begun) {
-      return begun.execution().finish();
+      return delivered(effects.end(begun.execution().finish()));
     } else if (work instanceof Install install) {
       reads.dropAll(); // they were admitted for the state that is being replaced
       thrown.setVerified(false);
@@ -433,27 +436,20 @@ final class ServiceExecutor {
   }
 
   private Executed execute(Delivery delivery) {
-    Executed executed = begin(delivery).finish();
-    noteWork(delivery);
+    Executed executed = effects.end(begin(delivery).finish());
+    accounts.onBatch(delivery, clock.getAsLong());
     return executed;
   }
 
-  private void noteWork(Delivery delivery) {
-    long now = clock.getAsLong();
-    for (Delivery.Command command : delivery.commands()) {
-      accounts.onWork(command.client(), now);
-    }
+  private Executed delivered(Executed executed) {
+    effects.deliver(thrown.isVerified());
+    return executed;
   }
 
   private BatchExecution begin(Delivery delivery) {
     beforeBatch.accept(delivery);
-    last =
-        new MessageContext.BatchContext(
-            delivery.instance(),
-            delivery.regency(),
-            delivery.leader(),
-            delivery.timestampMicros(),
-            delivery.nonceSeed().a());
+    effects.begin(delivery);
+    last = BatchExecution.contextOf(delivery);
     if (service instanceof ViewFollower follower) {
       follower.enter(delivery.view());
     }

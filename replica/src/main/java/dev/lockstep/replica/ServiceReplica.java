@@ -130,6 +130,7 @@ public final class ServiceReplica implements AutoCloseable {
     UnaryOperator<Executable> decorator = UnaryOperator.identity();
     InstantSource clock = InstantSource.system();
     MeterRegistry meters;
+    String acceptedCode;
     private ReplicaDirectory directory;
 
     private Builder(
@@ -221,6 +222,19 @@ public final class ServiceReplica implements AutoCloseable {
     }
 
     /**
+     * Lets one version of the service's code change the results of the commands in the log. Without
+     * this, {@link #start} refuses such code. All replicas must start from the same checkpoint, or
+     * their states will differ. The results of an {@link dev.lockstep.api.Attesting} service in a
+     * Byzantine group never change.
+     *
+     * @param code the fingerprint that the refusal names; other code is still checked
+     */
+    public Builder acceptChangedResults(String code) {
+      acceptedCode = Objects.requireNonNull(code, "code");
+      return this;
+    }
+
+    /**
      * Says that this replica has never run: for one that keeps nothing on disk, when its group is
      * made. Nobody else can know. Without it such a replica counts as one that forgot its votes
      * (RULES 27): it learns from the others before it votes again, else it could contradict itself.
@@ -268,7 +282,8 @@ public final class ServiceReplica implements AutoCloseable {
     /**
      * Starts the replica: it listens, and takes part as soon as enough others do.
      *
-     * @throws IOException if an address cannot be bound or the log cannot be opened
+     * @throws IOException if an address cannot be bound, the log cannot be opened, or new code
+     *     changes the results of commands in the log
      */
     public ServiceReplica start() throws IOException {
       ReplicaAssembly parts;

@@ -28,6 +28,17 @@ final class StartCheckpoint {
         throws IOException, InterruptedException;
   }
 
+  static IOException unreadable(CheckpointReader checkpoint, Throwable cause) {
+    return new IOException(
+        "the service cannot read the checkpoint at instance "
+            + checkpoint.manifest().instance()
+            + " ("
+            + cause
+            + "); start it with the service and the version that wrote it, or see 'lockstep log"
+            + " --help' on how to drop it",
+        cause);
+  }
+
   /** Gives the service a checkpoint of this replica. On the service's thread. */
   static void load(CheckpointReader checkpoint, Recoverable state) throws IOException {
     if (state instanceof StoredState stored) {

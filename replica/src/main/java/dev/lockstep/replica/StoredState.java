@@ -2,12 +2,12 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Snapshot;
-import dev.lockstep.api.SortedStore;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.EffectDigest;
 import dev.lockstep.storage.rolling.DiskIndexes;
 import dev.lockstep.storage.rolling.HeapIndex;
 import dev.lockstep.storage.rolling.Index;
@@ -90,7 +90,11 @@ final class StoredState implements Recoverable {
     return queue;
   }
 
-  SortedStore store() {
+  EffectDigest.Store place() {
+    return onDisk ? EffectDigest.Store.DISK : EffectDigest.Store.HEAP;
+  }
+
+  RollingStore store() {
     return store;
   }
 

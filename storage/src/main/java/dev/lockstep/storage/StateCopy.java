@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 
 /**
  * Copies the state of a group from the directory of one replica to another directory: the newest
- * checkpoint that is whole, the decisions behind it with their certificates, the chain of views,
- * and the record of the service. The copy ends before a view that is not certified yet. No vote,
- * promise or incarnation is copied: those belong to one replica and one life. The copy is a data
- * directory of its own, checked by {@link LogVerifier} before this returns.
+ * checkpoint that is whole, the decisions behind it with their certificates and effect digests, the
+ * chain of views, and the record of the service. The copy ends before a view that is not certified
+ * yet. No vote, promise or incarnation is copied: those belong to one replica and one life. The
+ * copy is a data directory of its own, checked by {@link LogVerifier} before this returns.
  *
  * <p>The source may be that of a running replica: it is only read, and nothing is asked of it.
  */
@@ -229,6 +229,7 @@ public final class StateCopy {
       throw new LogException(
           source + " holds neither an intact checkpoint nor a log that starts at instance 1");
     }
+    EffectFiles.copy(source, target, checkpoint + 1, log.next - 1);
     LogVerifier.Report report = LogVerifier.verify(target, configuration, views);
     if (!report.isInOrder()) {
       throw new LogException(

@@ -4,6 +4,7 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.storage.Checksums;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -61,6 +62,7 @@ public final class RollingStore implements SortedStore {
   private int recentLength;
 
   private int scans;
+  private long checksum = Checksums.START;
   private final AtomicLong size = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
 
@@ -165,6 +167,9 @@ public final class RollingStore implements SortedStore {
     recentLength = Change.lengthOf(change.value());
     count(key, oldLength, -1);
     count(key, recentLength, 1);
+    byte[] value = change.value();
+    checksum = Checksums.add(checksum, key);
+    checksum = value == null ? Checksums.add(checksum, -1) : Checksums.add(checksum, value);
     undo.add(
         new Written(change, open.add(change, oldLength < 0 ? 0 : Change.bytes(key, oldLength))));
     if (open.isFull(pieceBytes)) {
@@ -173,6 +178,13 @@ public final class RollingStore implements SortedStore {
       open = new Changes();
     }
     settle();
+  }
+
+  /** The checksum of the writes since the last call, without those that were reverted. */
+  public long takeChecksum() {
+    long taken = checksum;
+    checksum = Checksums.START;
+    return taken;
   }
 
   private void count(byte[] key, int valueLength, long sign) {
@@ -269,6 +281,7 @@ public final class RollingStore implements SortedStore {
     private final long markedSize = size.get();
     private final long markedBytes = bytes.get();
     private final long pace = open.pace;
+    private final long markedChecksum = checksum;
 
     private Mark() {}
 
@@ -289,6 +302,7 @@ public final class RollingStore implements SortedStore {
       open.pace = pace;
       size.set(markedSize);
       bytes.set(markedBytes);
+      checksum = markedChecksum;
       recentKey = null;
     }
 

@@ -7,9 +7,12 @@ import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -59,6 +62,22 @@ public final class LocalReplica {
     return settings.data().isEmpty()
         || new LogReader(settings.data().get(), first.codecLimits()).header() != null
             && StateCopy.isUnused(settings.data().get());
+  }
+
+  /** Its data folder, if that exists. */
+  public Optional<Path> data() {
+    return settings.data().filter(Files::isDirectory);
+  }
+
+  /** The instance of its newest checkpoint, or 0. */
+  public long checkpoint() throws IOException {
+    if (data().isEmpty()) {
+      return 0;
+    }
+    try (CheckpointReader newest =
+        CheckpointStore.readNewest(data().get(), directory.cluster().clusterDigest())) {
+      return newest == null ? 0 : newest.manifest().instance();
+    }
   }
 
   /** Its number. */

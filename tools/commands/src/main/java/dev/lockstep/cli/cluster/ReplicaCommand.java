@@ -58,6 +58,8 @@ public final class ReplicaCommand implements Callable<Integer> {
 
   @Mixin private ServiceOptions service;
 
+  @Mixin private ChangedResultsOption changed;
+
   @Option(
       names = "--print-config",
       description = "Print the configuration in force, including defaults, and exit.")
@@ -98,6 +100,7 @@ public final class ReplicaCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
+    changed.code().ifPresent(builder::acceptChangedResults);
     Path data = opened.settings().data().orElseThrow(); // replica.yaml always names one
     Optional<ServiceRecord> before = ServiceRecord.read(data);
     if (before.equals(Optional.of(chosen.named())) || ReplicaLog.isInUse(data)) {

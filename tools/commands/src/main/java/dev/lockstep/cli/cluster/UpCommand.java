@@ -40,6 +40,8 @@ public final class UpCommand implements Callable<Integer> {
 
   @Mixin private ServiceOptions service;
 
+  @Mixin private ChangedResultsOption changed;
+
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
@@ -69,9 +71,11 @@ public final class UpCommand implements Callable<Integer> {
         }
       }
     }
+    changed.requireSameStart(replicas);
     List<ProcessSpec> processes =
         ReplicaProcesses.of(
-            folder.open(), replica -> chosen.get(replica.settings().id()).command(replica));
+            folder.open(),
+            replica -> changed.addTo(chosen.get(replica.settings().id()).command(replica)));
     wan.apply(spec, folder.open().path(), processes);
     boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
     if (all) {

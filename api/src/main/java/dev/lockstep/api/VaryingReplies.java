@@ -1,0 +1,11 @@
+package dev.lockstep.api;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Marks a service whose replies differ between executions by design, such as one with randomized
+ * signatures and a {@link ReplyComparator}. A replay of the log then compares only its pushes and
+ * its writes. It has no effect on a service inside a {@link ServiceWrapper}.
+ */
+@NullMarked
+public interface VaryingReplies {}

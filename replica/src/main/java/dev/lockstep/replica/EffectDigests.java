@@ -1,0 +1,84 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.VaryingReplies;
+import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.ClientPush;
+import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.storage.Checksums;
+import dev.lockstep.storage.EffectDigest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the digest of each batch, and passes it on once the batch is final. On the executing
+ * thread.
+ */
+@NullMarked
+final class EffectDigests {
+  private final @Nullable StoredState stored;
+  private final boolean repliesVary;
+  private final Consumer<EffectDigest> onFinal;
+  private final Deque<EffectDigest> undelivered = new ArrayDeque<>();
+  private long batch;
+
+  EffectDigests(Executable service, @Nullable StoredState stored, Consumer<EffectDigest> onFinal) {
+    this.stored = stored;
+    this.onFinal = onFinal;
+    repliesVary = service instanceof VaryingReplies;
+  }
+
+  void begin(Delivery delivery) {
+    batch = Checksums.add(delivery.timestampMicros(), delivery.nonceSeed().a());
+    takeWrites(); // those of the service's constructor or its restore belong to no instance
+  }
+
+  /** The batch that began last is executed, perhaps tentatively. Returns its argument. */
+  ServiceExecutor.Executed end(ServiceExecutor.Executed executed) {
+    long replies = Checksums.START;
+    for (ServiceResult result : executed.results()) {
+      replies = Checksums.add(replies, result.digest().a());
+    }
+    undelivered.add(
+        new EffectDigest(
+            executed.instance(),
+            batch,
+            repliesVary ? EffectDigest.VARYING : replies,
+            checksum(executed.pushes()),
+            takeWrites(),
+            stored == null ? EffectDigest.Store.NONE : stored.place()));
+    return executed;
+  }
+
+  /** A plain sum, because no client can see the order among the pushes to different clients. */
+  private static long checksum(List<ClientPush> pushes) {
+    long sum = 0;
+    for (ClientPush push : pushes) {
+      long one = Checksums.add(Checksums.START, push.message().payload().array());
+      one = Checksums.add(Checksums.add(one, push.client().high()), push.client().low());
+      sum += Checksums.add(Checksums.add(one, push.message().position()), push.message().index());
+    }
+    return sum;
+  }
+
+  private long takeWrites() {
+    return stored == null ? Checksums.START : stored.store().takeChecksum();
+  }
+
+  /** The oldest executed batch is delivered. On an unverified state its effects may be forged. */
+  void deliver(boolean verified) {
+    EffectDigest digest = undelivered.remove();
+    if (verified) {
+      onFinal.accept(digest);
+    }
+  }
+
+  /** This instance and all later ones are undone. */
+  void rollBack(long instance) {
+    undelivered.removeIf(digest -> digest.instance() >= instance);
+  }
+}

@@ -1,0 +1,167 @@
+package dev.lockstep.replica;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.ServiceWrapper;
+import dev.lockstep.storage.Checksums;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The fingerprint by which a replica tells a new version of a service from a restart. It leaves out
+ * Lockstep's classes, paths and file times, so it survives an upgrade of Lockstep, a move and a
+ * rebuild.
+ */
+@NullMarked
+final class ServiceCode {
+  private static final Pattern IGNORED =
+      Pattern.compile("META-INF/(MANIFEST\\.MF|maven/.*)|dev/lockstep/.*|.*/");
+
+  private ServiceCode() {}
+
+  /** Of a service and its wrappers. */
+  static long of(Executable service) throws IOException {
+    if (service instanceof ServiceWrapper wrapper) {
+      return of(wrapper.inner()) + (isBuiltIn(service.getClass()) ? 0 : of(service.getClass()));
+    }
+    return of(service.getClass());
+  }
+
+  static long of(Class<?> type) throws IOException {
+    SortedMap<String, Long> files = new TreeMap<>();
+    ClassLoader loader = type.getClassLoader();
+    if (loader instanceof URLClassLoader own && !own.equals(ServiceCode.class.getClassLoader())) {
+      for (URL place : own.getURLs()) {
+        addPlace(place, files);
+      }
+    }
+    if (files.isEmpty() && loader != null && !isBuiltIn(type)) {
+      addReachable(type, loader, files);
+      if (files.isEmpty()) {
+        return of(type.getSuperclass()); // a generated proxy, whose name may change at each start
+      }
+    }
+    long sum = Checksums.add(Checksums.START, type.getName().getBytes(UTF_8));
+    for (Map.Entry<String, Long> file : files.entrySet()) {
+      sum = Checksums.add(Checksums.add(sum, file.getKey().getBytes(UTF_8)), file.getValue());
+    }
+    return sum;
+  }
+
+  static String text(long fingerprint) {
+    return HexFormat.of().toHexDigits(fingerprint);
+  }
+
+  /** These keep their results across releases by the versions of their rules. */
+  private static boolean isBuiltIn(Class<?> type) {
+    return type.getName().startsWith("dev.lockstep.");
+  }
+
+  private static void addPlace(URL url, Map<String, Long> files) throws IOException {
+    if (!url.getProtocol().equals("file")) {
+      return;
+    }
+    try {
+      Path place = Path.of(url.toURI());
+      if (Files.isDirectory(place)) {
+        addFolder(place, files);
+      } else if (Files.isReadable(place)) {
+        try (ZipFile jar = new ZipFile(place.toFile())) {
+          jar.stream()
+              .filter(entry -> !IGNORED.matcher(entry.getName()).matches())
+              .forEach(entry -> files.putIfAbsent(entry.getName(), entry.getCrc()));
+        }
+      }
+    } catch (ZipException | URISyntaxException | IllegalArgumentException notAJar) {
+      // A class path may name anything, and the service must still start.
+    }
+  }
+
+  /** Only classes count, because a folder such as "." may hold logs and data too. */
+  private static void addFolder(Path folder, Map<String, Long> files) throws IOException {
+    Files.walkFileTree(
+        folder,
+        EnumSet.of(FileVisitOption.FOLLOW_LINKS),
+        Integer.MAX_VALUE,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes any) throws IOException {
+            String name = folder.relativize(file).toString().replace(File.separatorChar, '/');
+            if (name.endsWith(".class")
+                && !IGNORED.matcher(name).matches()
+                && Files.isReadable(file)) {
+              files.putIfAbsent(name, crc(Files.readAllBytes(file)));
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
+            return FileVisitResult.CONTINUE;
+          }
+        });
+  }
+
+  /**
+   * An embedded service shares its class path with Lockstep and a whole program. So this takes the
+   * classes that it names, directly or not, within the first two levels of its package.
+   */
+  private static void addReachable(Class<?> type, ClassLoader loader, Map<String, Long> files)
+      throws IOException {
+    String first = type.getName().replace('.', '/');
+    String root = first.replaceFirst("^((?:[^/]+/){1,2}).*", "$1");
+    Pattern named = Pattern.compile(Pattern.quote(root) + "[\\w/$]+");
+    Set<String> seen = new HashSet<>(List.of(first));
+    Deque<String> open = new ArrayDeque<>(seen);
+    while (!open.isEmpty()) {
+      String name = open.remove() + ".class";
+      try (InputStream in = loader.getResourceAsStream(name)) {
+        if (in != null) {
+          byte[] bytes = in.readAllBytes();
+          files.put(name, crc(bytes));
+          named
+              .matcher(new String(bytes, ISO_8859_1))
+              .results()
+              .map(MatchResult::group)
+              .filter(seen::add)
+              .forEach(open::add);
+        }
+      }
+    }
+  }
+
+  /** As a jar has it for each entry. */
+  private static long crc(byte[] bytes) {
+    CRC32 crc = new CRC32();
+    crc.update(bytes);
+    return crc.getValue();
+  }
+}
