@@ -149,3 +149,15 @@ tests:
           - exp_labels: {job: lockstep, severity: warning}
             exp_annotations:
               summary: "The certificate of a connected client expires within 14 days; lockstep status names it."
+  - name: LockstepServiceStuck
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_service_stuck{job="lockstep", instance="a"}', values: 1x20}
+      - {series: 'lockstep_service_stuck{job="lockstep", instance="b"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepServiceStuck
+        exp_alerts:
+          - exp_labels: {job: lockstep, instance: a, severity: critical}
+            exp_annotations:
+              summary: "A command does not end on a; lockstep status names it."

@@ -24,6 +24,12 @@ groups:
           severity: critical
         annotations:
           summary: "Replica {{ $labels.instance }} holds requests and delivers nothing."
+      - alert: LockstepServiceStuck
+        expr: lockstep_service_stuck == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "A command does not end on {{ $labels.instance }}; lockstep status names it."
       - alert: LockstepReplicaLagging
         expr: lockstep_lag_instances > 100
         for: 10m

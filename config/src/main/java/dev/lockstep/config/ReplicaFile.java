@@ -10,10 +10,13 @@ import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A {@link ReplicaSettings} as YAML. Timing and budgets may be left out, and then have defaults.
@@ -46,6 +49,10 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
         top.has("store")
             ? storeCache(top.section("store"))
             : ReplicaSettings.DEFAULT_STORE_CACHE_BYTES;
+    Duration stuckAfter =
+        top.has("service")
+            ? stuckAfter(top.section("service"))
+            : ReplicaSettings.DEFAULT_STUCK_AFTER;
     top.end();
     return new ReplicaFile(
         cluster,
@@ -61,7 +68,15 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
                     timing,
                     budgets,
                     RevokedClients.NONE,
-                    cache)));
+                    cache,
+                    stuckAfter)));
+  }
+
+  private static Duration stuckAfter(Section service) throws IOException {
+    long usual = TimeUnit.MICROSECONDS.convert(ReplicaSettings.DEFAULT_STUCK_AFTER);
+    long micros = service.quantity("stuck-after", Units.DURATION, usual);
+    service.end();
+    return Duration.of(micros, ChronoUnit.MICROS);
   }
 
   private static long storeCache(Section store) throws IOException {
@@ -108,16 +123,25 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
         + "\n"
         + line("  client-bytes", Units.SIZE.format(room.clientBytes()), note)
         + "\n"
-        + store();
+        + store()
+        + service();
   }
 
   /**
-   * With the paths as they are. Earlier releases refuse the key {@code store}, so it has no default
-   * line.
+   * With the paths as they are. Earlier releases refuse the keys {@code store} and {@code service},
+   * so they have no default line.
    */
   String write() {
     return withoutStore()
-        + (settings.storeCacheBytes() == ReplicaSettings.DEFAULT_STORE_CACHE_BYTES ? "" : store());
+        + (settings.storeCacheBytes() == ReplicaSettings.DEFAULT_STORE_CACHE_BYTES ? "" : store())
+        + (settings.stuckAfter().equals(ReplicaSettings.DEFAULT_STUCK_AFTER) ? "" : service());
+  }
+
+  private String service() {
+    String value = Units.DURATION.format(TimeUnit.MICROSECONDS.convert(settings.stuckAfter()));
+    return "\nservice:\n"
+        + line("  stuck-after", value, "until a running command makes the replica not ready")
+        + "\n";
   }
 
   private String store() {

@@ -2,7 +2,9 @@ package dev.lockstep.config;
 
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What one replica is told besides the cluster. Nothing of this changes what is valid. Immutable.
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param revoked clients that it does not let in
  * @param storeCacheBytes what a store on disk may take outside the heap, for caches and write
  *     buffers
+ * @param stuckAfter how long one command or read may run before the replica is not ready
  */
 public record ReplicaSettings(
     int id,
@@ -26,7 +29,11 @@ public record ReplicaSettings(
     ReplicaConfig.Timing timing,
     ReplicaConfig.Budgets budgets,
     RevokedClients revoked,
-    long storeCacheBytes) {
+    long storeCacheBytes,
+    Duration stuckAfter) {
+
+  /** The default of {@link #stuckAfter}. */
+  public static final Duration DEFAULT_STUCK_AFTER = Duration.ofSeconds(30);
 
   /** The default of {@link #storeCacheBytes}. */
   public static final long DEFAULT_STORE_CACHE_BYTES = 128L << 20;
@@ -55,6 +62,7 @@ public record ReplicaSettings(
     Rule.range("timing.timeout-doublings", timing.timeoutDoublings(), 0, MAX_DOUBLINGS);
     micros("timing.status-period", timing.statusPeriod());
     micros("timing.fetch-period", timing.fetchPeriod());
+    micros("service.stuck-after", TimeUnit.MICROSECONDS.convert(stuckAfter));
     Rule.require(
         timing.batchPause() >= 0 && timing.batchPause() <= timing.requestTimeout() / 4,
         "timing.batch-pause is "
@@ -69,6 +77,32 @@ public record ReplicaSettings(
     Rule.require(
         data.isPresent() || durability == Durability.MEMORY,
         "durability must be memory when there is no folder for data");
+  }
+
+  /** With the default time after which a service is stuck. */
+  public ReplicaSettings(
+      int id,
+      Optional<Path> data,
+      String bind,
+      String adminHost,
+      int adminPort,
+      Durability durability,
+      ReplicaConfig.Timing timing,
+      ReplicaConfig.Budgets budgets,
+      RevokedClients revoked,
+      long storeCacheBytes) {
+    this(
+        id,
+        data,
+        bind,
+        adminHost,
+        adminPort,
+        durability,
+        timing,
+        budgets,
+        revoked,
+        storeCacheBytes,
+        DEFAULT_STUCK_AFTER);
   }
 
   /** With the default cache for a store on disk. */
@@ -136,7 +170,8 @@ public record ReplicaSettings(
         timing,
         budgets,
         clients,
-        storeCacheBytes);
+        storeCacheBytes,
+        stuckAfter);
   }
 
   private static void micros(String key, long value) {

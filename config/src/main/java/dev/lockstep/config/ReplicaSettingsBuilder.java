@@ -27,6 +27,7 @@ public final class ReplicaSettingsBuilder {
   private long logBytes;
   private long transferBytes;
   private long storeCacheBytes;
+  private Duration stuckAfter;
 
   ReplicaSettingsBuilder(ReplicaSettings from) {
     id = from.id();
@@ -46,6 +47,7 @@ public final class ReplicaSettingsBuilder {
     logBytes = from.budgets().logBytes();
     transferBytes = from.budgets().transferBytes();
     storeCacheBytes = from.storeCacheBytes();
+    stuckAfter = from.stuckAfter();
   }
 
   /** Keeps the log and the checkpoints in this folder. */
@@ -133,6 +135,12 @@ public final class ReplicaSettingsBuilder {
     return this;
   }
 
+  /** How long one command or read may run before the replica is not ready. */
+  public ReplicaSettingsBuilder stuckAfter(Duration duration) {
+    stuckAfter = duration;
+    return this;
+  }
+
   /**
    * Makes the settings.
    *
@@ -154,6 +162,7 @@ public final class ReplicaSettingsBuilder {
             batchPauseMicros),
         new ReplicaConfig.Budgets(peerRequests, peerBytes, logBytes, transferBytes),
         revoked,
-        storeCacheBytes);
+        storeCacheBytes,
+        stuckAfter);
   }
 }

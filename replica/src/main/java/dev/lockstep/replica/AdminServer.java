@@ -85,6 +85,7 @@ final class AdminServer implements AutoCloseable {
         .put("healthy", now.isHealthy())
         .put("state", name(now))
         .put("reason", now.stopReasonOrNull())
+        .put("stuck", now.stuckOrNull())
         .put("clock", now.clockRemarkOrNull());
     return new AdminHttp.Answer(isWell.test(now) ? 200 : 503, "application/json", text(json));
   }
@@ -110,6 +111,7 @@ final class AdminServer implements AutoCloseable {
         .put("clients", now.clients())
         .put("durability", now.durability())
         .put("clock", now.clockRemarkOrNull())
+        .put("stuck", now.stuckOrNull())
         .put("service", now.service());
     if (sizeOrNull != null) {
       json.put("stateBytes", sizeOrNull.stateBytes())

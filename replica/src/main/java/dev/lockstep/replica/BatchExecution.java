@@ -14,6 +14,7 @@ import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.replica.ServiceExecutor.Executed;
+import dev.lockstep.storage.CommandMarker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ final class BatchExecution {
   private final BiConsumer<MessageContext, Throwable> onException;
   private final Outbox outbox;
   private final ThrownCommands thrown;
+  private final CommandMarker marker;
 
   /** Class names of what the commands of the current request threw, by their index in it. */
   private final Map<Integer, String> threw = new HashMap<>();
@@ -66,15 +68,17 @@ final class BatchExecution {
    * @param onException told what the application throws; throws what must end the replica
    */
   BatchExecution(
-      List<Delivery.Command> requests,
+      Delivery delivery,
       MessageContext.BatchContext batch,
       Executable service,
       Replier replier,
       int resultBytes,
       BiConsumer<MessageContext, Throwable> onException,
-      ThrownCommands thrown) {
+      ThrownCommands thrown,
+      CommandMarker marker) {
+    this.marker = marker;
     this.thrown = thrown;
-    this.requests = requests;
+    requests = delivery.commands();
     this.batch = batch;
     this.service = service;
     this.replier = replier;
@@ -111,20 +115,24 @@ final class BatchExecution {
         unpack();
       }
       Request request = requests.get(results.size()).request();
+      marker.enter(contexts[first], 1);
       for (int end = first + request.commands(); next < end; ) {
+        marker.advanceTo(contexts[next].position());
         byte[] reply = reply(next);
         replies[next++] = reply;
         room -= reply == null ? 0 : reply.length;
         if (room < 0) {
+          marker.leave();
           return room;
         }
       }
-      results.add(ServiceExecutor.hashed(Bundle.result(request, replies, first, resultBytes)));
+      results.add(hashed(Bundle.result(request, replies, first, resultBytes)));
       thrown.record(requests.get(results.size() - 1).client(), request, threw);
       threw.clear();
       Arrays.fill(replies, first, next, null); // long results are not to be held twice
       first = next;
     }
+    marker.leave();
     return room;
   }
 
@@ -141,7 +149,7 @@ final class BatchExecution {
     contexts = new MessageContext[size];
     int count = 0;
     for (Delivery.Command each : some) {
-      UUID client = ServiceExecutor.uuid(each.client());
+      UUID client = uuid(each.client());
       int position = each.index() + bundled;
       for (byte[] command : Bundle.commands(each.request())) {
         commands[count] = command;
@@ -176,6 +184,7 @@ final class BatchExecution {
   /** Returns as many results as there are commands, whatever the service does. */
   private byte[][] executeTogether(BatchExecutable all) {
     byte[][] results = null;
+    marker.enter(contexts[0], commands.length);
     try {
       results = all.executeOrdered(commands.clone(), List.of(contexts));
     } catch (Throwable e) {
@@ -196,6 +205,15 @@ final class BatchExecution {
       onException.accept(context, e);
       return result;
     }
+  }
+
+  /** Hashed here, so that a large result costs the service's thread and not the protocol. */
+  static ServiceResult hashed(Bytes result) {
+    return result.length() == 0 ? ServiceResult.EMPTY : ServiceResult.of(result);
+  }
+
+  static UUID uuid(ClientId client) {
+    return new UUID(client.high(), client.low());
   }
 
   private static Bytes bytes(byte[] array) {

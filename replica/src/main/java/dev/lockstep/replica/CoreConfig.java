@@ -6,6 +6,7 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.rules.Rules;
 import dev.lockstep.protocol.state.CheckpointSchedule;
 import java.security.SecureRandom;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +33,10 @@ final class CoreConfig {
             logBytes(cluster),
             // A store's checkpoints are cheap, and without a disk a long log has no place.
             !usesStore && settings.data().isPresent()));
+  }
+
+  static Rules rules(ClusterConfig cluster) {
+    return cluster.legacyRules() ? Rules.standard().withLegacyDelivery() : Rules.standard();
   }
 
   /** The same on all replicas, because it follows from the group's configuration. */

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.RunningCommand;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
@@ -127,7 +128,11 @@ final class DirectQueryServer {
 
     private void begin(Replica core) {
       if (asksForRules(query)) {
-        finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array()));
+        // The one query that bypasses every service, so a gateway uses it as its probe.
+        finish(
+            executor.stuck().isPresent()
+                ? DirectQuery.Answer.refused(RunningCommand.STUCK)
+                : new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array()));
         return;
       }
       if (core.status().isTentative()) {

@@ -8,6 +8,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.ServiceResult;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -30,13 +31,13 @@ final class ReadExecution {
   }
 
   /** Returns the result of the whole request. */
-  Bytes execute(ClientId client, Request request, MessageContext context) {
+  ServiceResult execute(ClientId client, Request request, MessageContext context) {
     Map<Integer, String> threw = new HashMap<>();
     int[] next = {0};
     Bytes result =
         Bundle.execute(request, command -> read(command, context, next[0]++, threw), resultBytes);
     thrown.record(client, request, threw);
-    return result;
+    return BatchExecution.hashed(result);
   }
 
   private byte @Nullable [] read(

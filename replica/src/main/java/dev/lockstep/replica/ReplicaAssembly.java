@@ -15,7 +15,6 @@ import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.replica.Replica;
-import dev.lockstep.protocol.rules.Rules;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointStore;
 import io.netty.channel.EventLoop;
@@ -111,15 +110,6 @@ final class ReplicaAssembly {
             .orElseGet(FreeSpace::unlimited);
     protocol = new ProtocolLoop(self, loop, view, counters, failStop, space, given.clock);
     metrics = new ReplicaMetrics(counters, networkCounters, protocol, space);
-    status =
-        new StatusReport(
-            self,
-            cluster,
-            settings.durability(),
-            given.innermost().getClass().getName(),
-            protocol,
-            routes,
-            failStop);
 
     try {
       log =
@@ -160,6 +150,16 @@ final class ReplicaAssembly {
               failStop::stop);
       serviceWatch = new ServiceWatch(given, log, stored, executor, failStop::stop);
       serviceWatch.bindTo(metrics.registry());
+      status =
+          new StatusReport(
+              self,
+              cluster,
+              settings.durability(),
+              given.innermost().getClass().getName(),
+              protocol,
+              routes,
+              executor,
+              failStop);
       signatures =
           new SignatureWorker(
               threads.named("signatures"),
@@ -250,6 +250,7 @@ final class ReplicaAssembly {
       given.approvals.prepare(given.service);
       executor.beforeEachBatch(batch -> given.approvals.enter(batch.instance(), batch.view()));
       executor.start();
+      serviceWatch.begin(threads.strangerLoops());
       StartState state =
           GroupContacts.trusting(
               log.start(StartCheckpoint.restore(self, store, executor::restore)), given.views);
@@ -263,7 +264,7 @@ final class ReplicaAssembly {
       Replica core =
           new Replica(
               CoreConfig.of(cluster, settings, stored != null),
-              cluster.legacyRules() ? Rules.standard().withLegacyDelivery() : Rules.standard(),
+              CoreConfig.rules(cluster),
               signer,
               verifier,
               actions);
@@ -427,6 +428,7 @@ final class ReplicaAssembly {
         "protocol loop",
         () -> protocol.loop().submit(() -> {}).awaitUninterruptibly(END_SECONDS, TimeUnit.SECONDS));
     ending("service", executor::end);
+    serviceWatch.end();
     ending("signatures", signatures::end);
     ending("checkpoints", checkpoints::end);
     hosts.forEach(host -> ending("background tasks", host::stop));

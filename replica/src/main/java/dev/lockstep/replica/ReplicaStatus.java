@@ -24,6 +24,7 @@ import java.util.List;
  *     it can tell; they do not answer its questions
  * @param transfer how far it is in taking the state of others
  * @param clients client identities that are connected
+ * @param stuckOrNull names the command or read from which its service does not return
  */
 public record ReplicaStatus(
     int replica,
@@ -45,10 +46,57 @@ public record ReplicaStatus(
     String clockRemarkOrNull,
     String service,
     List<Integer> alsoLost,
-    TransferStatus transfer) {
+    TransferStatus transfer,
+    String stuckOrNull) {
 
   /** The lag, in instances, from which a replica is not ready. */
   static final long FAR_BEHIND = 1000;
+
+  /** Of a replica whose service is not stuck. */
+  public ReplicaStatus(
+      int replica,
+      String cluster,
+      State state,
+      String stopReasonOrNull,
+      int view,
+      View.Mode mode,
+      long regency,
+      int leader,
+      long lastDelivered,
+      long lag,
+      int pendingRequests,
+      List<Integer> connected,
+      int needed,
+      int clients,
+      String durability,
+      boolean hasRightClock,
+      String clockRemarkOrNull,
+      String service,
+      List<Integer> alsoLost,
+      TransferStatus transfer) {
+    this(
+        replica,
+        cluster,
+        state,
+        stopReasonOrNull,
+        view,
+        mode,
+        regency,
+        leader,
+        lastDelivered,
+        lag,
+        pendingRequests,
+        connected,
+        needed,
+        clients,
+        durability,
+        hasRightClock,
+        clockRemarkOrNull,
+        service,
+        alsoLost,
+        transfer,
+        null);
+  }
 
   /**
    * With the components of release 7ce7ce7, and empty values for the others.
@@ -114,11 +162,13 @@ public record ReplicaStatus(
   }
 
   /**
-   * Whether it takes part, with enough others in reach and a right clock, and is not far behind.
+   * Whether it takes part, with enough others in reach and a right clock, and is neither far behind
+   * nor stuck.
    */
   public boolean isHealthy() {
     return state == State.RUNNING
         && hasRightClock
+        && stuckOrNull == null
         && lag < FAR_BEHIND
         && connected.size() >= needed;
   }

@@ -122,7 +122,7 @@ final class RequestIntake {
 
   private boolean isWanted(Request request) {
     try {
-      UUID client = ServiceExecutor.uuid(request.client());
+      UUID client = BatchExecution.uuid(request.client());
       for (byte[] command : Bundle.commands(request)) {
         if (!requestVerifierOrNull.isValid(client, command)) {
           return false;

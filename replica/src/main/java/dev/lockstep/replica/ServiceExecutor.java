@@ -5,16 +5,18 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
-import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.RunningCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -134,8 +136,10 @@ final class ServiceExecutor {
 
   private final TentativeBatches tentative;
   private final Thread thread;
+  private volatile Thread executing;
   private Consumer<Delivery> beforeBatch = delivery -> {};
   private EffectDigests effects;
+  private CommandMarker marker = CommandMarker.inMemory();
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
   /**
@@ -200,6 +204,7 @@ final class ServiceExecutor {
     this.onFatal = onFatal;
     this.clock = clock;
     thread = threads.newThread(this::run);
+    executing = thread;
   }
 
   /** Called on the executing thread before the commands of a batch. Set it before the start. */
@@ -208,8 +213,18 @@ final class ServiceExecutor {
   }
 
   /** Set it before the start. */
-  void observe(EffectDigests digests) {
+  void observe(EffectDigests digests, CommandMarker commands) {
     effects = digests;
+    marker = commands;
+  }
+
+  /** The thread that runs the service now: its own, or the protocol loop. */
+  Thread executing() {
+    return executing;
+  }
+
+  Optional<RunningCommand> stuck() {
+    return marker.running().filter(RunningCommand::stuck);
   }
 
   void start() {
@@ -225,8 +240,10 @@ final class ServiceExecutor {
     long room = quick && handed.get() == 0 ? InPlace.roomForReplies(bundle) : -1;
     if (room >= 0 && serviceLock.tryLock()) {
       try {
+        executing = Thread.currentThread();
         executeInPlace(bundle, tentative.isEmpty() ? room : -1);
       } finally {
+        executing = thread;
         serviceLock.unlock();
       }
     } else {
@@ -261,7 +278,8 @@ final class ServiceExecutor {
     }
   }
 
-  private void hand(List<Work> bundle) {
+  /** As {@link #submit}, but never executes on the caller's thread. */
+  void hand(List<Work> bundle) {
     handed.incrementAndGet();
     queue.add(bundle);
   }
@@ -318,8 +336,9 @@ final class ServiceExecutor {
     } catch (VirtualMachineError | LinkageError e) {
       // Out of memory here does not mean the same on the other replicas: going on could make this
       // replica's state another one.
-      LOG.error("replica {}: the service failed", self, e);
-      onFatal.accept("the service failed with " + e);
+      String place = marker.running().map(command -> " in " + command.describe()).orElse("");
+      LOG.error("replica {}: the service failed{}", self, place, e);
+      onFatal.accept("the service failed with " + e + place);
     } catch (Throwable e) {
       // Nothing executes from here on, so this replica must not look as if it took part.
       LOG.error("replica {}: internal error on the service's thread", self, e);
@@ -365,6 +384,7 @@ final class ServiceExecutor {
         return;
       }
       int bytes = serve(query);
+      marker.leave();
       long start = now;
       now = clock.getAsLong();
       accounts.onRead(query.client(), query.request().commands(), bytes, start, now);
@@ -424,15 +444,16 @@ final class ServiceExecutor {
 
   /** Returns the length of the answer. */
   private int serve(Query query) {
+    UUID client = BatchExecution.uuid(query.client());
     MessageContext context =
-        new MessageContext(
-            last, uuid(query.client()), query.request().session(), query.request().sequence(), -1);
+        new MessageContext(last, client, query.request().session(), query.request().sequence(), -1);
+    marker.enter(context, 1);
     if (query.directOrNull() != null) {
       return query.directOrNull().execute(context, thrown.isVerified());
     }
-    Bytes result = readExecution.execute(query.client(), query.request(), context);
-    results.add(new Read(query.client(), query.request(), query.replier(), hashed(result)));
-    return result.length();
+    ServiceResult result = readExecution.execute(query.client(), query.request(), context);
+    results.add(new Read(query.client(), query.request(), query.replier(), result));
+    return result.bytes().length();
   }
 
   private Executed execute(Delivery delivery) {
@@ -454,7 +475,7 @@ final class ServiceExecutor {
       follower.enter(delivery.view());
     }
     return new BatchExecution(
-        delivery.commands(), last, service, replier, resultBytes, failures::onException, thrown);
+        delivery, last, service, replier, resultBytes, failures::onException, thrown, marker);
   }
 
   /** Which commands of recent requests threw. */
@@ -462,19 +483,10 @@ final class ServiceExecutor {
     return thrown;
   }
 
-  /** Hashed here, so that a large result costs the service's thread and not the protocol. */
-  static ServiceResult hashed(Bytes result) {
-    return result.length() == 0 ? ServiceResult.EMPTY : ServiceResult.of(result);
-  }
-
-  static UUID uuid(ClientId client) {
-    return new UUID(client.high(), client.low());
-  }
-
   /** Ends the thread after what was submitted before, and waits for it. */
   void end() throws InterruptedException {
     hand(List.of(new Stop()));
-    thread.join(10_000);
+    thread.join(stuck().isPresent() ? 1 : 10_000);
     if (thread.isAlive()) {
       LOG.warn("replica {}: the service is busy and does not stop", self);
     }

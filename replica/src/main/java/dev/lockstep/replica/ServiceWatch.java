@@ -1,21 +1,31 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.EffectDigest;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the checks on a service's execution to its executor, its metrics and its warnings. */
 @NullMarked
 final class ServiceWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceWatch.class);
+
   /** Empty without a disk, where nothing is executed again. */
   private final Optional<EffectCheck> check;
 
+  private final CommandWatch commands;
   private volatile long lastExecuted;
+  private volatile boolean ended;
 
   /** Before the executor starts. */
   ServiceWatch(
@@ -36,15 +46,56 @@ final class ServiceWatch {
                     given.acceptedCode,
                     onFatal))
             : Optional.empty();
-    executor.observe(new EffectDigests(given.service, stored, this::onFinal));
+    CommandMarker marker = openMarker(given.settings);
+    commands =
+        new CommandWatch(
+            given.settings.id(), marker, given.settings.stuckAfter(), executor::executing);
+    executor.observe(new EffectDigests(given.service, stored, this::onFinal), marker);
+  }
+
+  private static CommandMarker openMarker(ReplicaSettings settings) throws IOException {
+    if (settings.data().isEmpty()) {
+      return CommandMarker.inMemory();
+    }
+    CommandMarker.read(settings.data().get())
+        .ifPresent(
+            command ->
+                LOG.warn(
+                    "replica {}: its last process ended during {}",
+                    settings.id(),
+                    command.describeWithStack()));
+    return CommandMarker.create(settings.data().get());
+  }
+
+  /** The timer must not be the protocol loop, on which a quick service can get stuck. */
+  void begin(ScheduledExecutorService timer) {
+    timer.scheduleWithFixedDelay(
+        () -> commands.look(System.nanoTime()),
+        CommandWatch.LOOK_MILLIS,
+        CommandWatch.LOOK_MILLIS,
+        TimeUnit.MILLISECONDS);
+  }
+
+  /** Records nothing more: a command that is still running may fail because its store is closed. */
+  void end() {
+    ended = true;
   }
 
   private void onFinal(EffectDigest digest) {
+    if (ended) {
+      return;
+    }
     check.ifPresent(each -> each.check(digest));
     lastExecuted = digest.instance();
   }
 
   void bindTo(MeterRegistry registry) {
+    Gauge.builder("lockstep.command.running.seconds", commands::seconds)
+        .description("How long the service has been executing its present command or read")
+        .register(registry);
+    Gauge.builder("lockstep.service.stuck", () -> commands.stuck().isPresent() ? 1 : 0)
+        .description("1 while that is longer than service.stuck-after")
+        .register(registry);
     Gauge.builder("lockstep.last.executed", () -> lastExecuted)
         .description("The last instance that the service has executed since the start")
         .register(registry);

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.RunningCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +26,7 @@ final class StatusReport {
   private final String service;
   private final ProtocolLoop protocol;
   private final ClientRoutes clients;
+  private final ServiceExecutor executor;
   private final FailStop failStop;
 
   StatusReport(
@@ -34,6 +36,7 @@ final class StatusReport {
       String service,
       ProtocolLoop protocol,
       ClientRoutes clients,
+      ServiceExecutor executor,
       FailStop failStop) {
     this.self = self;
     this.cluster = cluster;
@@ -42,12 +45,17 @@ final class StatusReport {
     this.service = service;
     this.protocol = protocol;
     this.clients = clients;
+    this.executor = executor;
   }
 
   /** If the protocol thread does not answer within two seconds, the replica is stopped. */
   ReplicaStatus ask() {
     if (failStop.hasStopped()) {
       return stopped(failStop.reasonOrNull());
+    }
+    if (isLoopStuck()) {
+      CoreStatus last = protocol.status();
+      return status(state(last), null, last, last.view().leader(last.regency()), 0, 0, List.of());
     }
     try {
       return protocol.loop().submit(this::now).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
@@ -63,13 +71,20 @@ final class StatusReport {
   /** The group as this replica sees it; nobody is available if the protocol thread is silent. */
   GroupStanding group() {
     try {
-      return protocol.loop().submit(this::groupNow).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      if (!isLoopStuck()) {
+        return protocol.loop().submit(this::groupNow).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       LOG.debug("replica {}: no status of the group: {}", self, e.toString());
     }
     return new GroupStanding(self, cluster, view(), List.of(), false);
+  }
+
+  /** A quick service runs on the protocol loop. */
+  private boolean isLoopStuck() {
+    return executor.stuck().isPresent() && protocol.loop().inEventLoop(executor.executing());
   }
 
   /** The view that orders the next instance here. */
@@ -179,7 +194,8 @@ final class StatusReport {
         clockRemarkOrNull(core),
         service,
         alsoLost,
-        core.transfer());
+        core.transfer(),
+        executor.stuck().map(RunningCommand::describe).orElse(null));
   }
 
   private static String clockRemarkOrNull(CoreStatus core) {

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.EffectFiles;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ class EffectCheckTest {
               Thread::new,
               heard::addAll,
               heard::add);
-      executor.observe(new EffectDigests(service, null, check::check));
+      executor.observe(new EffectDigests(service, null, check::check), CommandMarker.inMemory());
       executor.start();
       try {
         executor.submit(List.of(work));

@@ -10,12 +10,17 @@ import dev.lockstep.http.Problem;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
 import dev.lockstep.launch.Quorum;
+import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.RunningCommand;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +40,7 @@ public final class GroupRoutes {
       @Field("How many members may be faulty.") int faults,
       @Field(value = "From the members' signed reports; absent if too few report.", optional = true)
           @Nullable Integer leader,
-      @Field("Whether a quorum answers.") boolean healthy,
+      @Field("Whether a quorum answers whose services are not stuck.") boolean healthy,
       List<Member> members) {}
 
   record Health(boolean healthy) {}
@@ -74,7 +79,9 @@ public final class GroupRoutes {
                         (healthy, failure) -> {
                           if (failure != null || !healthy) {
                             throw Problem.notExecuted(
-                                503, "unavailable", "Too few replicas answer.");
+                                503,
+                                "unavailable",
+                                "Too few replicas answer, or their service is stuck.");
                           }
                           return Response.json(new Health(true));
                         }));
@@ -82,13 +89,20 @@ public final class GroupRoutes {
 
   private Group ask() {
     try {
+      Map<Integer, CompletableFuture<Boolean>> stuck =
+          proxy.view().everybody().collect(Collectors.toMap(View.Member::replica, this::isStuck));
       Set<Integer> answering =
           new GroupManager(cluster, proxy, List.of())
               .answering(
                   ids -> proxy.view().everybody().allMatch(each -> ids.contains(each.replica())),
                   1);
       View view = proxy.view();
-      boolean healthy = Quorum.isFormed(view, answering);
+      boolean healthy =
+          Quorum.isFormed(
+              view,
+              answering.stream()
+                  .filter(id -> !stuck.containsKey(id) || !stuck.get(id).join())
+                  .toList());
       List<Member> members =
           view.everybody()
               .map(
@@ -108,6 +122,17 @@ public final class GroupRoutes {
       Thread.currentThread().interrupt();
       throw Problem.notExecuted(503, "unavailable", "The gateway is stopping.");
     }
+  }
+
+  /** A stuck replica refuses this query, and says why. One of an earlier release never does. */
+  private CompletableFuture<Boolean> isStuck(View.Member member) {
+    return proxy
+        .askOne(member.replica(), RulesQuery.QUESTION.array())
+        .orTimeout(1, TimeUnit.SECONDS)
+        .handle(
+            (answer, failure) ->
+                failure != null
+                    && String.valueOf(failure.getMessage()).endsWith(RunningCommand.STUCK));
   }
 
   private @Nullable Integer leader() throws InterruptedException {

@@ -229,6 +229,8 @@ final class Assessment {
       return Picture.State.VOUCHED;
     } else if (own.hasDiverged()) {
       return Picture.State.DIVERGED;
+    } else if (!own.text("stuck").isEmpty()) {
+      return Picture.State.STUCK;
     }
     return switch (own.text("state")) {
       case "running" ->

@@ -32,6 +32,7 @@ record Picture(
     TRANSFERRING(false),
     ISOLATED(false),
     WRONG_CLOCK(false),
+    STUCK(false),
     DIVERGED(false),
     FAULTY(false),
     STOPPED(false),

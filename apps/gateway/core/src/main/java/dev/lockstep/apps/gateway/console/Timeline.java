@@ -90,6 +90,7 @@ final class Timeline {
           case RECOVERING -> "is recovering";
           case TRANSFERRING -> "began a state transfer";
           case ISOLATED -> "reaches no quorum";
+          case STUCK -> "is stuck in a command";
           case WRONG_CLOCK -> "has a wrong clock";
           case DIVERGED -> "has diverged";
           case FAULTY -> "was caught breaking the protocol";

@@ -28,7 +28,11 @@ record Warning(boolean serious, String text, String remedy) {
       Map<Integer, Report> reports,
       Map<Integer, SortedMap<Integer, String>> accusations) {
     List<Warning> all = new ArrayList<>();
-    if (picture.margin() < 0) {
+    if (picture.margin() < 0
+        && picture.replicas().stream()
+                .filter(each -> each.member() && each.state() == Picture.State.STUCK)
+                .count()
+            <= picture.faults()) {
       all.add(
           new Warning(
               true,
@@ -106,6 +110,11 @@ record Warning(boolean serious, String text, String remedy) {
                   true,
                   name + " computes other results than the others.",
                   "On one replica, its hardware is faulty: start it with an empty `data/` on another machine. On several, the service is not deterministic.");
+          case STUCK ->
+              new Warning(
+                  true,
+                  name + " is stuck in " + (report == null ? "" : report.text("stuck")) + ".",
+                  "`lockstep status DIR` shows the stack. Deploy a fix with `lockstep roll DIR --classpath JAR`.");
           case WRONG_CLOCK ->
               new Warning(
                   true,

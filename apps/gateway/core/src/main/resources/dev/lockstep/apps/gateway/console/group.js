@@ -12,6 +12,7 @@ const STATES = {
   TRANSFERRING: ['Fetching state', 'busy', 'busy'],
   ISOLATED: ['No quorum in reach', 'warn', 'warn'],
   WRONG_CLOCK: ['Wrong clock', 'warn', 'warn'],
+  STUCK: ['Stuck', 'warn', 'bad'],
   DIVERGED: ['Diverged', 'warn', 'bad'],
   FAULTY: ['Byzantine', 'warn', 'bad'],
   STOPPED: ['Stopped', 'bad', 'bad'],
@@ -28,7 +29,9 @@ function verdict(group) {
     (group.margin === 1 ? '' : group.byzantine ? 's' : 'es');
   const room = group.margin > 0 ? `It can take ${faults}.`
     : group.fullMargin > 0 ? 'It cannot take another fault.' : 'It is too small to take any fault.';
-  if (group.margin < 0) {
+  if (group.margin < 0 && members.filter(replica => replica.state === 'STUCK').length > group.faults) {
+    return ['bad', 'bad', 'Service stuck', 'A command does not end, so no call is answered.'];
+  } else if (group.margin < 0) {
     return ['bad', 'bad', 'No quorum', 'The group orders nothing until more members are back.'];
   } else if (group.leader === undefined) {
     return ['view', 'busy', 'Changing leader', `Calls wait for a moment. ${room}`];
