@@ -29,6 +29,8 @@ public interface Recoverable {
    * <p>The state may never be verified: this method is then called again, before the next one is
    * restored. A replica's initial state and its own checkpoints are verified, and neither method is
    * called for them. If this method throws, the replica stops.
+   *
+   * <p>It is also called once on an object that only tries new code on a copy of the history.
    */
   default void onUnverified() {}
 

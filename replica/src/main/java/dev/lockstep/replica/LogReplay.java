@@ -47,12 +47,7 @@ final class LogReplay {
     long toldAt = System.nanoTime();
     int underWay = 0;
     for (long next = covered + 1; next <= last; next += underWay) {
-      List<Record.Decided> part =
-          log.read(next, Math.min(last, next + PART_INSTANCES - 1), PART_BYTES);
-      if (part.isEmpty()) {
-        throw new IOException(
-            "decision " + next + " cannot be read from the log; run 'lockstep log verify'");
-      }
+      List<Record.Decided> part = readPart(log, next, last);
       await(underWay);
       core.accept(part, executed::release);
       underWay = part.size();
@@ -62,6 +57,17 @@ final class LogReplay {
       }
     }
     await(underWay);
+  }
+
+  /** At least one decision, and no more than fit in memory. */
+  static List<Record.Decided> readPart(VoteLog log, long next, long last) throws IOException {
+    List<Record.Decided> part =
+        log.read(next, Math.min(last, next + PART_INSTANCES - 1), PART_BYTES);
+    if (part.isEmpty()) {
+      throw new IOException(
+          "decision " + next + " cannot be read from the log; run 'lockstep log verify'");
+    }
+    return part;
   }
 
   private void await(int instances) throws IOException, InterruptedException {

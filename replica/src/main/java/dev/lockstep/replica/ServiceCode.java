@@ -49,7 +49,7 @@ final class ServiceCode {
 
   /** Of a service and its wrappers. */
   static long of(Executable service) throws IOException {
-    if (service instanceof ServiceWrapper wrapper) {
+    if (service instanceof ServiceWrapper wrapper && ownClassPath(service.getClass()).length == 0) {
       return of(wrapper.inner()) + (isBuiltIn(service.getClass()) ? 0 : of(service.getClass()));
     }
     return of(service.getClass());
@@ -58,10 +58,8 @@ final class ServiceCode {
   static long of(Class<?> type) throws IOException {
     SortedMap<String, Long> files = new TreeMap<>();
     ClassLoader loader = type.getClassLoader();
-    if (loader instanceof URLClassLoader own && !own.equals(ServiceCode.class.getClassLoader())) {
-      for (URL place : own.getURLs()) {
-        addPlace(place, files);
-      }
+    for (URL place : ownClassPath(type)) {
+      addPlace(place, files);
     }
     if (files.isEmpty() && loader != null && !isBuiltIn(type)) {
       addReachable(type, loader, files);
@@ -74,6 +72,14 @@ final class ServiceCode {
       sum = Checksums.add(Checksums.add(sum, file.getKey().getBytes(UTF_8)), file.getValue());
     }
     return sum;
+  }
+
+  /** What {@code --classpath} named. Empty for a class that shares Lockstep's class path. */
+  private static URL[] ownClassPath(Class<?> type) {
+    return type.getClassLoader() instanceof URLClassLoader own
+            && !own.equals(ServiceCode.class.getClassLoader())
+        ? own.getURLs()
+        : new URL[0];
   }
 
   static String text(long fingerprint) {

@@ -78,6 +78,20 @@ public final class EffectFiles implements Closeable {
     return EffectRecord.decode(bytes, instance);
   }
 
+  /** The valid record of the highest instance in the newest two files, or null. */
+  public synchronized @Nullable EffectRecord newest() throws IOException {
+    for (long each : numbers().stream().limit(2).toList()) {
+      long records = Math.min(RECORDS_PER_FILE, Files.size(path(each)) / EffectRecord.BYTES);
+      for (long slot = records - 1; slot >= 0; slot--) {
+        EffectRecord found = read(each * RECORDS_PER_FILE + slot);
+        if (found != null) {
+          return found;
+        }
+      }
+    }
+    return null;
+  }
+
   /** Adds or replaces a record, without an fsync. It survives a killed process. */
   public synchronized void write(EffectRecord record) throws IOException {
     seek(record.digest().instance()).write(record.encode());

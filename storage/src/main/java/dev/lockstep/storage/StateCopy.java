@@ -55,6 +55,7 @@ public final class StateCopy {
 
   private Progress progress = (done, reused, total) -> {};
   private PieceFiles earlierOrNull;
+  private long until = Long.MAX_VALUE;
   private final Path source;
   private final Digest cluster;
   private final Digest configuration;
@@ -93,6 +94,12 @@ public final class StateCopy {
   /** Links the pieces that an earlier copy in this data directory has, and leaves it unchanged. */
   public StateCopy reusing(Path earlier) {
     earlierOrNull = new PieceFiles(Disk.SYSTEM, earlier);
+    return this;
+  }
+
+  /** Leaves out the decisions after this instance, which must not be before the checkpoint. */
+  public StateCopy until(long instance) {
+    until = instance;
     return this;
   }
 
@@ -226,7 +233,7 @@ public final class StateCopy {
     reader.read(log);
     log.finish();
     if (log.next == 1) {
-      throw new LogException(
+      throw new LogException.Empty(
           source + " holds neither an intact checkpoint nor a log that starts at instance 1");
     }
     EffectFiles.copy(source, target, checkpoint + 1, log.next - 1);
@@ -318,7 +325,7 @@ public final class StateCopy {
     @Override
     public void onEntry(LogReader.Entry entry) throws IOException {
       if (entry.record() instanceof Record.Decided decided && decided.batch().instance() == next) {
-        if (decided.batch().header().view() > views.newest().id()) {
+        if (next > until || decided.batch().header().view() > views.newest().id()) {
           return;
         }
         next++;

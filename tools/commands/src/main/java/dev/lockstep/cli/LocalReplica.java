@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ServiceRecord;
@@ -9,9 +10,12 @@ import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.LogReader;
+import dev.lockstep.storage.RunningCommand;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -77,6 +81,32 @@ public final class LocalReplica {
     try (CheckpointReader newest =
         CheckpointStore.readNewest(data().get(), directory.cluster().clusterDigest())) {
       return newest == null ? 0 : newest.manifest().instance();
+    }
+  }
+
+  /** The command in which it is stuck, also during its replay, or in which its process ended. */
+  public Optional<RunningCommand> unfinished() throws IOException {
+    Optional<RunningCommand> found =
+        data().isEmpty() ? Optional.empty() : CommandMarker.read(data().get());
+    if (found.isEmpty() || !isInUse()) {
+      return found;
+    }
+    // An earlier release leaves the file as it finds it, so an answer counts for more.
+    JsonNode status = found.get().stuck() ? ask().statusOrNull() : null;
+    return found.filter(
+        command -> command.stuck() && (status == null || status.hasNonNull("stuck")));
+  }
+
+  /** Names that command with its stack, if there is one. */
+  public void printUnfinished(PrintWriter out) throws IOException {
+    Optional<RunningCommand> command = unfinished();
+    if (command.isPresent()) {
+      out.printf(
+          "Replica %d: %s %s%n",
+          id(),
+          isInUse() ? RunningCommand.STUCK + " in" : "its process ended during",
+          command.get().describeWithStack());
+      out.flush();
     }
   }
 

@@ -6,6 +6,7 @@ import dev.lockstep.cli.backup.BackupCommand;
 import dev.lockstep.cli.backup.LogCommand;
 import dev.lockstep.cli.backup.RestoreCommand;
 import dev.lockstep.cli.cluster.LeaderCommand;
+import dev.lockstep.cli.cluster.ReplayCommand;
 import dev.lockstep.cli.cluster.ReplicaCommand;
 import dev.lockstep.cli.cluster.RollCommand;
 import dev.lockstep.cli.cluster.UpCommand;
@@ -72,6 +73,7 @@ public final class Main implements Runnable {
           TrustCommand.class,
           DownCommand.class,
           RollCommand.class,
+          ReplayCommand.class,
           ReplicaCommand.class,
           LogCommand.class,
           BackupCommand.class,
@@ -81,8 +83,8 @@ public final class Main implements Runnable {
   /** The order of the help. Other commands follow by name, and {@code completion} is last. */
   private static final String ORDER =
       "demo new init replica-keygen replica-tls-key manager-keygen passphrase client-cert"
-          + " client-revoke client-authority up status view leader trust down roll replica kv map"
-          + " log backup restore bench compare timeline torture soak sim plan lab";
+          + " client-revoke client-authority up status view leader trust down roll replay replica"
+          + " kv map log backup restore bench compare timeline torture soak sim plan lab";
 
   /** The exit code for a command that was understood but did not succeed. */
   public static final int FAILED = 1;

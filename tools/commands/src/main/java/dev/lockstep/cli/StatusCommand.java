@@ -94,6 +94,9 @@ public final class StatusCommand implements Callable<Integer> {
       Json.print(spec.commandLine().getOut(), all);
     } else {
       print(directory, rows, healthy, faults);
+      for (LocalReplica replica : here.values()) {
+        replica.printUnfinished(spec.commandLine().getOut());
+      }
     }
     long local = rows.stream().filter(row -> here.containsKey(row.path("replica").asInt())).count();
     return local > 0 && healthy == local ? 0 : NOT_ALL;
@@ -150,6 +153,9 @@ public final class StatusCommand implements Callable<Integer> {
         return row.setAll((ObjectNode) answer.statusOrNull());
       }
       boolean runs = replica.process().isPresent() || replica.isInUse();
+      replica
+          .unfinished()
+          .ifPresent(command -> row.put(runs ? "stuck" : "endedDuring", command.describe()));
       return row.put("healthy", false)
           .put("state", runs ? "no answer" : replica.isRetired() ? "retired" : "down")
           .put("stranger", answer.strangerOrNull());

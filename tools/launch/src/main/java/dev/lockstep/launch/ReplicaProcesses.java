@@ -101,7 +101,8 @@ public final class ReplicaProcesses {
     return data.isPresent() && ReplicaLog.isInUse(data.get());
   }
 
-  private static ProcessSpec spec(ReplicaDirectory replica, Command command, boolean healthy) {
+  /** One replica. Unless it must be {@code healthy}, it is ready once it answers. */
+  public static ProcessSpec spec(ReplicaDirectory replica, Command command, boolean healthy) {
     Path folder = replica.path();
     return new ProcessSpec(
         "replica " + replica.settings().id(),

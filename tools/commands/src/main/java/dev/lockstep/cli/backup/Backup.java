@@ -6,6 +6,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.LogVerifier;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.NullMarked;
  * @param manifest empty in a backup of an earlier release
  */
 @NullMarked
-record Backup(
+public record Backup(
     Path path,
     ClusterConfig cluster,
     ProvenViews views,
@@ -94,8 +95,28 @@ record Backup(
     return new Backup(path, cluster, views, instance, checkpoint, manifest);
   }
 
+  /** Throws with one sentence if a backup has lost any of its listed files. */
+  public static void requireComplete(Path path) throws IOException {
+    BackupManifest.verify(path);
+  }
+
+  /** The same backup without the decisions after an instance. */
+  Backup until(long last) throws IOException {
+    // A restore cannot be taken back in part: the generations of cluster.yaml must ascend.
+    long first =
+        cluster.restored().stream()
+            .mapToLong(Domains.Restored::after)
+            .reduce(Math.max(1, checkpoint), Math::max);
+    if (last < first || last > instance) {
+      throw new IOException(
+          "--until is %d, but %s can give only the states after instances %d to %d"
+              .formatted(last, path, first, instance));
+    }
+    return new Backup(path, cluster, views, last, checkpoint, manifest);
+  }
+
   /** Whether the folder looks like a backup, and not like a replica's. */
-  static boolean isIn(Path path) {
+  public static boolean isIn(Path path) {
     return !Files.exists(path.resolve("replica.yaml"))
         && Stream.of(STATE, BackupManifest.FILE).map(path::resolve).anyMatch(Files::exists);
   }

@@ -7,7 +7,6 @@ import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -95,7 +94,7 @@ final class BackupFolder {
     Path old = beside(".old");
     DurableMove.replace(target, old);
     DurableMove.replace(work, target);
-    delete(old);
+    FolderTrees.delete(old);
   }
 
   /** The new backup failed. */
@@ -103,15 +102,7 @@ final class BackupFolder {
     if (earlier >= 0
         ? Files.exists(target) && Files.exists(work)
         : !Files.exists(work.resolve(Backup.STATE))) {
-      delete(work);
-    }
-  }
-
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+      FolderTrees.delete(work);
     }
   }
 }

@@ -79,6 +79,12 @@ public final class LogCommand implements Callable<Integer> {
   private long to;
 
   @Option(
+      names = "--commands",
+      description =
+          "show: add each decision's commands with their clients, up to 1 KiB of each. A repeated request is listed although it is not executed, which can shift the positions after it.")
+  private boolean commands;
+
+  @Option(
       names = "--json",
       description = "Print one JSON object; for show, it holds the records as lines of text.")
   private boolean json;
@@ -236,6 +242,9 @@ public final class LogCommand implements Callable<Integer> {
                 long instance = entry.record() == null ? 0 : instance(entry.record());
                 if (instance == 0 ? from == 0 : instance >= from && instance <= to) {
                   line(entry.describe());
+                  if (commands && entry.record() instanceof Record.Decided decided) {
+                    CommandLines.of(decided).forEach(this::line);
+                  }
                 }
               }
 

@@ -69,6 +69,13 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Perform the restore. Without this option the command is a dry run.")
   private boolean confirmed;
 
+  @Option(
+      names = "--until",
+      paramLabel = "INSTANCE",
+      description =
+          "Also discard the backup's decisions after this instance, to get rid of a command that never ends. Give it on every machine.")
+  private Long until;
+
   @Mixin private RestoreOptions changes;
 
   @Option(
@@ -101,7 +108,8 @@ public final class RestoreCommand implements Callable<Integer> {
     if (joinCode != null && newGeneration) {
       throw new IOException("--join cannot be combined with --new-generation");
     }
-    RestorePlan plan = new RestorePlan(saved, target, changes, joinCode);
+    Backup kept = until == null ? saved : saved.until(until);
+    RestorePlan plan = new RestorePlan(kept, target, changes, joinCode);
     List<Integer> lost = changes.leaving();
     View today = plan.today();
     List<ReplicaDirectory> here = replicasHere(target, today);
@@ -127,6 +135,10 @@ public final class RestoreCommand implements Callable<Integer> {
       warnOrRefuse(out, extension);
     }
     out.println(saved.describe());
+    if (kept.instance() < saved.instance()) {
+      out.printf(
+          "WARNING: --until discards its instances %d to %d.%n", until + 1, saved.instance());
+    }
     out.printf(
         "The restore cannot know what was decided after that. The newest view known here is %d:"
             + " any later change of members, managers or revocations is undone.%n",
@@ -163,7 +175,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (target.view().rulesVersion() > RulesVersion.FIRST) {
         ReleaseMark.addTo(replica.path());
       }
-      restore(out, replica);
+      restore(out, replica, kept.instance());
     }
     for (ReplicaDirectory replica : here) {
       plan.finish(replica.path());
@@ -225,7 +237,7 @@ public final class RestoreCommand implements Callable<Integer> {
         .orElseThrow(() -> new IOException(replica.path() + " keeps nothing on disk"));
   }
 
-  private void restore(PrintWriter out, ReplicaDirectory replica) throws IOException {
+  private void restore(PrintWriter out, ReplicaDirectory replica, long last) throws IOException {
     Path data = data(replica);
     if (!Files.exists(data)) {
       ClusterDirectory.createPrivate(data);
@@ -237,6 +249,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 replica.cluster().storageDigest(),
                 LogCommand.views(replica))
             .reporting(new CopyProgress(spec.commandLine().getErr()))
+            .until(last)
             .to(data, id);
     Backup.withSnapshot(
         backup,
@@ -292,7 +305,7 @@ public final class RestoreCommand implements Callable<Integer> {
       out.printf(
           "Replicas %s are elsewhere: put this cluster.yaml there, and restore this same backup"
               + " with --join %s, before any replica is started.%n",
-          elsewhere, plan.joinCode());
+          elsewhere, plan.joinCode() + (until == null ? "" : " --until " + until));
     }
   }
 }

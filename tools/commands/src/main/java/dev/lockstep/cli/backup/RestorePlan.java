@@ -177,7 +177,7 @@ final class RestorePlan {
               + (movesToDisk() ? ", and use the very same backup" : ""));
     } else if (!followsBackup()) {
       throw new IOException(
-          "%s was restored to instance %d, and %s holds instance %d: use the same backup on all machines"
+          "%s was restored to instance %d, and %s holds instance %d: use the same backup on all machines, with the same --until"
               .formatted(target.path(), last().after(), backup.path(), backup.instance()));
     } else if (!couldJoin()) {
       throw new IOException(

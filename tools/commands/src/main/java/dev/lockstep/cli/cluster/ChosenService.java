@@ -13,6 +13,7 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.replica.HistoryReplay;
 import dev.lockstep.replica.ServiceClass;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.Services;
@@ -26,8 +27,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -44,6 +47,14 @@ public record ChosenService(ServiceRecord named, boolean isChange) {
         .filter(place -> !place.isEmpty())
         .map(Path::of)
         .toList();
+  }
+
+  /** A class path as it is recorded. */
+  static String absolute(String classpath) {
+    return places(classpath).stream()
+        .map(Path::toAbsolutePath)
+        .map(Path::toString)
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** The class of a service, as a replica names it in its status. */
@@ -105,6 +116,15 @@ public record ChosenService(ServiceRecord named, boolean isChange) {
           }
           return (Executable & Recoverable) extension.wrap(host, service);
         });
+  }
+
+  /** See {@link HistoryReplay#isFrom}. Runs none of the service's code. */
+  Optional<Boolean> hasMade(HistoryReplay history) throws IOException {
+    try (URLClassLoader loader = loader()) {
+      return history.isFrom(Class.forName(className(named.service()), false, loader));
+    } catch (ClassNotFoundException e) {
+      throw new IOException("there is no class " + named.service(), e);
+    }
   }
 
   /** The quota that {@code init} chose, or 0. A user's service may have one that it did not. */

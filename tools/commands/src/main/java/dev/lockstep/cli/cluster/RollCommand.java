@@ -16,7 +16,9 @@ import dev.lockstep.config.Units;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.LocalProcesses;
 import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.Quorum;
 import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.storage.RunningCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -40,7 +43,9 @@ import picocli.CommandLine.Spec;
       "Clients keep working: each replica is ready again before the next one"
           + " stops, and the leader hands over first. A replica is stopped only while"
           + " the others, on all machines, form a quorum without it. Stops at the"
-          + " first replica that does not come back."
+          + " first replica that does not come back.",
+      "Changed service code is first tried on the history, as by 'lockstep replay'."
+          + " Replicas whose service is stuck are restarted first, and together."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -48,10 +53,13 @@ import picocli.CommandLine.Spec;
 public final class RollCommand implements Callable<Integer> {
   private static final int POLL_MILLIS = 100;
   private static final int SETTLE_SECONDS = 15;
+  private static final Duration KILL_STUCK_AFTER = Duration.ofSeconds(10);
 
   @Mixin private ClusterArgument folder;
 
   @Mixin private ServiceOptions service;
+
+  @Mixin private TrialOption trial;
 
   @Option(
       names = "--timeout",
@@ -93,6 +101,12 @@ public final class RollCommand implements Callable<Integer> {
     if (replicas.isEmpty()) {
       throw new CommandFailure("no replica is running here; use 'lockstep up'");
     }
+    trial.require(replicas, replica -> chosen.get(replica.id()), spec.commandLine().getOut());
+    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
+    replicas.removeAll(restartStuck(replicas, chosen, directory, processes));
+    if (replicas.isEmpty()) {
+      return 0;
+    }
     for (LocalReplica replica : replicas) {
       awaitRedundancy(replica, directory);
     }
@@ -100,7 +114,7 @@ public final class RollCommand implements Callable<Integer> {
     JsonNode status = replicas.get(0).ask().statusOrNull();
     int leader = status == null ? -1 : status.path("leader").asInt();
     replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
-    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
+
     for (LocalReplica replica : replicas) {
       Redundancy before = awaitRedundancy(replica, directory);
       if (before.isEssential()) {
@@ -125,6 +139,40 @@ public final class RollCommand implements Callable<Integer> {
       outwaitLease(replica);
     }
     return 0;
+  }
+
+  /**
+   * A stuck replica answers no client, so stopping it needs no redundancy. Returns those that were
+   * stuck.
+   */
+  private List<LocalReplica> restartStuck(
+      List<LocalReplica> replicas,
+      Map<Integer, ChosenService> chosen,
+      ClusterDirectory directory,
+      LocalProcesses processes)
+      throws IOException, InterruptedException {
+    List<LocalReplica> stuck = new ArrayList<>();
+    for (LocalReplica replica : replicas) {
+      Optional<RunningCommand> command = replica.unfinished();
+      if (command.isPresent()) {
+        say("replica %d: %s in %s", replica.id(), RunningCommand.STUCK, command.get().describe());
+        stuck.add(replica);
+      }
+    }
+    // Replicas on other machines may stay stuck until their turn.
+    boolean isQuorum = Quorum.isFormed(directory.view(), List.copyOf(chosen.keySet()));
+    List<ProcessSpec> all = new ArrayList<>();
+    for (LocalReplica replica : stuck) {
+      all.add(
+          ReplicaProcesses.spec(
+              replica.directory(),
+              chosen.get(replica.id()).command(replica.directory()),
+              isQuorum));
+    }
+    if (!processes.down(all, KILL_STUCK_AFTER) || !processes.up(all, Duration.ofSeconds(timeout))) {
+      throw new CommandFailure("the stuck replicas did not become ready. See 'lockstep status'");
+    }
+    return stuck;
   }
 
   /** For so long after its restart a replica cannot help to replace the leader (RULES 47). */

@@ -6,13 +6,10 @@ import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.Text;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.services.Services;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The options that say what is replicated, and what applies when they are left out. */
@@ -126,13 +123,7 @@ public final class ServiceOptions {
   }
 
   private ChosenService chosen(String name, String recordedClasspath) {
-    String places =
-        classpath == null
-            ? recordedClasspath
-            : ChosenService.places(classpath).stream()
-                .map(Path::toAbsolutePath)
-                .map(Path::toString)
-                .collect(Collectors.joining(File.pathSeparator));
+    String places = classpath == null ? recordedClasspath : ChosenService.absolute(classpath);
     return new ChosenService(
         new ServiceRecord(name, ChosenService.isBuiltIn(name) ? "" : places), change);
   }

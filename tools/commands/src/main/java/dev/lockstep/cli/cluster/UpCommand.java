@@ -12,6 +12,7 @@ import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,8 @@ public final class UpCommand implements Callable<Integer> {
 
   @Mixin private ChangedResultsOption changed;
 
+  @Mixin private TrialOption trial;
+
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
@@ -63,15 +66,20 @@ public final class UpCommand implements Callable<Integer> {
     List<LocalReplica> replicas = LocalReplicas.of(folder.open());
     // All mistakes are found before anything starts.
     Map<Integer, ChosenService> chosen = new HashMap<>();
+    List<LocalReplica> starting = new ArrayList<>();
     for (LocalReplica replica : replicas) {
       if (!replica.isRetired()) {
         chosen.put(replica.id(), service.choose(replica));
         if (replica.process().isEmpty()) {
           chosen.get(replica.id()).requireLoadable();
+          starting.add(replica);
         }
       }
     }
     changed.requireSameStart(replicas);
+    if (changed.code().isEmpty()) {
+      trial.require(starting, replica -> chosen.get(replica.id()), spec.commandLine().getOut());
+    }
     List<ProcessSpec> processes =
         ReplicaProcesses.of(
             folder.open(),
@@ -81,6 +89,10 @@ public final class UpCommand implements Callable<Integer> {
     if (all) {
       for (Application application : Applications.all()) {
         application.afterUp(folder.open(), spec.commandLine().getOut());
+      }
+    } else {
+      for (LocalReplica replica : replicas) {
+        replica.printUnfinished(spec.commandLine().getOut());
       }
     }
     return all ? 0 : NOT_ALL;

@@ -1,0 +1,143 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.protocol.port.Checkpoint;
+import dev.lockstep.protocol.record.Record;
+import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.CommandMarker;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the copy of a data folder as a start would, without a network and without the replica's
+ * keys. Its threads are daemons, because a stuck service cannot be stopped.
+ */
+@NullMarked
+final class OfflineReplica {
+  private final ServiceReplica.Builder given;
+  private final int self;
+  private final CommandMarker marker = CommandMarker.inMemory();
+  private final BlockingQueue<ServiceExecutor.Result> results = new LinkedBlockingQueue<>();
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private Optional<String> warning = Optional.empty();
+
+  OfflineReplica(ServiceReplica.Builder given) {
+    this.given = given;
+    self = given.settings.id();
+  }
+
+  /** Why a replica would not start with this service. */
+  Optional<String> refusal() {
+    return Optional.ofNullable(failure.getNow(null));
+  }
+
+  Optional<String> warning() {
+    return warning;
+  }
+
+  /** Executes up to an instance, and records the digests that the copy lacks. Once. */
+  void run(long last, LongConsumer progress) throws IOException, InterruptedException {
+    try (DiskLog log = (DiskLog) ReplicaStorage.log(given, ticket -> {}, failure::complete)) {
+      EffectCheck check =
+          new EffectCheck(
+              self, log.effects(), given.service, given.cluster.mode(), null, failure::complete);
+      CheckpointStore checkpoints = ReplicaStorage.checkpoints(given.cluster, given.settings);
+      StoredState stored = ReplicaStorage.state(given, checkpoints);
+      CheckpointThread segments =
+          new CheckpointThread(self, threads("checkpoint"), failure::complete);
+      ServiceExecutor executor =
+          new ServiceExecutor(
+              self,
+              given.service,
+              stored == null ? given.state : stored,
+              given.replier,
+              given.cluster.view().limits().replyCacheBytes(),
+              new ReplicaCounters(new int[0]),
+              threads("service"),
+              results::addAll,
+              failure::complete);
+      try {
+        if (stored != null) {
+          stored.start(segments, failure::complete);
+        }
+        given.approvals.prepare(given.service);
+        given.state.onUnverified();
+        executor.beforeEachBatch(batch -> given.approvals.enter(batch.instance(), batch.view()));
+        executor.observe(new EffectDigests(given.service, stored, check::check), marker);
+        executor.start();
+        Checkpoint start = restore(checkpoints, executor);
+        OfflineCore core =
+            new OfflineCore(
+                given.cluster, given.settings, given.credentials, log.start(start), stored != null);
+        CommandWatch watch =
+            new CommandWatch(self, marker, given.settings.stuckAfter(), executor::executing);
+        long next = start == null ? 1 : start.instance() + 1;
+        while (next <= last && !failure.isDone()) {
+          progress.accept(next);
+          List<Record.Decided> part = LogReplay.readPart(log, next, last);
+          executor.hand(
+              core.deliver(part).stream()
+                  .<ServiceExecutor.Work>map(ServiceExecutor.Batch::new)
+                  .toList());
+          await(part.size(), core, watch);
+          next += part.size();
+        }
+        warning = check.warning();
+      } finally {
+        executor.end();
+        segments.end(() -> {});
+        // Native code must not lose its index under a thread that still uses it.
+        if (stored != null && segments.hasEnded() && !executor.executing().isAlive()) {
+          stored.index().close();
+        }
+      }
+    }
+  }
+
+  private @Nullable Checkpoint restore(CheckpointStore checkpoints, ServiceExecutor executor)
+      throws IOException, InterruptedException {
+    try (CheckpointReader newest = checkpoints.openNewest()) {
+      if (newest == null) {
+        return null;
+      }
+      try {
+        executor.restore(newest, 0); // only reads are told this time
+      } catch (IOException e) {
+        failure.complete(e.getMessage());
+      }
+      return CheckpointHost.checkpoint(newest.manifest());
+    }
+  }
+
+  private void await(int instances, OfflineCore core, CommandWatch watch)
+      throws InterruptedException {
+    int left = instances;
+    while (left > 0 && !failure.isDone()) {
+      if (results.poll(CommandWatch.LOOK_MILLIS, TimeUnit.MILLISECONDS)
+          instanceof ServiceExecutor.Executed executed) {
+        core.onExecuted(executed);
+        left--;
+      } else {
+        watch.look(System.nanoTime());
+        watch
+            .stuck()
+            .ifPresent(
+                command -> failure.complete("the service is stuck in " + command.describe()));
+      }
+    }
+  }
+
+  private static ThreadFactory threads(String name) {
+    return new DefaultThreadFactory("lockstep-replay-" + name, true);
+  }
+}
