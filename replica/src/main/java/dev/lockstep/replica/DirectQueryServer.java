@@ -3,7 +3,6 @@ package dev.lockstep.replica;
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
-import dev.lockstep.config.Durability;
 import dev.lockstep.config.Units;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.ReplicaSigner;
@@ -16,7 +15,6 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.RunningCommand;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -51,10 +49,7 @@ final class DirectQueryServer {
       Executor worker,
       ReplicaCounters counters) {
     service = given.service;
-    signs =
-        given.cluster.mode() == View.Mode.BYZANTINE
-            && given.settings.durability() == Durability.DURABLE
-            && given.settings.data().isPresent();
+    signs = NoteSigner.isAllowed(given.cluster, given.settings);
     this.protocol = protocol;
     this.executor = executor;
     this.out = out;

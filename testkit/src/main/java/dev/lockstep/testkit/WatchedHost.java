@@ -89,6 +89,16 @@ final class WatchedHost implements ServiceHost {
   }
 
   @Override
+  public List<Long> allRestores() {
+    return host.allRestores();
+  }
+
+  @Override
+  public boolean attests() {
+    return host.attests();
+  }
+
+  @Override
   public byte[] generation() {
     return host.generation();
   }

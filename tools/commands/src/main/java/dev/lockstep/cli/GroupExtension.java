@@ -76,6 +76,12 @@ public interface GroupExtension {
    */
   default void copyFiles(InputStream snapshot, Path from, Path to) throws IOException {}
 
+  /**
+   * Called instead of {@link #copyFiles} if there is no checkpoint, for the files that a replay of
+   * the whole log does not write again.
+   */
+  default void copyFilesWithoutCheckpoint(Path from, Path to) throws IOException {}
+
   /** Checks a backup's service folder before a restore changes anything. */
   default void checkFiles(InputStream snapshot, Path folder) throws IOException {}
 

@@ -52,17 +52,33 @@ public record Backup(
     void accept(GroupExtension extension, InputStream snapshot) throws IOException;
   }
 
-  /** Does nothing for a backup without a checkpoint, whose log rewrites the service's files. */
-  static void withSnapshot(Path backup, ClusterConfig cluster, SnapshotUse use) throws IOException {
+  /**
+   * Copies the service's files that belong to the state in a backup, from one folder to another.
+   */
+  static void copyServiceFiles(Path backup, ClusterConfig cluster, Path from, Path to)
+      throws IOException {
+    Path source = from.resolve(SERVICE);
+    Path target = to.resolve(SERVICE);
+    if (!withSnapshot(
+        backup, cluster, (extension, in) -> extension.copyFiles(in, source, target))) {
+      Applications.extension(cluster).copyFilesWithoutCheckpoint(source, target);
+    }
+  }
+
+  /** Returns false, having done nothing, without a checkpoint or an extension. */
+  private static boolean withSnapshot(Path backup, ClusterConfig cluster, SnapshotUse use)
+      throws IOException {
     GroupExtension extension = Applications.extension(cluster);
     if (extension != GroupExtension.NONE) {
       try (CheckpointReader newest =
           CheckpointStore.readNewest(backup.resolve(STATE), cluster.clusterDigest())) {
         if (newest != null) {
           use.accept(extension, RollingContent.ownSnapshot(newest.content()));
+          return true;
         }
       }
     }
+    return false;
   }
 
   /** Reads and audits a backup; changes nothing. */

@@ -63,11 +63,7 @@ public final class BackupCommand implements Callable<Integer> {
               .reporting(new CopyProgress(spec.commandLine().getErr()));
       out.earlierState().ifPresent(copy::reusing);
       made = copy.backUpTo(work.resolve(Backup.STATE), replica.settings().id());
-      Backup.withSnapshot(
-          work,
-          cluster,
-          (extension, in) ->
-              extension.copyFiles(in, data.resolve(Backup.SERVICE), work.resolve(Backup.SERVICE)));
+      Backup.copyServiceFiles(work, cluster, data, work);
       BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
       out.commit(made.lastDecision());
     } catch (IOException | RuntimeException e) {

@@ -251,11 +251,7 @@ public final class RestoreCommand implements Callable<Integer> {
             .reporting(new CopyProgress(spec.commandLine().getErr()))
             .until(last)
             .to(data, id);
-    Backup.withSnapshot(
-        backup,
-        replica.cluster(),
-        (extension, in) ->
-            extension.copyFiles(in, backup.resolve(Backup.SERVICE), data.resolve(Backup.SERVICE)));
+    Backup.copyServiceFiles(backup, replica.cluster(), backup, data);
     BackupCommand.print(out, false, made, "Restored replica " + id);
   }
 

@@ -58,6 +58,11 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   }
 
   @Override
+  public void copyFilesWithoutCheckpoint(Path from, Path to) throws IOException {
+    ledger.copyFilesWithoutCheckpoint(from, to);
+  }
+
+  @Override
   public void checkFiles(InputStream snapshot, Path folder) throws IOException {
     ledger.checkFiles(snapshot, folder);
   }

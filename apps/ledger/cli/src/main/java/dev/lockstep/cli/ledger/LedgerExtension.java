@@ -111,6 +111,11 @@ final class LedgerExtension implements GroupExtension {
   }
 
   @Override
+  public void copyFilesWithoutCheckpoint(Path from, Path to) throws IOException {
+    Archives.copy(InputStream.nullInputStream(), from, to);
+  }
+
+  @Override
   public void checkFiles(InputStream snapshot, Path folder) throws IOException {
     Archives.check(snapshot, folder);
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A replica process with a second version of its service, which would undo signed entries. */
 @Timeout(300)
 class LedgerChangedServiceTest {
-  private static final String UP = "up @g --change-service --service ";
+  private static final String UP = "up @g --no-replay --change-service --service ";
 
   private TestGroup group;
   private int receipts;
@@ -95,6 +95,11 @@ class LedgerChangedServiceTest {
   @Tag("slow")
   void soDoesARestore() throws IOException {
     restoreAfter(25);
+  }
+
+  @Test
+  void soDoesARestoreWithoutACheckpoint() throws IOException {
+    restoreAfter(1);
   }
 
   private void restoreAfter(int entries) throws IOException {
