@@ -195,9 +195,11 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> all = Files.walk(data)) {
       for (Path file : all.sorted().toList()) {
-        // What was set aside as damaged is read by nobody any more.
+        // What was set aside as damaged is read by nobody any more, and each start replaces the
+        // running command.
         if (Files.isRegularFile(file)
             && Files.size(file) > 0
+            && !file.endsWith("running-command")
             && !file.toString().endsWith(".damaged")) {
           files.add(file);
         }
