@@ -19,6 +19,13 @@ final class DirectoryLock implements Closeable {
   }
 
   static DirectoryLock take(Path directory) throws IOException {
+    // Elsewhere a directory cannot be synced, so a new file of the log could be lost.
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      throw new LogException(
+          directory
+              + " cannot hold a replica's log, because this system is not supported;"
+              + " use Linux, or macOS or WSL 2 for development");
+    }
     FileChannel channel =
         FileChannel.open(
             directory.resolve(NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
