@@ -40,9 +40,16 @@ class OperatingGuideTest {
 
   @TempDir private Path folder;
 
-  /** The {@code lockstep} of the guide, with this test's classes. */
+  /**
+   * The {@code lockstep} of the guide, with this test's classes. With {@code -Dguide.launcher} it
+   * is the real launcher, which starts much faster once it has built its jar.
+   */
   private void install(int basePort) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String command =
+        Boolean.getBoolean("guide.launcher")
+            ? "\"%s\"".formatted(ManualPage.ROOT.resolve("lockstep").toAbsolutePath())
+            : "\"$JAVA_HOME/bin/java\" $LOCKSTEP_JAVA_OPTS -cp \"%s\" %s"
+                .formatted(System.getProperty("java.class.path"), Main.class.getName());
     Path script = folder.resolve("lockstep");
     Files.writeString(
         script,
@@ -52,10 +59,10 @@ class OperatingGuideTest {
           *--join*|*--base-port*) ;;
           init*|"notary notary init"*|"secret secret init"*|"contract contract init"*|"shards shards init-group"*) set -- "$@" --base-port %d ;;
         esac
-        exec "%s" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m -cp "%s" %s "$@"
+        export JAVA_HOME="%s" LOCKSTEP_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx300m"
+        exec %s "$@"
         """
-            .formatted(
-                basePort, java, System.getProperty("java.class.path"), Main.class.getName()));
+            .formatted(basePort, System.getProperty("java.home"), command));
     assertThat(script.toFile().setExecutable(true)).isTrue();
     Files.createSymbolicLink(
         folder.resolve("apps"), ManualPage.ROOT.resolve("apps").toAbsolutePath());
