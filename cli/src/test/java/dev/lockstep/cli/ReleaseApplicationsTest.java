@@ -12,6 +12,8 @@ import dev.lockstep.cli.fixtures.ServingCommand;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.fabric.folder.OrdererEnvironment;
+import dev.lockstep.fabric.folder.Processes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -285,6 +287,7 @@ class ReleaseApplicationsTest extends GroupTest {
     for (FabricFolder.RunningNode node : nodes) {
       TestGroup.await("the node is healthy", () -> node.node().replica().status().isHealthy());
     }
+    running.add(Processes.startFrontend(group.path("fabric/frontend-0"), OrdererEnvironment.NONE));
     Files.createSymbolicLink(
         group.path("user"),
         Path.of(
