@@ -3,6 +3,7 @@
 import re
 import time
 from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
 from pathlib import Path
 from string import Template
 from xml.etree import ElementTree
@@ -44,7 +45,7 @@ def _judge(case: ElementTree.Element, may_skip: list[str], result: Result) -> No
         result.tests += 1
         if case.find("failure") is not None or case.find("error") is not None:
             result.faults.append(f"failed: {name}")
-    elif name not in may_skip:
+    elif not any(fnmatchcase(name, pattern) for pattern in may_skip):
         reason = (skipped.get("message") or skipped.text or "").strip().split("\n")[0]
         result.faults.append(f"skipped: {name}: {reason}")
 
