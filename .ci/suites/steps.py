@@ -54,6 +54,9 @@ def _maven(kind: str, words: list[str], environment: dict[str, str]) -> list[str
     module = words[0]
     sources = Path(module, "src/test/java")
     options = ["-Dgroups=slow"] if kind == "slow" else []
+    if module.endswith("cli"):
+        # Replicas inherit this. Those of command tests end before the second compiler has paid.
+        options.append("-Dlockstep.testCompilers=-XX:TieredStopAtLevel=1")
     # Full names, because the modules that this one depends on have tests of the same simple names.
     classes: list[str] = []
     for word in words[1:]:
