@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,7 +189,7 @@ class HostilePeersTest {
     }
   }
 
-  /** Without turns, 128 KB of short messages are processed at once: here a tenth of a second. */
+  /** Without turns, 128 KB of short messages are processed at once: here 2,000 of them. */
   @Test
   void aFloodStarvesNobody() throws InterruptedException {
     try (PeerCluster cluster =
@@ -197,11 +198,15 @@ class HostilePeersTest {
       PeerCluster.Node victim = cluster.node(0);
       PeerCluster.Node flooder = cluster.node(1);
       PeerCluster.Node correct = cluster.node(2);
+      AtomicLong flooded = new AtomicLong();
+      AtomicLong whenServed = new AtomicLong();
       victim.onMessage =
           (peer, message) -> {
             if (peer == correct.id) {
+              whenServed.set(flooded.get());
               victim.links.send(peer, message);
             } else {
+              flooded.incrementAndGet();
               long start = System.nanoTime();
               while (System.nanoTime() - start < 50_000) {
                 Thread.onSpinWait();
@@ -224,15 +229,15 @@ class HostilePeersTest {
           };
       flooder.onLoop(flood);
       await("the flood has come", () -> victim.counters.of(Event.BYTES_IN, flooder.id) > 100_000);
-      long[] nanos = new long[31];
-      for (int i = 0; i < nanos.length; i++) {
-        long start = System.nanoTime();
+      long[] servedFirst = new long[31];
+      for (int i = 0; i < servedFirst.length; i++) {
         correct.send(0, new byte[] {1});
+        long whenSent = flooded.get();
         correct.next();
-        nanos[i] = System.nanoTime() - start;
+        servedFirst[i] = whenServed.get() - whenSent;
       }
-      Arrays.sort(nanos);
-      assertThat(nanos[nanos.length / 2]).isLessThan(TimeUnit.MILLISECONDS.toNanos(20));
+      Arrays.sort(servedFirst);
+      assertThat(servedFirst[servedFirst.length / 2]).isLessThan(400);
       assertThat(victim.counters.of(Event.TURN_CUT_SHORT, flooder.id)).isPositive();
     }
   }
