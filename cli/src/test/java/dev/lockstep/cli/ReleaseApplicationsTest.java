@@ -12,8 +12,7 @@ import dev.lockstep.cli.fixtures.ServingCommand;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
-import dev.lockstep.fabric.folder.OrdererEnvironment;
-import dev.lockstep.fabric.folder.Processes;
+import dev.lockstep.fabric.frontend.Frontend;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -287,7 +286,9 @@ class ReleaseApplicationsTest extends GroupTest {
     for (FabricFolder.RunningNode node : nodes) {
       TestGroup.await("the node is healthy", () -> node.node().replica().status().isHealthy());
     }
-    running.add(Processes.startFrontend(group.path("fabric/frontend-0"), OrdererEnvironment.NONE));
+    Frontend frontend = nodes.get(0).frontend().orElseThrow();
+    frontend.whenCaughtUp().get();
+    frontend.serve();
     Files.createSymbolicLink(
         group.path("user"),
         Path.of(
