@@ -13,6 +13,12 @@ final class Attack implements AutoCloseable {
   /** One round; how it ends does not matter. */
   interface Round {
     void play() throws Exception;
+
+    default void repeat(int times) throws Exception {
+      for (int i = 0; i < times; i++) {
+        play();
+      }
+    }
   }
 
   private static final String NAME = "attack";

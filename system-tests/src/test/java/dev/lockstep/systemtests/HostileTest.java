@@ -25,7 +25,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
@@ -305,20 +304,9 @@ class HostileTest {
     for (int id = 0; id < cluster.size(); id++) {
       ports.addAll(List.of(peerPort(id), clientPort(id)));
     }
-    AtomicInteger opened = new AtomicInteger();
-    withstand(
-        "connections opened and dropped",
-        List.of(
-            eachOf(
-                ports,
-                port -> {
-                  connect(port).close();
-                  opened.incrementAndGet();
-                })));
-    // The attack lasts a fixed time, in which a slow machine opens fewer.
-    for (int i = opened.get(); i < 2000; i++) {
-      connect(ports.get(i % ports.size())).close();
-    }
+    Attack.Round drop = eachOf(ports, port -> connect(port).close());
+    withstand("connections opened and dropped", List.of(drop));
+    drop.repeat(2000); // on a slow machine, the attack's fixed time allows fewer
     Clusters.await("2000 connections", () -> network("accepted") - accepted >= 2000);
   }
 
