@@ -34,5 +34,10 @@
       <artifactId>lockstep-ledger-cli</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
