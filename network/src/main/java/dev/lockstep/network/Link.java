@@ -130,10 +130,14 @@ final class Link {
 
   /** Ends a connection that was greeted in none of these versions. */
   void endUnless(WireVersions versions) {
-    if (connectionOrNull != null
-        && !versions.contains(connectionOrNull.channel().attr(VERSION).get())) {
+    if (connectionOrNull != null && !speaks(versions)) {
       connectionOrNull.close();
     }
+  }
+
+  boolean speaks(WireVersions versions) {
+    return connectionOrNull != null
+        && versions.contains(connectionOrNull.channel().attr(VERSION).get());
   }
 
   void flush() {

@@ -98,6 +98,11 @@ final class Links {
     links.values().forEach(link -> link.endUnless(versions));
   }
 
+  boolean speaks(int replica, WireVersions versions) {
+    Link link = links.get(replica);
+    return link != null && link.speaks(versions);
+  }
+
   void broadcast(byte[] message) {
     for (Link link : links.values()) {
       link.send(message);

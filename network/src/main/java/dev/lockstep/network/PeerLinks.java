@@ -193,8 +193,20 @@ public final class PeerLinks implements AutoCloseable {
    * take the state past the switch and then execute under the wrong rules. Also before the start.
    */
   public void requireUpgradedPeers() {
-    versions = WireVersions.UPGRADED_PEERS;
-    links.endUnless(versions);
+    require(WireVersions.UPGRADED_PEERS);
+  }
+
+  /** The same for any versions. A requirement is never lowered. */
+  public void require(WireVersions needed) {
+    if (needed.oldest() > versions.oldest()) {
+      versions = needed;
+      links.endUnless(versions);
+    }
+  }
+
+  /** Whether the replica is connected in one of these versions. */
+  public boolean speaks(int replica, WireVersions wanted) {
+    return links.speaks(replica, wanted);
   }
 
   /**

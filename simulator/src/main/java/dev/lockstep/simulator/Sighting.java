@@ -110,6 +110,12 @@ public sealed interface Sighting {
   /** A correct replica stopped itself: more than f faults, or a contradiction in its own state. */
   record Halted(int replica, String reason) implements Sighting {}
 
+  /**
+   * A correct replica concluded that its effects differ from those of the others, from this
+   * instance on.
+   */
+  record Diverged(int replica, long instance) implements Sighting {}
+
   /** All transient faults are over from here on; Byzantine replicas go on. */
   record Healed() implements Sighting {}
 

@@ -79,6 +79,8 @@ public final class Codec {
   private static final int LATENCY_REPORT = 33;
   private static final int LEASE = 34;
   private static final int LEASED_REPLY = 35;
+  private static final int FETCH_EFFECTS = 36;
+  private static final int EFFECT_LIST = 37;
 
   private Codec() {}
 
@@ -156,6 +158,10 @@ public final class Codec {
       out.u8(FETCH_VIEWS).i32(fetch.above());
     } else if (message instanceof Results results) {
       out.u8(RESULTS).i64(results.instance()).i64(results.checksum());
+    } else if (message instanceof FetchEffects fetch) {
+      out.u8(FETCH_EFFECTS).i64(fetch.first()).i64(fetch.last()).flag(fetch.diverged());
+    } else if (message instanceof EffectList list) {
+      out.u8(EFFECT_LIST).i64(list.first()).bytes(list.checksums());
     } else {
       throw new IllegalArgumentException("no codec for " + message);
     }
@@ -204,6 +210,8 @@ public final class Codec {
           case MANIFEST_OF -> manifested(in);
           case PIECE -> piece(in);
           case RESULTS -> new Results(in.i64(), in.i64());
+          case FETCH_EFFECTS -> new FetchEffects(in.i64(), in.i64(), in.flag());
+          case EFFECT_LIST -> EffectList.decode(in);
           case CERTIFY -> new Certify(in.i32(), Elements.signature(in));
           case VIEWS -> new Views(Elements.views(in), in.i32(), Elements.signature(in));
           case FETCH_VIEWS -> new FetchViews(in.i32());

@@ -17,7 +17,7 @@ public sealed interface Message {
   }
 
   /** Replica messages that have a file of their own. */
-  sealed interface Separate extends ReplicaMessage permits LeaseMessage {}
+  sealed interface Separate extends ReplicaMessage permits LeaseMessage, FetchEffects, EffectList {}
 
   /** Messages from a client to a replica. */
   sealed interface FromClient extends Message {}

@@ -85,4 +85,8 @@ public interface MessageHandler {
   void onViews(int from, Views message);
 
   void onLeaseMessage(int from, LeaseMessage message);
+
+  default void onFetchEffects(int from, FetchEffects message) {}
+
+  default void onEffectList(int from, EffectList message) {}
 }

@@ -20,6 +20,7 @@ import dev.lockstep.protocol.replica.catchup.VoteResender;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointServer;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
 import dev.lockstep.protocol.replica.delivery.Deliverer;
+import dev.lockstep.protocol.replica.delivery.EffectComparison;
 import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
 import dev.lockstep.protocol.replica.delivery.ResultComparison;
 import dev.lockstep.protocol.replica.delivery.RunAhead;
@@ -94,6 +95,7 @@ final class Assembly extends CatchUpAssembly {
   final RunAhead runAhead;
   final Deliverer deliverer;
   final ResultComparison comparison;
+  final EffectComparison effects;
   final Startup startup;
   final Inbox inbox;
 
@@ -201,6 +203,7 @@ final class Assembly extends CatchUpAssembly {
 
     deliverer = deliverer();
     comparison = new ResultComparison(views, voice, out);
+    effects = new EffectComparison(views, clock, voice, out, costs, rules.effects());
 
     startup = startup();
     inbox = new Inbox(this);

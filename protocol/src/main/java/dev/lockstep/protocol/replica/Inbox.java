@@ -1,5 +1,7 @@
 package dev.lockstep.protocol.replica;
 
+import dev.lockstep.protocol.message.EffectList;
+import dev.lockstep.protocol.message.FetchEffects;
 import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.MessageHandler;
@@ -119,7 +121,19 @@ final class Inbox implements MessageHandler {
 
   @Override
   public void onResults(int from, Message.Results results) {
-    parts.comparison.onResults(from, results);
+    if (!parts.effects.isComparedWith(from)) {
+      parts.comparison.onResults(from, results);
+    }
+  }
+
+  @Override
+  public void onFetchEffects(int from, FetchEffects fetch) {
+    parts.effects.onFetch(from, fetch);
+  }
+
+  @Override
+  public void onEffectList(int from, EffectList list) {
+    parts.effects.onList(from, list);
   }
 
   // -------- requests

@@ -2,7 +2,9 @@ package dev.lockstep.protocol.replica;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
+import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.replica.facts.Slot;
+import dev.lockstep.protocol.view.View;
 
 /**
  * What can be asked of a replica, on its thread, when it is to be understood or checked: questions
@@ -52,6 +54,21 @@ public final class Inspection {
    */
   public boolean mayAttest(long instance) {
     return !parts.voice.isHalted() && instance <= parts.log.last() && parts.voice.mayPush();
+  }
+
+  /** The view that orders an instance, as far as views are known. */
+  public View viewAt(long instance) {
+    return parts.views.at(instance);
+  }
+
+  /** Where its effects differ from those of the others (RULES 48). The host stores it. */
+  public Divergence divergence() {
+    return parts.effects.found();
+  }
+
+  /** Whether a peer has said, on its latest connection, that its own effects differ. */
+  public boolean hasDiverged(int peer) {
+    return parts.effects.hasDiverged(peer);
   }
 
   /** How long this replica waits for a leader now, in microseconds (RULES 36). */

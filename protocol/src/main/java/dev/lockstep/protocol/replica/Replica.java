@@ -13,6 +13,7 @@ import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.ClientPush;
+import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
@@ -210,6 +211,7 @@ public final class Replica {
       parts.status.onReconnect(replica);
       parts.roundTrips.onReconnect(replica);
       parts.leaderLink.onReconnect(replica);
+      parts.effects.onReconnect(replica);
       advance();
     }
   }
@@ -282,6 +284,20 @@ public final class Replica {
       advance();
     }
     answer.run();
+  }
+
+  /**
+   * What a delivered instance did, as {@link
+   * dev.lockstep.protocol.replica.delivery.RecentEffects#checksum}. Before the start, also for the
+   * instances up to the checkpoint.
+   */
+  public void onEffects(long instance, long checksum) {
+    parts.effects.onExecuted(instance, checksum);
+  }
+
+  /** What {@link Inspection#divergence} was before the restart. */
+  public void onStoredDivergence(Divergence found) {
+    parts.effects.conclude(found);
   }
 
   /** See {@link Actions#runAhead}. */

@@ -68,5 +68,6 @@ final class Schedule {
     parts.leaderWatch.onTime();
     parts.admission.forwardBacklog();
     parts.retirement.onTime();
+    parts.effects.onTime();
   }
 }

@@ -20,7 +20,8 @@ public record Rules(
     TentativeRule tentative,
     TuningRule tuning,
     ProgressRule progress,
-    LeaseRule lease) {
+    LeaseRule lease,
+    EffectRule effects) {
 
   private static final Rules STANDARD =
       new Rules(
@@ -38,6 +39,40 @@ public record Rules(
           TuningRule.STANDARD,
           ProgressRule.STANDARD,
           LeaseRule.STANDARD);
+
+  /** With the standard {@link EffectRule}. */
+  public Rules(
+      QuorumRule quorum,
+      VotingRule voting,
+      SelectionRule selection,
+      EntryRule entries,
+      ValidityRule validity,
+      DeliveryRule delivery,
+      RequestRule requests,
+      RestartRule restart,
+      TransferRule transfer,
+      ViewChangeRule views,
+      TentativeRule tentative,
+      TuningRule tuning,
+      ProgressRule progress,
+      LeaseRule lease) {
+    this(
+        quorum,
+        voting,
+        selection,
+        entries,
+        validity,
+        delivery,
+        requests,
+        restart,
+        transfer,
+        views,
+        tentative,
+        tuning,
+        progress,
+        lease,
+        EffectRule.STANDARD);
+  }
 
   /** With the standard {@link ProgressRule} and {@link LeaseRule}. */
   public Rules(
@@ -90,6 +125,7 @@ public record Rules(
         tentative,
         tuning,
         progress,
-        lease);
+        lease,
+        effects);
   }
 }

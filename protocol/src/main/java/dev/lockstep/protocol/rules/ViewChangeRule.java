@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.rules;
 
+import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
@@ -151,18 +152,27 @@ public interface ViewChangeRule {
       Collections.rotate(order, -order.indexOf(change.leader()));
     }
     return new View(
-        base.id() + 1,
-        firstInstance(instance, base.window()),
-        base.mode(),
-        base.window(),
-        change.members(),
-        change.faults(),
-        order,
-        regency,
-        change.limits(),
-        change.learners(),
-        change.managers(),
-        RulesVersion.marked(
-            change.revoked(), change.upgradesRules() ? RulesVersion.SECOND : base.rulesVersion()));
+            base.id() + 1,
+            firstInstance(instance, base.window()),
+            base.mode(),
+            base.window(),
+            change.members(),
+            change.faults(),
+            order,
+            regency,
+            change.limits(),
+            change.learners(),
+            change.managers(),
+            change.revoked())
+        .withRulesVersion(change.upgradesRules() ? RulesVersion.SECOND : RulesVersion.FIRST)
+        .raisedTo(kept(base))
+        .raisedTo(change.extensions());
+  }
+
+  /**
+   * What the next view keeps whatever the change says: no version ever goes back (RULES 45, 49).
+   */
+  default Extensions kept(View base) {
+    return Extensions.versionsOf(base);
   }
 }

@@ -68,6 +68,11 @@ public final class CheckpointSchedule implements ReplicatedPart {
     }
   }
 
+  /** Whether the group takes checkpoints at all. */
+  public boolean isOn() {
+    return period != 0;
+  }
+
   /** Whether it is the replica's turn after the last instance. */
   public boolean isDue(View view, int replica) {
     if (period == 0) {

@@ -1,26 +1,19 @@
 package dev.lockstep.protocol.view;
 
 import dev.lockstep.protocol.bytes.Bytes;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The length of the leader's lease in a view (RULES 47).
  *
- * <p>Like the {@link RulesVersion}, it is a reserved entry in {@link View#revoked}. So clients of
- * earlier releases can follow the view, and go on reading from a quorum.
+ * <p>It is one of the {@link Extensions}. Clients of earlier releases ignore it, and go on reading
+ * from a quorum.
  */
 @NullMarked
 public final class LeasePolicy {
   /** A change of leader may have to wait so long. */
   public static final long MAX_MICROS = 10_000_000;
-
-  private static final byte[] LABEL = "lease=".getBytes(StandardCharsets.US_ASCII);
-  private static final int MARK_BYTES = LABEL.length + Integer.BYTES;
 
   private LeasePolicy() {}
 
@@ -65,37 +58,19 @@ public final class LeasePolicy {
         change.leader(),
         marked(change.revoked(), micros),
         change.leaderOrder(),
-        change.upgradesRules());
-  }
-
-  static boolean isMark(Bytes entry) {
-    return entry.length() == MARK_BYTES
-        && Arrays.equals(entry.array(), 0, LABEL.length, LABEL, 0, LABEL.length);
+        change.upgradesRules(),
+        change.extensions());
   }
 
   private static long statedBy(List<Bytes> revoked) {
-    for (Bytes entry : revoked) {
-      if (isMark(entry)) {
-        int micros = ByteBuffer.wrap(entry.array()).getInt(LABEL.length);
-        return micros > 0 && micros <= MAX_MICROS ? micros : 0;
-      }
-    }
-    return 0;
+    int micros = Extensions.Key.LEASE_MICROS.in(revoked);
+    return micros <= MAX_MICROS ? micros : 0;
   }
 
   private static List<Bytes> marked(List<Bytes> revoked, long micros) {
     if (micros < 0 || micros > MAX_MICROS) {
       throw new IllegalArgumentException("a lease is at most 10 s, or 0 for none");
     }
-    if (statedBy(revoked) == micros) {
-      return revoked;
-    }
-    List<Bytes> entries = new ArrayList<>(revoked);
-    entries.removeIf(LeasePolicy::isMark);
-    if (micros > 0) {
-      entries.add(
-          new Bytes(ByteBuffer.allocate(MARK_BYTES).put(LABEL).putInt((int) micros).array()));
-    }
-    return entries;
+    return Extensions.Key.LEASE_MICROS.set(revoked, (int) micros);
   }
 }

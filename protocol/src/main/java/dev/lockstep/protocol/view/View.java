@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *     come from here (RULES 34). Their weights say nothing
  * @param managers who may change the group
  * @param revoked identities of clients that may do nothing any more, and of authorities that make
- *     none any more, as the host writes them; also holds the mark of the {@link RulesVersion}
+ *     none any more, as the host writes them; also carries the {@link Extensions}
  */
 public record View(
     int id,
@@ -319,23 +319,20 @@ public record View(
 
   /** The same with others who may change the group. */
   public View managedBy(Managers others) {
-    return new View(
-        id,
-        firstInstance,
-        mode,
-        window,
-        members,
-        faults,
-        leaderOrder,
-        regencyBase,
-        limits,
-        learners,
-        others,
-        revoked);
+    return with(others, revoked);
   }
 
   /** The same with at least this {@link RulesVersion}. */
   public View withRulesVersion(int version) {
+    return with(managers, RulesVersion.marked(revoked, version));
+  }
+
+  /** The same with at least these values. */
+  public View raisedTo(Extensions least) {
+    return with(managers, least.raise(revoked));
+  }
+
+  private View with(Managers keys, List<Bytes> entries) {
     return new View(
         id,
         firstInstance,
@@ -347,18 +344,23 @@ public record View(
         regencyBase,
         limits,
         learners,
-        managers,
-        RulesVersion.marked(revoked, version));
+        keys,
+        entries);
   }
 
   /** The {@link RulesVersion} of the instances that this view orders. */
   public int rulesVersion() {
-    return RulesVersion.statedBy(revoked);
+    return Extensions.Key.RULES.in(revoked);
   }
 
-  /** {@link #revoked} without the mark of the rules. */
+  /** The version under which the service executes them, from 1. */
+  public int serviceVersion() {
+    return Extensions.Key.SERVICE.in(revoked);
+  }
+
+  /** {@link #revoked} without the {@link Extensions}. */
   public List<Bytes> revokedIdentities() {
-    return RulesVersion.withoutMark(revoked);
+    return Extensions.identities(revoked);
   }
 
   public boolean byzantine() {

@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
  * @param revoked identities of clients and authorities, all together
  * @param leaderOrder all members in the order in which they lead; empty to keep the order
  * @param upgradesRules whether the group switches to {@link RulesVersion#SECOND}
+ * @param extensions the values that it raises, under {@link RulesVersion#THIRD}
  */
 public record ViewChange(
     int base,
@@ -37,7 +38,8 @@ public record ViewChange(
     int leader,
     List<Bytes> revoked,
     List<Integer> leaderOrder,
-    boolean upgradesRules) {
+    boolean upgradesRules,
+    Extensions extensions) {
   /** Who leads goes on leading, if it stays. */
   public static final int SAME = -1;
 
@@ -54,7 +56,10 @@ public record ViewChange(
   private static final int POLICY_VERSION = 4;
 
   /** Has the fields of version 4, and upgrades the rules. Earlier releases halt at it. */
-  private static final int VERSION = 5;
+  private static final int UPGRADING_VERSION = 5;
+
+  /** As version 5, with extensions. Release f31d5d4a halts at it. */
+  private static final int VERSION = 6;
 
   private static final String LABEL = "LOCKSTEP-VIEW-CHANGE";
 
@@ -66,6 +71,33 @@ public record ViewChange(
     learners = sorted(learners);
     revoked = List.copyOf(revoked);
     leaderOrder = List.copyOf(leaderOrder);
+    upgradesRules |= !extensions.values().isEmpty();
+  }
+
+  /** Raises no extension. */
+  public ViewChange(
+      int base,
+      List<Member> members,
+      List<Member> learners,
+      int faults,
+      Limits limits,
+      Managers managers,
+      int leader,
+      List<Bytes> revoked,
+      List<Integer> leaderOrder,
+      boolean upgradesRules) {
+    this(
+        base,
+        members,
+        learners,
+        faults,
+        limits,
+        managers,
+        leader,
+        revoked,
+        leaderOrder,
+        upgradesRules,
+        Extensions.NONE);
   }
 
   /** Keeps the rules. */
@@ -135,66 +167,25 @@ public record ViewChange(
 
   /** The group tolerates so many faulty replicas. */
   public ViewChange withFaults(int number) {
-    return new ViewChange(
-        base,
-        members,
-        learners,
-        number,
-        limits,
-        managers,
-        leader,
-        revoked,
-        leaderOrder,
-        upgradesRules);
+    return with(members, learners, number, limits, managers, leader, revoked, leaderOrder);
   }
 
   public ViewChange withLimits(Limits others) {
-    return new ViewChange(
-        base,
-        members,
-        learners,
-        faults,
-        others,
-        managers,
-        leader,
-        revoked,
-        leaderOrder,
-        upgradesRules);
+    return with(members, learners, faults, others, managers, leader, revoked, leaderOrder);
   }
 
   public ViewChange withManagers(Managers others) {
-    return new ViewChange(
-        base,
-        members,
-        learners,
-        faults,
-        limits,
-        others,
-        leader,
-        revoked,
-        leaderOrder,
-        upgradesRules);
+    return with(members, learners, faults, limits, others, leader, revoked, leaderOrder);
   }
 
   /** This member leads from then on. */
   public ViewChange withLeader(int member) {
-    return new ViewChange(
-        base,
-        members,
-        learners,
-        faults,
-        limits,
-        managers,
-        member,
-        revoked,
-        leaderOrder,
-        upgradesRules);
+    return with(members, learners, faults, limits, managers, member, revoked, leaderOrder);
   }
 
   /** The first of these members leads from then on, and the others succeed it in this order. */
   public ViewChange withLeaderOrder(List<Integer> order) {
-    return new ViewChange(
-        base, members, learners, faults, limits, managers, leader, revoked, order, upgradesRules);
+    return with(members, learners, faults, limits, managers, leader, revoked, order);
   }
 
   /** The same with another policy. */
@@ -204,18 +195,39 @@ public record ViewChange(
 
   /** The group switches to {@link RulesVersion#SECOND}, and cannot go back. */
   public ViewChange withUpgradedRules() {
-    return new ViewChange(
-        base, members, learners, faults, limits, managers, leader, revoked, leaderOrder, true);
+    return upgraded(extensions);
   }
 
-  /** {@link #revoked} without the mark of the rules. */
+  /**
+   * The service switches to this version, the rules to {@link RulesVersion#THIRD}, both for good.
+   */
+  public ViewChange withServiceVersion(int version) {
+    if (version <= Extensions.Key.SERVICE.in(revoked)) {
+      throw new IllegalArgumentException(
+          "the service runs version " + serviceVersion() + ", and can only switch to a later one");
+    }
+    return upgraded(Extensions.ofService(version));
+  }
+
+  private ViewChange upgraded(Extensions to) {
+    return new ViewChange(
+        base, members, learners, faults, limits, managers, leader, revoked, leaderOrder, true, to);
+  }
+
+  /** {@link #revoked} without the {@link Extensions}. */
   public List<Bytes> revokedIdentities() {
-    return RulesVersion.withoutMark(revoked);
+    return Extensions.identities(revoked);
   }
 
   /** The {@link RulesVersion} that the change asks for. A view never goes below its base's. */
   public int rulesVersion() {
-    return upgradesRules ? RulesVersion.SECOND : RulesVersion.statedBy(revoked);
+    int stated = Extensions.Key.RULES.in(extensions.raise(revoked));
+    return upgradesRules ? Math.max(RulesVersion.SECOND, stated) : stated;
+  }
+
+  /** The service's version that the change asks for. A view never goes below its base's. */
+  public int serviceVersion() {
+    return Extensions.Key.SERVICE.in(extensions.raise(revoked));
   }
 
   /** Whether replicas of release 1e4b0723 can read it. */
@@ -229,22 +241,24 @@ public record ViewChange(
     if (!all.contains(identity)) {
       all.add(identity);
     }
-    return new ViewChange(
-        base, members, learners, faults, limits, managers, leader, all, leaderOrder, upgradesRules);
+    return with(members, learners, faults, limits, managers, leader, all, leaderOrder);
   }
 
   private ViewChange with(List<Member> newMembers, List<Member> newLearners) {
+    return with(newMembers, newLearners, faults, limits, managers, leader, revoked, leaderOrder);
+  }
+
+  private ViewChange with(
+      List<Member> voters,
+      List<Member> others,
+      int f,
+      Limits bounds,
+      Managers keys,
+      int first,
+      List<Bytes> entries,
+      List<Integer> order) {
     return new ViewChange(
-        base,
-        newMembers,
-        newLearners,
-        faults,
-        limits,
-        managers,
-        leader,
-        revoked,
-        leaderOrder,
-        upgradesRules);
+        base, voters, others, f, bounds, keys, first, entries, order, upgradesRules, extensions);
   }
 
   private static List<Member> without(List<Member> replicas, int replica) {
@@ -259,7 +273,7 @@ public record ViewChange(
 
   private int version() {
     if (upgradesRules) {
-      return VERSION;
+      return extensions.values().isEmpty() ? UPGRADING_VERSION : VERSION;
     }
     if (!leaderOrder.isEmpty()) {
       return POLICY_VERSION;
@@ -281,6 +295,9 @@ public record ViewChange(
     if (version >= POLICY_VERSION) {
       body.i32(leaderOrder.size());
       leaderOrder.forEach(body::i32);
+    }
+    if (version == VERSION) {
+      extensions.encodeTo(body);
     }
     out.u8(version).bytes(new Bytes(body.toByteArray()));
   }
@@ -321,7 +338,8 @@ public record ViewChange(
             leader,
             revoked,
             order,
-            version == VERSION);
+            version >= UPGRADING_VERSION,
+            version == VERSION ? Extensions.decode(body) : Extensions.NONE);
     body.end();
     return change;
   }
@@ -381,8 +399,8 @@ public record ViewChange(
   }
 
   /**
-   * What can be read of a RECONFIGURE that is of a later version: whether managers mean it. All
-   * versions but the first have the change as one piece before the approvals.
+   * What can be read of a RECONFIGURE of a later version, or with unknown extensions: whether
+   * managers mean it. All versions but the first have the change as one piece before the approvals.
    */
   public record Later(int version, Digest hash, List<Signed> approvals) {
     /** Returns null when these are not the bytes of one. */
@@ -390,7 +408,7 @@ public record ViewChange(
       Decoder in = new Decoder(operation.array(), CodecLimits.DEFAULTS);
       try {
         int version = in.u8();
-        if (version <= VERSION) {
+        if (version < VERSION) {
           return null;
         }
         Encoder change = new Encoder(512).label(LABEL).u8(version).bytes(in.bytes(MOST, "change"));

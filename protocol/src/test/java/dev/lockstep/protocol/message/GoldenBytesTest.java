@@ -148,7 +148,9 @@ class GoldenBytesTest {
               9, new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)),
           new LatencyReport(2, 1, 1000, 9, List.of(70_000, -1), 1, SIGNATURE),
           new LeaseMessage(LeaseMessage.Step.GRANT, 1, 9, 7, 1000),
-          new LeasedReply(new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)));
+          new LeasedReply(new Message.Reply(1, 16, 3, D1, Outcome.FORGOTTEN, D2, SIGNATURE, 42)),
+          new FetchEffects(7, 9, true),
+          new EffectList(7, new Bytes(new byte[] {0, 0, 0, 1, 0, 0, 0, 2})));
 
   private static final List<Record> RECORDS =
       List.of(

@@ -89,6 +89,8 @@ public final class RandomValues {
             new Message.Reply(
                 i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),
         new LeaseMessage(oneOf(LeaseMessage.Step.values()), i32(), i64(), i64(), i64()),
+        new FetchEffects(i64(), i64(), i32() > 0),
+        new EffectList(i64(), bytes()),
         new LeasedReply(
             new Message.Reply(
                 i32(), i64(), i64(), digest(), Outcome.EXECUTED, digest(), bytes(), i64())),

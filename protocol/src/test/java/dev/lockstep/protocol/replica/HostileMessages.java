@@ -6,6 +6,8 @@ import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.message.Claim;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.EffectList;
+import dev.lockstep.protocol.message.FetchEffects;
 import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.OpenSession;
@@ -276,7 +278,9 @@ final class HostileMessages {
   }
 
   private Message.ReplicaMessage transfer() {
-    return switch (random.nextInt(7)) {
+    return switch (random.nextInt(9)) {
+      case 8 -> new FetchEffects(instance(), instance(), random.nextBoolean());
+      case 7 -> new EffectList(instance(), new Bytes(new byte[random.nextInt(40)]));
       case 6 -> new Message.Results(instance(), values.i64());
       case 0 -> new Message.Fetched(instance(), instance(), instance(), instance());
       case 1 -> new Message.FetchOffers();

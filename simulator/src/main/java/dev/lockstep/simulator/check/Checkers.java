@@ -36,6 +36,7 @@ public final class Checkers {
         new AnswerChecker(context),
         new PushChecker(),
         new NoteChecker(),
+        new DivergenceChecker(),
         new WorkChecker(),
         new LinearizabilityChecker());
   }

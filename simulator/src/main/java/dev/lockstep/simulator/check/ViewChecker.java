@@ -8,8 +8,8 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.Statements;
 import dev.lockstep.protocol.message.TuningRequest;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Policy;
-import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.View.Member;
@@ -129,14 +129,17 @@ public final class ViewChecker implements Observer {
 
   private String faultOrNull(View view, View base, long decidedAt, ViewChange.Request asked) {
     ViewChange change = asked.change();
-    int rules = change.upgradesRules() ? RulesVersion.SECOND : base.rulesVersion();
+    int rules = Math.max(change.rulesVersion(), base.rulesVersion());
     boolean same =
         change.members().equals(view.members())
             && change.learners().equals(view.learners())
             && change.faults() == view.faults()
             && change.limits().equals(view.limits())
             && change.managers().equals(view.managers())
-            && RulesVersion.marked(change.revoked(), rules).equals(view.revoked())
+            && change.revokedIdentities().equals(view.revokedIdentities())
+            && LeasePolicy.of(change) == LeasePolicy.of(ViewChange.of(view))
+            && rules == view.rulesVersion()
+            && Math.max(change.serviceVersion(), base.serviceVersion()) == view.serviceVersion()
             && (change.leader() == ViewChange.SAME
                 || change.leader() == view.leader(view.regencyBase()));
     if (!same || change.base() != base.id() || view.id() != base.id() + 1) {

@@ -81,6 +81,11 @@ public interface Flaw {
     return true;
   }
 
+  /** The checksum of what an instance did at a replica. */
+  default long effects(int replica, long instance, long checksum) {
+    return checksum;
+  }
+
   /** Whether a state is attested, given the core's verdict. */
   default boolean attests(boolean allowed) {
     return allowed;

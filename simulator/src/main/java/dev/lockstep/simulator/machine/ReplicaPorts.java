@@ -246,6 +246,8 @@ final class ReplicaPorts implements Actions {
       world.figures().counted(id, event, process.replica().regency());
       if (event == Event.SUSPECTED_LEADER) {
         world.saw(new Sighting.Suspected(id, process.replica().regency(), peer));
+      } else if (event == Event.DIVERGED) {
+        world.saw(new Sighting.Diverged(id, process.replica().inspect().divergence().first()));
       } else if (event == Event.SLOW_LEADER) {
         world.saw(new Sighting.Complained(id, peer));
       } else if (event == Event.INSTALLED_REGENCY) {

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.replica.delivery.RecentEffects;
 import dev.lockstep.simulator.Sighting;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -213,6 +214,18 @@ final class SimExecution {
       pushes.clear();
     }
     attest(delivery.instance());
+    long replies =
+        results.stream()
+            .mapToLong(each -> each.digest().a())
+            .reduce(1, (sum, each) -> 31 * sum + each);
+    process
+        .replica()
+        .onEffects(
+            delivery.instance(),
+            world
+                .flaw()
+                .effects(
+                    process.id(), delivery.instance(), RecentEffects.checksum(replies, state.a())));
     process.replica().onExecuted(delivery.instance(), results, pushes);
   }
 

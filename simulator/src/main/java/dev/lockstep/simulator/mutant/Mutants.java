@@ -34,7 +34,8 @@ public final class Mutants {
             TentativeMutants.all(),
             TuningMutants.all(),
             ProgressMutants.all(),
-            LeaseMutants.all())
+            LeaseMutants.all(),
+            ServiceMutants.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -246,7 +246,9 @@ final class Changes {
     }
     Limits limits = view.limits();
     long patience = world.config().timing().requestTimeout();
-    return switch (random.nextInt(10)) {
+    return switch (random.nextInt(13)) {
+      case 10, 11 -> same.withServiceVersion(view.serviceVersion() + 1);
+      case 12 -> withoutExtensions(view);
       case 0 -> same.withMember(any(view.members()).withWeight(1 + random.nextInt(4)));
       case 1 ->
           same.withFaults(
@@ -263,5 +265,18 @@ final class Changes {
                   limits.clockBoundMicros(),
                   any(List.of(0L, patience / 2, patience, 2 * patience))));
     };
+  }
+
+  /** As a program might make it from scratch. */
+  private static ViewChange withoutExtensions(View view) {
+    return new ViewChange(
+        view.id(),
+        view.members(),
+        view.learners(),
+        view.faults(),
+        view.limits(),
+        view.managers(),
+        ViewChange.SAME,
+        view.revokedIdentities());
   }
 }

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.state.CheckpointSchedule;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.Collection;
 import java.util.Map;
@@ -127,7 +128,9 @@ public final class Checkpoints implements DeliveryListener {
    */
   public void onDelivered(long instance, boolean wanted) {
     boolean own =
-        !voice.isTentative() && isDue(self) && !leavesOutTurn() && rule.mayCheckpoint(views);
+        !voice.isTentative()
+            && ((isDue(self) && !leavesOutTurn()) || hasServiceSwitched(instance))
+            && rule.mayCheckpoint(views);
     if (taking != 0 || !(wanted || own)) {
       return;
     }
@@ -136,6 +139,13 @@ public final class Checkpoints implements DeliveryListener {
     provisional = voice.isTentative();
     noted = protocolState.delivered();
     execution.snapshot(instance);
+  }
+
+  /** Until the next checkpoint, a start needs the code of the earlier version (RULES 49). */
+  private boolean hasServiceSwitched(long instance) {
+    View before = views.at(kept.isEmpty() ? 1 : kept.lastKey());
+    View now = views.at(instance);
+    return before != now && schedule.isOn() && before.serviceVersion() < now.serviceVersion();
   }
 
   /** Whether replicas may leave out turns of their schedule (RULES 46). */

@@ -5,14 +5,14 @@ import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.rules.EffectRule;
 import dev.lockstep.protocol.view.PeerTable;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
-import dev.lockstep.protocol.view.VoteSet;
 import java.util.List;
 
 /**
- * Finds a service that does not answer the same on all replicas. Clients would see it only where it
- * differs, and nobody else before a replica needs the state of the others and can prove none. So
+ * The comparison with replicas of release 0.4 and earlier, which have no {@link EffectComparison}:
  * each replica tells the others a checksum of its results, once in {@link #EVERY} instances.
  * Against mistakes, not against liars: these may say what they like, and f of them are not
  * believed. Results of a state that is not proved are left out: they may be those of a forgery.
@@ -71,14 +71,13 @@ public final class ResultComparison {
   }
 
   private void compare() {
-    VoteSet differing = views.inForce().none();
-    others.forEach(
-        (peer, said) -> {
-          if (said.last.instance() == own.instance() && said.last.checksum() != own.checksum()) {
-            differing.add(peer);
-          }
-        });
-    if (differing.hasOneCorrect()) {
+    View view = views.inForce().view();
+    int differing = 0;
+    for (View.Member member : view.members()) {
+      Results said = others.of(member.replica()).last;
+      differing += said.instance() == own.instance() && said.checksum() != own.checksum() ? 1 : 0;
+    }
+    if (EffectRule.STANDARD.isOutvoted(differing, view)) {
       out.count(Event.DIVERGED);
       own = new Results(0, 0); // said once
     }

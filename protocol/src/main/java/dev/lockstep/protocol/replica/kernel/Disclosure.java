@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica.kernel;
 
+import dev.lockstep.protocol.message.EffectList;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.view.ViewHistory;
 import org.jspecify.annotations.NullMarked;
@@ -41,6 +42,8 @@ final class Disclosure {
       return value.batch().instance();
     } else if (message instanceof Message.Results results) {
       return results.instance();
+    } else if (message instanceof EffectList list) {
+      return list.first() + list.size() - 1;
     } else if (message instanceof Message.Missing missing) {
       return missing.instance();
     } else if (message instanceof Message.ManifestOf manifest) {

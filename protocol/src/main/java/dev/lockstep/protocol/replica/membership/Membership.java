@@ -17,6 +17,7 @@ import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TuningRule;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.state.SystemOperation;
+import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
@@ -133,7 +134,10 @@ public final class Membership implements SystemOperation, DeliveryListener, View
       stopIfLater(ViewChange.Later.decodeOrNull(request.operation()), base, instance);
       return refused(UNKNOWN, base);
     }
-    if (!isRationed && asked.change().base() != base.id()) {
+    // Replicas that cannot read extensions must agree with the answer to an unapproved change.
+    boolean isReadByAll =
+        base.rulesVersion() >= asked.change().extensions().get(Extensions.Key.RULES);
+    if (!isRationed && isReadByAll && asked.change().base() != base.id()) {
       // Anybody can replay such a change, with many genuine signatures.
       return refused(
           "it was made for view "

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TuningRule;
 import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.Policy;
 import dev.lockstep.protocol.view.Signed;
@@ -28,6 +29,7 @@ import dev.lockstep.protocol.view.Views;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -241,6 +243,56 @@ class MembershipTest implements ViewListener {
     }
 
     assertThat(execute(13, approved(ViewChange.of(facts.views.newest()))).isDone()).isTrue();
+  }
+
+  @Test
+  void theServiceSwitchesWithTheViewAndNeverGoesBack() {
+    execute(10, approved(ViewChange.of(first).withServiceVersion(3).withLeader(2)));
+    deliver(12);
+    ViewChange bare =
+        new ViewChange(
+            1, first.members(), List.of(), 1, first.limits(), first.managers(), 2, List.of());
+    assertThat(execute(13, approved(bare.withServiceVersion(2))).isDone()).isTrue();
+
+    assertThat(LongStream.of(12, 13, 16).mapToObj(facts.views::at).map(View::serviceVersion))
+        .containsExactly(1, 3, 3);
+    assertThat(facts.views.newest().rulesVersion()).isEqualTo(3);
+    assertThat(facts.views.newest().revokedIdentities()).isEmpty();
+    assertThat(facts.views.newest().revoked())
+        .as("as stored, and as release 0.4 reads it")
+        .containsExactly(key("rules=2"), key("rules=\0\0\0\3"), key("service=\0\0\0\3"));
+  }
+
+  @Test
+  void anUnapprovedSwitchGetsTheAnswerOfReplicasThatCannotReadIt() {
+    execute(10, approved(ViewChange.of(first).withUpgradedRules()));
+    deliver(12);
+    for (View base : List.of(first, facts.views.newest())) {
+      ViewChange change = ViewChange.of(base).withServiceVersion(2);
+      assertThat(execute(13, new ViewChange.Request(change, List.of(), List.of())))
+          .isEqualTo(execute(13, Bytes.EMPTY));
+    }
+  }
+
+  @Test
+  void itHaltsAtApprovedRulesThatItDoesNotKnow() {
+    Extensions later = new Extensions(Map.of(Extensions.Key.RULES, 4));
+    execute(
+        10,
+        approved(
+            new ViewChange(
+                0,
+                first.members(),
+                List.of(),
+                1,
+                first.limits(),
+                first.managers(),
+                2,
+                List.of(),
+                List.of(),
+                true,
+                later)));
+    assertThat(facts.halted).contains("start this replica with a newer one");
   }
 
   @Test

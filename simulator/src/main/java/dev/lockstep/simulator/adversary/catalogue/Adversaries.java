@@ -13,6 +13,7 @@ import dev.lockstep.simulator.adversary.follower.CrashMute;
 import dev.lockstep.simulator.adversary.follower.DelayedVotes;
 import dev.lockstep.simulator.adversary.follower.DoubleVote;
 import dev.lockstep.simulator.adversary.follower.FakeDecision;
+import dev.lockstep.simulator.adversary.follower.FalseEffects;
 import dev.lockstep.simulator.adversary.follower.FalseMissing;
 import dev.lockstep.simulator.adversary.follower.FalsePushes;
 import dev.lockstep.simulator.adversary.follower.FalseReplies;
@@ -419,6 +420,7 @@ public final class Adversaries {
         Stage.SPLIT,
         () -> new Lurker(ATTACKS_ON_SYNCHRONIZATION.stream().map(Adversaries::create).toList()));
     add("crash-mute", "silent from some time on", Stage.DELIVERY, CrashMute::new);
+    add(FalseEffects.NAME, "lies about what instances did", Stage.CONTENT, FalseEffects::new);
     Obstructers.register();
     StoreAdversaries.register();
   }
