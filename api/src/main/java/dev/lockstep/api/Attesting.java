@@ -32,4 +32,12 @@ public interface Attesting {
       lines = List.copyOf(lines);
     }
   }
+
+  /**
+   * Whether all statements follow from the commands and their replies alone, as a ledger's do. Only
+   * then may an operator accept new code that changes past writes or pushes.
+   */
+  default boolean attestsOnlyReplies() {
+    return false;
+  }
 }

@@ -39,9 +39,26 @@ public final class MessageContext {
    * @param timestampMicros the group's time in microseconds since 1970: strictly increasing from
    *     batch to batch, within the group's clock bound of real time
    * @param nonceSeed from which {@link MessageContext#random} follows
+   * @param serviceVersion see {@link MessageContext#serviceVersion}
    */
   public record BatchContext(
-      long instance, long regency, int leader, long timestampMicros, long nonceSeed) {}
+      long instance,
+      long regency,
+      int leader,
+      long timestampMicros,
+      long nonceSeed,
+      int serviceVersion) {
+    /** Under version 1 of the service. */
+    public BatchContext(
+        long instance, long regency, int leader, long timestampMicros, long nonceSeed) {
+      this(instance, regency, leader, timestampMicros, nonceSeed, 1);
+    }
+
+    /** The same under another version of the service. */
+    public BatchContext withServiceVersion(int version) {
+      return new BatchContext(instance, regency, leader, timestampMicros, nonceSeed, version);
+    }
+  }
 
   /** What the command shares with the others of its batch. */
   public BatchContext batch() {
@@ -90,6 +107,14 @@ public final class MessageContext {
    */
   public long timestampMicros() {
     return batch.timestampMicros();
+  }
+
+  /**
+   * The {@linkplain VersionedService version} by which the command must be executed, from 1. A
+   * replay gives the same.
+   */
+  public int serviceVersion() {
+    return batch.serviceVersion();
   }
 
   /** Position of the command in its batch, from 0. */

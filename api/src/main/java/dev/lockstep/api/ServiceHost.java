@@ -29,7 +29,8 @@ public interface ServiceHost {
   /**
    * A folder for files that the service can make again or fetch, created by the first call. It
    * survives restarts of a replica that has a data folder, but it is in no checkpoint or backup, so
-   * it may be empty or outdated at any start.
+   * it may be empty or outdated at any start. A repair of the replica empties it, except for files
+   * whose names end in {@code -signed}.
    *
    * @throws java.io.UncheckedIOException if the folder cannot be created
    */

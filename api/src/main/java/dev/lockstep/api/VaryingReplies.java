@@ -4,8 +4,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Marks a service whose replies differ between executions by design, such as one with randomized
- * signatures and a {@link ReplyComparator}. A replay of the log then compares only its pushes and
- * its writes. It has no effect on a service inside a {@link ServiceWrapper}.
+ * signatures and a {@link ReplyComparator}. Replays and other replicas are then compared only by
+ * its pushes and its writes. It has no effect on a service inside a {@link ServiceWrapper}.
  */
 @NullMarked
 public interface VaryingReplies {}

@@ -18,7 +18,7 @@ class ChangedResultsTest extends GroupTest {
     group.ok("down @g");
   }
 
-  private static String acceptance(String refusal) {
+  static String acceptance(String refusal) {
     return refusal.replaceFirst("(?s).*( --accept-changed-results \\w+).*", "$1");
   }
 

@@ -74,12 +74,10 @@ class RollingUpgradeTest {
       group.up();
     }
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
-    List<String> tooNew = changeTooNewForTheRelease();
-    if (!tooNew.isEmpty()) {
-      Commands.Output early = Commands.run(tooNew.toArray(String[]::new));
-      assertThat(early.code()).isNotZero();
-      assertThat(early.err()).contains("replicas [0, 3]");
-    }
+    Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
+    assertThat(early.code()).isNotZero();
+    assertThat(early.err())
+        .containsPattern("replicas \\[0, 3]|replica 0 runs an older.*replica 3 runs an older");
 
     group.moveLeaderTo(0);
     group.kill(0);
@@ -104,7 +102,7 @@ class RollingUpgradeTest {
   private List<String> changeTooNewForTheRelease() throws IOException {
     try (ZipFile classes = new ZipFile(jar)) {
       if (classes.getEntry("dev/lockstep/protocol/view/LeasePolicy.class") != null) {
-        return List.of(); // release 0.4 knows every change
+        return group.arguments("view", "upgrade-service", "2");
       }
       return classes.getEntry("dev/lockstep/cli/PolicyCommand.class") == null
           ? group.arguments("view", "set-policy", "--replies", "early")

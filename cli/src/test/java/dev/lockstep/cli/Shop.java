@@ -21,9 +21,11 @@ final class Shop {
       """
       package shop;
       import dev.lockstep.api.*;
-      public final class Shop extends StoredService {
+      public final class Shop extends StoredService %s {
         private static final byte[] KEY = {1};
-        public Shop(ServiceHost host) { super(host); }
+        private final ServiceHost host;
+        public Shop(ServiceHost host) { super(host); this.host = host; }
+        %s
         protected byte[] execute(byte[] command, MessageContext context, SortedStore store) {
           long n = store.get(KEY) == null ? 0 : Long.parseLong(new String(store.get(KEY)));
           if (command.length == 0) return Long.toString(n).getBytes();
@@ -40,8 +42,30 @@ final class Shop {
 
   /** The rule sees the bid {@code x}, and may set the state {@code n} and the {@code reply}. */
   static void build(TestGroup group, String folder, String rule) throws Exception {
+    compile(group, folder, SOURCE.formatted("", "", rule));
+  }
+
+  /** The same with a range of versions, and the body of {@code onUpgrade}. */
+  static void build(
+      TestGroup group, String folder, String rule, int oldest, int newest, String upgrade)
+      throws Exception {
+    String methods =
+        "public int oldestVersion() { return %d; } public int version() { return %d; } public void onUpgrade(int version) { %s }"
+            .formatted(oldest, newest, upgrade);
+    compile(group, folder, SOURCE.formatted("implements VersionedService", methods, rule));
+  }
+
+  /**
+   * A condition for a rule: whether the file {@code @elsewhere-N} puts its replica in another
+   * environment.
+   */
+  static String isElsewhere(TestGroup group) {
+    return "new java.io.File(\"" + group.path("elsewhere-") + "\" + host.replica()).exists()";
+  }
+
+  private static void compile(TestGroup group, String folder, String text) throws Exception {
     Path source = Files.createDirectories(group.path(folder)).resolve("Shop.java");
-    Files.writeString(source, SOURCE.formatted(rule));
+    Files.writeString(source, text);
     Path api =
         Path.of(StoredService.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     String[] arguments = {

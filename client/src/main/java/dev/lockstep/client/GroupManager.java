@@ -134,6 +134,11 @@ public final class GroupManager {
           seconds,
           "view " + result.view() + " is not in force");
       if (result.isDone()) {
+        if (view().serviceVersion() > base.serviceVersion()) {
+          // An idle group needs one more instance to migrate its state. This request has no other
+          // effect.
+          order(new byte[1]);
+        }
         return view();
       }
       if (!wasDisplaced(base, result) || System.nanoTime() > until) {
@@ -150,6 +155,14 @@ public final class GroupManager {
         || (now.tuning() && now.tunedUntilMicros() > before.tunedUntilMicros());
   }
 
+  private byte[] order(byte[] reconfigure) {
+    try {
+      return proxy.reconfigure(reconfigure).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof InvocationException failed ? failed : e;
+    }
+  }
+
   private ViewChange.Result submit(
       View base, UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals) {
     ViewChange wanted = change.apply(ViewChange.of(base));
@@ -160,14 +173,8 @@ public final class GroupManager {
     }
     ViewChange.Request request =
         new ViewChange.Request(wanted, approvals.apply(wanted), words(wanted));
-    ViewChange.Result result;
-    try {
-      result =
-          ViewChange.Result.decodeOrNull(
-              new Bytes(proxy.reconfigure(request.encode().array()).join()));
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof InvocationException failed ? failed : e;
-    }
+    ViewChange.Result result =
+        ViewChange.Result.decodeOrNull(new Bytes(order(request.encode().array())));
     if (result == null) {
       throw new IllegalStateException("no answer");
     }

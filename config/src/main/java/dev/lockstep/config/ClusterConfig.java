@@ -7,6 +7,7 @@ import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
@@ -270,7 +271,8 @@ public record ClusterConfig(
   public View view() {
     return ClusterRules.firstView(mode, faults, window, limits, members)
         .managedBy(managers)
-        .withRulesVersion(ReservedParameters.rulesVersion(parameters));
+        .withRulesVersion(ReservedParameters.rulesVersion(parameters))
+        .raisedTo(Extensions.ofService(ReservedParameters.serviceVersion(parameters)));
   }
 
   /**

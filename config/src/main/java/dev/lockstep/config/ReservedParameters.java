@@ -17,6 +17,9 @@ public final class ReservedParameters {
   /** The {@link RulesVersion} of the first view. It is absent for version 1. */
   public static final String RULES = "lockstep.rules";
 
+  /** The service's version in the first view. It is absent for version 1. */
+  public static final String SERVICE_VERSION = "lockstep.service-version";
+
   /** The first state quota of a service that has none of its own, in bytes. */
   public static final String QUOTA = "lockstep.quota";
 
@@ -53,6 +56,7 @@ public final class ReservedParameters {
   public static SortedMap<String, String> forService(Map<String, String> parameters) {
     SortedMap<String, String> rest = new TreeMap<>(parameters);
     rest.remove(RULES);
+    rest.remove(SERVICE_VERSION);
     rest.remove(QUOTA);
     rest.remove(STORE);
     return Collections.unmodifiableSortedMap(rest);
@@ -68,6 +72,10 @@ public final class ReservedParameters {
     return parameters.containsKey(RULES) ? RulesVersion.SECOND : RulesVersion.FIRST;
   }
 
+  static int serviceVersion(Map<String, String> parameters) {
+    return Integer.parseInt(parameters.getOrDefault(SERVICE_VERSION, "1"));
+  }
+
   static void setRulesVersion(Map<String, String> parameters, int version) {
     Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.SECOND);
     parameters.compute(RULES, (key, old) -> version == RulesVersion.FIRST ? null : "" + version);
@@ -78,6 +86,13 @@ public final class ReservedParameters {
     Rule.require(
         rules.equals("2"),
         RULES + " is '" + rules + "', but this release knows only '2'; upgrade it");
+    String service = parameters.getOrDefault(SERVICE_VERSION, "1");
+    Rule.require(
+        service.matches("[1-9][0-9]{0,8}"),
+        SERVICE_VERSION + " is '" + service + "' but must be a number from 1");
+    Rule.require(
+        service.equals("1") || parameters.containsKey(RULES),
+        SERVICE_VERSION + " cannot be combined with rules version 1");
     String store = parameters.getOrDefault(STORE, DISK);
     Rule.require(
         store.equals(DISK), STORE + " is '" + store + "', but this release knows only 'disk'");

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -26,6 +27,7 @@ final class AdminServer implements AutoCloseable {
   private final AdminHttp server;
   private final Supplier<ReplicaStatus> status;
   private final Supplier<GroupStanding> group;
+  private final Consumer<ObjectNode> service;
   private final Supplier<String> metrics;
   private final StateSize sizeOrNull;
   private final ServiceWarnings warnings;
@@ -42,12 +44,14 @@ final class AdminServer implements AutoCloseable {
       Collection<String> hosts,
       Supplier<ReplicaStatus> status,
       Supplier<GroupStanding> group,
+      Consumer<ObjectNode> service,
       Supplier<String> metrics,
       StateSize sizeOrNull,
       ServiceWarnings warnings)
       throws IOException {
     this.status = status;
     this.group = group;
+    this.service = service;
     this.metrics = metrics;
     this.sizeOrNull = sizeOrNull;
     this.warnings = warnings;
@@ -86,6 +90,7 @@ final class AdminServer implements AutoCloseable {
         .put("state", name(now))
         .put("reason", now.stopReasonOrNull())
         .put("stuck", now.stuckOrNull())
+        .put("diverged", now.divergedOrNull())
         .put("clock", now.clockRemarkOrNull());
     return new AdminHttp.Answer(isWell.test(now) ? 200 : 503, "application/json", text(json));
   }
@@ -112,7 +117,10 @@ final class AdminServer implements AutoCloseable {
         .put("durability", now.durability())
         .put("clock", now.clockRemarkOrNull())
         .put("stuck", now.stuckOrNull())
+        .put("diverged", now.divergedOrNull())
+        .put("takesPart", now.takesPart())
         .put("service", now.service());
+    service.accept(json);
     if (sizeOrNull != null) {
       json.put("stateBytes", sizeOrNull.stateBytes())
           .put("quotaBytes", sizeOrNull.quotaBytes().orElse(0))

@@ -94,7 +94,8 @@ final class BatchExecution {
         delivery.regency(),
         delivery.leader(),
         delivery.timestampMicros(),
-        delivery.nonceSeed().a());
+        delivery.nonceSeed().a(),
+        delivery.view() == null ? 1 : delivery.view().serviceVersion());
   }
 
   /** Does all that is left. */

@@ -8,6 +8,7 @@ import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.network.wire.RulesQuery;
+import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -34,6 +35,7 @@ final class DirectQueryServer {
   private final boolean signs;
   private final ProtocolLoop protocol;
   private final ServiceExecutor executor;
+  private final ServiceWatch watch;
   private final Transport out;
   private final NoteSigner notes;
   private final Executor worker;
@@ -45,6 +47,7 @@ final class DirectQueryServer {
       ServiceReplica.Builder given,
       ProtocolLoop protocol,
       ServiceExecutor executor,
+      ServiceWatch watch,
       Transport out,
       Executor worker,
       ReplicaCounters counters) {
@@ -52,6 +55,7 @@ final class DirectQueryServer {
     signs = NoteSigner.isAllowed(given.cluster, given.settings);
     this.protocol = protocol;
     this.executor = executor;
+    this.watch = watch;
     this.out = out;
     this.worker = worker;
     notes = new NoteSigner(given.cluster.domains().now(), new ReplicaSigner(given.credentials));
@@ -97,7 +101,9 @@ final class DirectQueryServer {
 
   private @Nullable String refusal(DirectQuery query) {
     if (!query.attest()) {
-      return service instanceof DirectQueries || asksForRules(query)
+      return service instanceof DirectQueries
+              || asks(query, RulesQuery.QUESTION)
+              || asks(query, ServiceRange.QUESTION)
           ? null
           : "its service answers no direct queries";
     } else if (!(service instanceof Attesting)) {
@@ -107,8 +113,21 @@ final class DirectQueryServer {
     return signs ? null : "only durable replicas of a Byzantine group sign";
   }
 
-  private static boolean asksForRules(DirectQuery query) {
-    return !query.attest() && query.query().equals(RulesQuery.QUESTION);
+  private static boolean asks(DirectQuery query, Bytes question) {
+    return !query.attest() && query.query().equals(question);
+  }
+
+  /**
+   * Every release since 0.4 answers this query without its service, so a gateway uses it as its
+   * probe.
+   */
+  private DirectQuery.Answer probe() {
+    if (executor.stuck().isPresent()) {
+      return DirectQuery.Answer.refused(RunningCommand.STUCK);
+    }
+    return watch.divergence().fault().isPresent()
+        ? DirectQuery.Answer.refused(RulesQuery.DIVERGED)
+        : new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array());
   }
 
   /** An admitted query, from the read queue to its reply. */
@@ -122,12 +141,12 @@ final class DirectQueryServer {
     }
 
     private void begin(Replica core) {
-      if (asksForRules(query)) {
-        // The one query that bypasses every service, so a gateway uses it as its probe.
+      if (asks(query, RulesQuery.QUESTION)) {
+        finish(probe());
+        return;
+      } else if (asks(query, ServiceRange.QUESTION)) {
         finish(
-            executor.stuck().isPresent()
-                ? DirectQuery.Answer.refused(RunningCommand.STUCK)
-                : new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array()));
+            new DirectQuery.Answer(DirectQuery.Status.ANSWERED, watch.versions().range().encode()));
         return;
       }
       if (core.status().isTentative()) {

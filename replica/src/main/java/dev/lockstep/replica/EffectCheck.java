@@ -23,7 +23,7 @@ final class EffectCheck {
 
   /** The replica has been stopped, and nothing more may be executed. */
   static final class Stopped extends RuntimeException {
-    private Stopped(String reason) {
+    Stopped(String reason) {
       super(reason, null, false, false);
     }
   }
@@ -32,6 +32,7 @@ final class EffectCheck {
   private final EffectFiles files;
   private final long code;
   private final boolean signs;
+  private final boolean signsOnlyReplies;
   private final boolean acceptsChanges;
   private final Consumer<String> onFatal;
   private final AtomicLong differences = new AtomicLong();
@@ -56,6 +57,7 @@ final class EffectCheck {
     this.onFatal = onFatal;
     code = ServiceCode.of(service);
     signs = service instanceof Attesting && mode == View.Mode.BYZANTINE;
+    signsOnlyReplies = service instanceof Attesting signer && signer.attestsOnlyReplies();
     acceptsChanges = ServiceCode.text(code).equalsIgnoreCase(acceptedCode);
   }
 
@@ -97,13 +99,14 @@ final class EffectCheck {
             + " gives other "
             + String.join(" and ", differing)
             + " than at its first execution";
+    boolean isSigned = before.signed() && (!signsOnlyReplies || differing.contains("replies"));
     if (before.isFrom(code)) {
       if (differences.getAndIncrement() == 0) {
         warning = finding + ", with the same code: the service is not deterministic";
         LOG.warn("replica {}: {}", self, warning);
       }
-    } else if (before.signed() || !acceptsChanges) {
-      throw stop(finding + ", and the service's code has changed. " + remedy(before));
+    } else if (isSigned || !acceptsChanges) {
+      throw stop(finding + ", and the service's code has changed. " + remedy(isSigned));
     } else {
       files.write(new EffectRecord(now, signs, code, code));
       if (!hasAccepted) {
@@ -113,9 +116,9 @@ final class EffectCheck {
     }
   }
 
-  private String remedy(EffectRecord before) {
+  private String remedy(boolean isSigned) {
     return "Run the earlier code, or make this code keep the results of old commands. "
-        + (before.signed()
+        + (isSigned
             ? "The group signs its results, so a change cannot be accepted"
             : "To change the past on purpose, stop the group and start it with --accept-changed-results "
                 + ServiceCode.text(code));
@@ -124,6 +127,11 @@ final class EffectCheck {
   private Stopped stop(String reason) {
     onFatal.accept(reason);
     return new Stopped(reason);
+  }
+
+  /** The fingerprint of the running code. */
+  String code() {
+    return ServiceCode.text(code);
   }
 
   /** Instances that gave other effects under unchanged code. Any thread. */

@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
 import dev.lockstep.network.Endpoint;
 import dev.lockstep.network.PeerLinks;
+import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.CertifiedView;
@@ -78,13 +79,19 @@ final class GroupContacts {
     }
   }
 
+  View newest() {
+    return newest;
+  }
+
   /** Passes the certified views among these records on to whoever stores them. */
   void keep(List<Record> records) {
     keeper.accept(records);
   }
 
   private void admitPeersOf(View view) {
-    if (view.rulesVersion() > RulesVersion.FIRST) {
+    if (view.rulesVersion() >= RulesVersion.THIRD) {
+      links.require(WireVersions.THIRD_RULES);
+    } else if (view.rulesVersion() > RulesVersion.FIRST) {
       links.requireUpgradedPeers();
     }
   }

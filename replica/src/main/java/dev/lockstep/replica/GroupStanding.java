@@ -71,6 +71,7 @@ record GroupStanding(
     json.put("role", view.contains(self) ? "member" : role)
         .put("faults", view.faults())
         .put("rules", view.rulesVersion())
+        .put("serviceVersion", view.serviceVersion())
         .put("leaseMicros", LeasePolicy.of(view))
         .put("needsRestore", needsRestore)
         .put("misplaced", misplaced());

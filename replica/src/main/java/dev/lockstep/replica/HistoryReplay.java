@@ -127,7 +127,7 @@ public final class HistoryReplay {
   }
 
   /**
-   * Executes the history.
+   * Executes the history, and then the migrations to the code's newest version.
    *
    * @param service makes a service that is {@link Recoverable} too, with its wrappers
    * @param scratch an empty folder for the copy, which is the caller's to delete
@@ -148,14 +148,14 @@ public final class HistoryReplay {
     EffectRecord newest = newestRecord(copy);
     long executed = newest == null ? last : newest.digest().instance();
     if (earlier != null && countRecords(copy, start, executed) < executed - start) {
-      offline(earlier, copy).run(executed, progress);
+      offline(earlier, copy).run(executed, false, progress);
       Path fresh = scratch.resolve("second"); // without that code's files, index and stuck thread
       copy(copy, fresh);
       copy = fresh;
     }
     long compared = countRecords(copy, start, last);
     OfflineReplica replica = offline(service, copy);
-    replica.run(last, progress);
+    replica.run(last, true, progress);
     return new Result(start, last, compared, replica.refusal(), replica.warning());
   }
 

@@ -2,12 +2,14 @@ package dev.lockstep.replica;
 
 import dev.lockstep.network.PeerLinks;
 import dev.lockstep.network.wire.DirectQuery;
+import dev.lockstep.network.wire.WireVersions;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.FetchEffects;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
@@ -124,7 +126,10 @@ final class LoopPorts implements Actions {
 
   @Override
   public void send(int to, Message.ReplicaMessage message) {
-    peers.send(to, Codec.encode(message));
+    // An earlier release would count it as a malformed message.
+    if (!(message instanceof FetchEffects) || peers.speaks(to, WireVersions.THIRD_RULES)) {
+      peers.send(to, Codec.encode(message));
+    }
   }
 
   @Override
@@ -201,7 +206,12 @@ final class LoopPorts implements Actions {
 
   @Override
   public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
-    checkpoints.complete(instance, head, provisional);
+    if (protocol.isReplaying()) {
+      // A later instance may still show that this code has changed the state.
+      answers.add(core -> checkpoints.complete(instance, head, provisional));
+    } else {
+      checkpoints.complete(instance, head, provisional);
+    }
   }
 
   @Override
@@ -293,7 +303,9 @@ final class LoopPorts implements Actions {
     } catch (DecodeException e) {
       throw new IllegalStateException("the core installs what it could not read", e);
     }
-    toExecute.add(new ServiceExecutor.Install(checkpoint.instance(), time, checkpoints.foreign()));
+    int version = protocol.runningOrNull().inspect().viewAt(checkpoint.instance()).serviceVersion();
+    toExecute.add(
+        new ServiceExecutor.Install(checkpoint.instance(), time, version, checkpoints.foreign()));
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.View;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -65,5 +66,9 @@ final class OfflineCore {
 
   void onExecuted(ServiceExecutor.Executed executed) {
     core.onExecuted(executed.instance(), executed.results());
+  }
+
+  View view() {
+    return core.view();
   }
 }

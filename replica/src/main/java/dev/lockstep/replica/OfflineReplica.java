@@ -1,7 +1,12 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Checkpoint;
+import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.view.Extensions;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CommandMarker;
@@ -14,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +51,13 @@ final class OfflineReplica {
     return warning;
   }
 
-  /** Executes up to an instance, and records the digests that the copy lacks. Once. */
-  void run(long last, LongConsumer progress) throws IOException, InterruptedException {
+  /**
+   * Executes up to an instance, and records the digests that the copy lacks. Once.
+   *
+   * @param migrates whether the state is then taken to the code's newest version
+   */
+  void run(long last, boolean migrates, LongConsumer progress)
+      throws IOException, InterruptedException {
     try (DiskLog log = (DiskLog) ReplicaStorage.log(given, ticket -> {}, failure::complete)) {
       EffectCheck check =
           new EffectCheck(
@@ -65,7 +76,8 @@ final class OfflineReplica {
               new ReplicaCounters(new int[0]),
               threads("service"),
               results::addAll,
-              failure::complete);
+              failure::complete,
+              System::nanoTime);
       try {
         if (stored != null) {
           stored.start(segments, failure::complete);
@@ -76,9 +88,14 @@ final class OfflineReplica {
         executor.observe(new EffectDigests(given.service, stored, check::check), marker);
         executor.start();
         Checkpoint start = restore(checkpoints, executor);
+        StartState found = log.start(start);
+        ServiceVersions versions = new ServiceVersions(given.service, failure::complete);
+        // It explains a checkpoint that cannot be read, too.
+        versions.refusal(self, given.cluster, found).ifPresent(failure::obtrudeValue);
+        executor.startIn(versions, ServiceVersions.of(start, given.cluster.view()));
         OfflineCore core =
             new OfflineCore(
-                given.cluster, given.settings, given.credentials, log.start(start), stored != null);
+                given.cluster, given.settings, given.credentials, found, stored != null);
         CommandWatch watch =
             new CommandWatch(self, marker, given.settings.stuckAfter(), executor::executing);
         long next = start == null ? 1 : start.instance() + 1;
@@ -89,8 +106,16 @@ final class OfflineReplica {
               core.deliver(part).stream()
                   .<ServiceExecutor.Work>map(ServiceExecutor.Batch::new)
                   .toList());
-          await(part.size(), core, watch);
+          await(part.size(), core::onExecuted, watch);
           next += part.size();
+        }
+        if (migrates && versions.range().newest() > 1 && !failure.isDone()) {
+          View switched = core.view().raisedTo(Extensions.ofService(versions.range().newest()));
+          executor.hand(
+              List.of(
+                  new ServiceExecutor.Batch(
+                      new Delivery(next, 0, Digest.ZERO, 0, 0, List.of(), switched))));
+          await(1, executed -> {}, watch);
         }
         warning = check.warning();
       } finally {
@@ -119,13 +144,13 @@ final class OfflineReplica {
     }
   }
 
-  private void await(int instances, OfflineCore core, CommandWatch watch)
+  private void await(int instances, Consumer<ServiceExecutor.Executed> listener, CommandWatch watch)
       throws InterruptedException {
     int left = instances;
     while (left > 0 && !failure.isDone()) {
       if (results.poll(CommandWatch.LOOK_MILLIS, TimeUnit.MILLISECONDS)
           instanceof ServiceExecutor.Executed executed) {
-        core.onExecuted(executed);
+        listener.accept(executed);
         left--;
       } else {
         watch.look(System.nanoTime());

@@ -150,6 +150,10 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     return direct.offer(client, query);
   }
 
+  boolean isReplaying() {
+    return replayed != null;
+  }
+
   EventLoop loop() {
     return loop;
   }
@@ -477,13 +481,14 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
           event == Event.INSTALLED_REGENCY ? "installed the regency" : "suspects the leader");
     } else if (event == Event.WAITED_FOR_LEASE) {
       LOG.info("replica {}: the change of leader waits for a lease to end", self);
-    } else if (event == Event.DIVERGED) {
+    } else if (event == Event.DIVERGED && replica != null) {
+      long first = replica.inspect().divergence().first();
       LOG.error(
           "replica {} instance {}: the service's results diverge from those of other"
               + " replicas: it or its Replier is not deterministic, or this machine is"
               + " faulty",
           self,
-          instance);
+          first > 0 ? first : instance);
     }
   }
 }

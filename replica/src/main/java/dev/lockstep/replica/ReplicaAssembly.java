@@ -147,7 +147,8 @@ final class ReplicaAssembly {
               counters,
               threads.named("service"),
               results -> loop.execute(() -> protocol.onResults(results)),
-              failStop::stop);
+              failStop::stop,
+              System::nanoTime);
       serviceWatch = new ServiceWatch(given, log, stored, executor, failStop::stop);
       serviceWatch.bindTo(metrics.registry());
       status =
@@ -159,6 +160,7 @@ final class ReplicaAssembly {
               protocol,
               routes,
               executor,
+              serviceWatch.divergence(),
               failStop);
       signatures =
           new SignatureWorker(
@@ -259,7 +261,8 @@ final class ReplicaAssembly {
       Actions actions = given.interceptor.apply(ports);
       PeerQueries asked = new PeerQueries(protocol, peers);
       protocol.setDirect(
-          new DirectQueryServer(given, protocol, executor, actions, threads.reader(), counters),
+          new DirectQueryServer(
+              given, protocol, executor, serviceWatch, actions, threads.reader(), counters),
           asked);
       Replica core =
           new Replica(
@@ -268,6 +271,7 @@ final class ReplicaAssembly {
               signer,
               verifier,
               actions);
+      serviceWatch.startFrom(given, state, core, protocol.loop());
       new LogReplay(self, log, failStop)
           .run(
               state.checkpoint() == null ? 0 : state.checkpoint().instance(),
@@ -281,10 +285,7 @@ final class ReplicaAssembly {
       metrics.watch(clients.certificates());
       peerAddress = peers.start().join();
       protocol.loop().execute(contacts::connect);
-      protocol
-          .loop()
-          .scheduleWithFixedDelay(
-              () -> contacts.refresh(core.peers(), protocol.view()), 1, 1, TimeUnit.SECONDS);
+      protocol.loop().scheduleWithFixedDelay(() -> followViews(core), 1, 1, TimeUnit.SECONDS);
       clientAddress = clients.start().join();
       if (settings.adminPort() != ReplicaSettings.NO_ADMIN) {
         admin =
@@ -295,6 +296,7 @@ final class ReplicaAssembly {
                 List.of(settings.adminHost(), cluster.member(self).host()),
                 status::ask,
                 status::group,
+                serviceWatch::addTo,
                 metrics::scrape,
                 given.innermost() instanceof StateSize size ? size : null,
                 () -> warnings(given.service, watch));
@@ -314,10 +316,15 @@ final class ReplicaAssembly {
     }
   }
 
+  private void followViews(Replica core) {
+    contacts.refresh(core.peers(), protocol.view());
+    serviceWatch.versions().requireKnown(contacts.newest());
+  }
+
   private List<String> warnings(Executable service, ReplicaWatch watch) {
     List<String> all = new ArrayList<>(clients.certificates().warnings());
     all.addAll(watch.warnings());
-    serviceWatch.warning().ifPresent(all::add);
+    all.addAll(serviceWatch.warnings());
     if (service instanceof ServiceWarnings own) {
       all.addAll(own.warnings());
     }

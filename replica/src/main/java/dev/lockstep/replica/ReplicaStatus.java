@@ -25,6 +25,8 @@ import java.util.List;
  * @param transfer how far it is in taking the state of others
  * @param clients client identities that are connected
  * @param stuckOrNull names the command or read from which its service does not return
+ * @param divergedOrNull says where its effects differ from those of the others, if that makes it
+ *     unhealthy
  */
 public record ReplicaStatus(
     int replica,
@@ -47,12 +49,13 @@ public record ReplicaStatus(
     String service,
     List<Integer> alsoLost,
     TransferStatus transfer,
-    String stuckOrNull) {
+    String stuckOrNull,
+    String divergedOrNull) {
 
   /** The lag, in instances, from which a replica is not ready. */
   static final long FAR_BEHIND = 1000;
 
-  /** Of a replica whose service is not stuck. */
+  /** Of a replica whose service is not stuck and has not diverged. */
   public ReplicaStatus(
       int replica,
       String cluster,
@@ -95,6 +98,7 @@ public record ReplicaStatus(
         service,
         alsoLost,
         transfer,
+        null,
         null);
   }
 
@@ -165,11 +169,16 @@ public record ReplicaStatus(
    * Whether it takes part, with enough others in reach and a right clock, and is neither far behind
    * nor stuck.
    */
-  public boolean isHealthy() {
+  public boolean takesPart() {
     return state == State.RUNNING
         && hasRightClock
         && stuckOrNull == null
         && lag < FAR_BEHIND
         && connected.size() >= needed;
+  }
+
+  /** Whether it takes part, and has not diverged. */
+  public boolean isHealthy() {
+    return takesPart() && divergedOrNull == null;
   }
 }

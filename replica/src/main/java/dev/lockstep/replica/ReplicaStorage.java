@@ -5,8 +5,10 @@ import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.DivergedData;
 import dev.lockstep.storage.LogListener;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -17,12 +19,24 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaStorage {
   private ReplicaStorage() {}
 
+  /** Before a service can open its files. */
+  static void prepare(ReplicaSettings settings) {
+    try {
+      if (settings.data().isPresent()) {
+        DivergedData.setAsideIfMarked(settings.data().get());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   static VoteLog log(ServiceReplica.Builder given, LongConsumer onDurable, Consumer<String> onFatal)
       throws IOException {
     ReplicaSettings settings = given.settings;
     if (settings.data().isEmpty()) {
       return VoteLog.forgetful(given.first ? StartState.Kind.FRESH : StartState.Kind.LOST);
     }
+    DivergedData.setAsideIfMarked(settings.data().get());
     LogListener listener =
         new LogListener() {
           @Override

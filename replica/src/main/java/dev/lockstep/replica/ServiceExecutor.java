@@ -63,7 +63,8 @@ final class ServiceExecutor {
   record Fix(OwnCheckpoint taking) implements Work {}
 
   /** The state of others is to be taken up; it is of this instance and ordered time. */
-  record Install(long instance, long timeMicros, ForeignCheckpoint from) implements Work {}
+  record Install(long instance, long timeMicros, int serviceVersion, ForeignCheckpoint from)
+      implements Work {}
 
   /** The state that was installed last has been verified. */
   record Verified() implements Work {}
@@ -139,6 +140,7 @@ final class ServiceExecutor {
   private volatile Thread executing;
   private Consumer<Delivery> beforeBatch = delivery -> {};
   private EffectDigests effects;
+  private ServiceVersions versions;
   private CommandMarker marker = CommandMarker.inMemory();
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
@@ -149,31 +151,8 @@ final class ServiceExecutor {
    * @param threads makes the one thread
    * @param done called with results, in their order, on the thread that made them
    * @param onFatal called when the service failed in a way that may differ between replicas
+   * @param clock monotonic, in nanoseconds
    */
-  ServiceExecutor(
-      int self,
-      Executable service,
-      Recoverable state,
-      Replier replier,
-      int resultBytes,
-      ReplicaCounters counters,
-      ThreadFactory threads,
-      Consumer<List<Result>> done,
-      Consumer<String> onFatal) {
-    this(
-        self,
-        service,
-        state,
-        replier,
-        resultBytes,
-        counters,
-        threads,
-        done,
-        onFatal,
-        System::nanoTime);
-  }
-
-  /** The same with another monotonic clock, in nanoseconds. */
   ServiceExecutor(
       int self,
       Executable service,
@@ -197,6 +176,7 @@ final class ServiceExecutor {
             && single.isQuick();
     tentative = new TentativeBatches(state);
     effects = new EffectDigests(service, null, digest -> {});
+    versions = new ServiceVersions(service, onFatal);
     this.resultBytes = resultBytes;
     failures = new ServiceFailures(self, counters, clock);
     readExecution = new ReadExecution(service, resultBytes, failures, thrown);
@@ -216,6 +196,14 @@ final class ServiceExecutor {
   void observe(EffectDigests digests, CommandMarker commands) {
     effects = digests;
     marker = commands;
+  }
+
+  /**
+   * Names the version of the state from which it starts. After the restore, and before any batch.
+   */
+  void startIn(ServiceVersions known, int serviceVersion) {
+    versions = known;
+    last = last.withServiceVersion(serviceVersion);
   }
 
   /** The thread that runs the service now: its own, or the protocol loop. */
@@ -437,6 +425,7 @@ final class ServiceExecutor {
               ? install.from().restoreStore(stored)
               : install.from().restore(state::restore);
       startAfter(install.instance(), install.timeMicros());
+      last = last.withServiceVersion(install.serviceVersion());
       return new Installed(install.instance(), installed);
     }
     throw new IllegalArgumentException("nothing that has a result: " + work);
@@ -470,7 +459,9 @@ final class ServiceExecutor {
   private BatchExecution begin(Delivery delivery) {
     beforeBatch.accept(delivery);
     effects.begin(delivery);
+    int before = last.serviceVersion();
     last = BatchExecution.contextOf(delivery);
+    versions.enter(before, last, thrown.isVerified(), marker);
     if (service instanceof ViewFollower follower) {
       follower.enter(delivery.view());
     }

@@ -92,6 +92,7 @@ public final class ServiceReplica implements AutoCloseable {
       ReplicaSettings settings,
       ReplicaCredentials credentials,
       Function<ServiceHost, S> factory) {
+    ReplicaStorage.prepare(settings);
     ReplicaHost primary = ReplicaHost.primary(cluster, settings, credentials);
     ReplicaHost scratch = ReplicaHost.scratch(cluster, settings, credentials);
     Builder builder;

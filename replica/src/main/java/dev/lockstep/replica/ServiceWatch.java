@@ -1,15 +1,20 @@
 package dev.lockstep.replica;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.protocol.port.StartState;
+import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.EffectDigest;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +29,9 @@ final class ServiceWatch {
   private final Optional<EffectCheck> check;
 
   private final CommandWatch commands;
+  private final ServiceExecutor executor;
+  private final ServiceVersions versions;
+  private final DivergenceWatch divergence;
   private volatile long lastExecuted;
   private volatile boolean ended;
 
@@ -35,6 +43,9 @@ final class ServiceWatch {
       ServiceExecutor executor,
       Consumer<String> onFatal)
       throws IOException {
+    this.executor = executor;
+    versions = new ServiceVersions(given.service, onFatal);
+    divergence = new DivergenceWatch(given.settings, given.service);
     check =
         log instanceof DiskLog disk
             ? Optional.of(
@@ -76,6 +87,39 @@ final class ServiceWatch {
         TimeUnit.MILLISECONDS);
   }
 
+  /**
+   * Takes up what the start has found, before the log is replayed.
+   *
+   * @throws IOException if the code lacks a version that the group needs
+   */
+  void startFrom(
+      ServiceReplica.Builder given, StartState found, Replica core, ScheduledExecutorService loop)
+      throws IOException {
+    Optional<String> refusal = versions.refusal(given.settings.id(), given.cluster, found);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
+    executor.startIn(versions, ServiceVersions.of(found.checkpoint(), given.cluster.view()));
+    divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
+  }
+
+  ServiceVersions versions() {
+    return versions;
+  }
+
+  DivergenceWatch divergence() {
+    return divergence;
+  }
+
+  /** Adds its fields of {@code /status}. Any thread. */
+  void addTo(ObjectNode json) {
+    json.putObject("code")
+        .put("fingerprint", check.map(EffectCheck::code).orElse(null))
+        .put("oldestVersion", versions.range().oldest())
+        .put("version", versions.range().newest());
+    divergence.addTo(json);
+  }
+
   /** Records nothing more: a command that is still running may fail because its store is closed. */
   void end() {
     ended = true;
@@ -86,6 +130,7 @@ final class ServiceWatch {
       return;
     }
     check.ifPresent(each -> each.check(digest));
+    divergence.onFinal(digest);
     lastExecuted = digest.instance();
   }
 
@@ -95,6 +140,9 @@ final class ServiceWatch {
         .register(registry);
     Gauge.builder("lockstep.service.stuck", () -> commands.stuck().isPresent() ? 1 : 0)
         .description("1 while that is longer than service.stuck-after")
+        .register(registry);
+    Gauge.builder("lockstep.diverged.instance", divergence::instance)
+        .description("The first instance whose effects differ from those of f+1 members, or 0")
         .register(registry);
     Gauge.builder("lockstep.last.executed", () -> lastExecuted)
         .description("The last instance that the service has executed since the start")
@@ -106,7 +154,9 @@ final class ServiceWatch {
   }
 
   /** Any thread. */
-  Optional<String> warning() {
-    return check.flatMap(EffectCheck::warning);
+  List<String> warnings() {
+    return Stream.concat(
+            check.flatMap(EffectCheck::warning).stream(), divergence.warning().stream())
+        .toList();
   }
 }

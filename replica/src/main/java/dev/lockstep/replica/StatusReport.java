@@ -27,6 +27,7 @@ final class StatusReport {
   private final ProtocolLoop protocol;
   private final ClientRoutes clients;
   private final ServiceExecutor executor;
+  private final DivergenceWatch divergence;
   private final FailStop failStop;
 
   StatusReport(
@@ -37,7 +38,9 @@ final class StatusReport {
       ProtocolLoop protocol,
       ClientRoutes clients,
       ServiceExecutor executor,
+      DivergenceWatch divergence,
       FailStop failStop) {
+    this.divergence = divergence;
     this.self = self;
     this.cluster = cluster;
     this.failStop = failStop;
@@ -106,6 +109,7 @@ final class StatusReport {
         view,
         protocol.connected().stream()
             .filter(peer -> view.contains(peer) && core.inspect().hasReached(peer, needed))
+            .filter(peer -> !divergence.isOutvoted(peer))
             .toList(),
         view.contains(self)
             && core.inspect().isRecovering()
@@ -195,7 +199,8 @@ final class StatusReport {
         service,
         alsoLost,
         core.transfer(),
-        executor.stuck().map(RunningCommand::describe).orElse(null));
+        executor.stuck().map(RunningCommand::describe).orElse(null),
+        divergence.fault().orElse(null));
   }
 
   private static String clockRemarkOrNull(CoreStatus core) {

@@ -412,13 +412,14 @@ class CheckpointHostTest {
             new ReplicaCounters(0),
             Thread::new,
             results -> {},
-            told::add);
+            told::add,
+            System::nanoTime);
     executor.start();
     ClientId client = new ClientId(0, 1);
     Request read = new Request(Request.Kind.UNORDERED, client, 0, 1, Bytes.EMPTY, Bytes.EMPTY);
     executor.submit(
         List.of(
-            new ServiceExecutor.Install(4, TIME, behind.foreign()),
+            new ServiceExecutor.Install(4, TIME, 1, behind.foreign()),
             new ServiceExecutor.Query(client, read, 0)));
     MessageContext seen = reads.take();
     assertThat(seen.instance()).isEqualTo(4);

@@ -101,7 +101,8 @@ class EffectCheckTest {
               new ReplicaCounters(new int[] {0}),
               Thread::new,
               heard::addAll,
-              heard::add);
+              heard::add,
+              System::nanoTime);
       executor.observe(new EffectDigests(service, null, check::check), CommandMarker.inMemory());
       executor.start();
       try {

@@ -176,7 +176,8 @@ class ProtocolLoopTest {
             counters,
             Thread::new,
             results -> turns.loop().execute(() -> protocol.onResults(results)),
-            failStop::stop);
+            failStop::stop,
+            System::nanoTime);
     signatures = new SignatureWorker(Thread::new, CREDULOUS, protocol::onChecked, protocol::halt);
     checkpoints =
         new CheckpointHost(

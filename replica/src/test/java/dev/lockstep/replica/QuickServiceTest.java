@@ -93,7 +93,8 @@ class QuickServiceTest {
             new ReplicaCounters(0),
             Thread::new,
             done::addAll,
-            why -> {});
+            why -> {},
+            System::nanoTime);
     made.start();
     started.add(made);
     return made;

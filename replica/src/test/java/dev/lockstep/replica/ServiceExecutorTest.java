@@ -102,7 +102,8 @@ class ServiceExecutorTest {
           new ReplicaCounters(0),
           Thread::new,
           done::add,
-          fatal::add);
+          fatal::add,
+          System::nanoTime);
 
   @AfterEach
   void end() throws InterruptedException {
@@ -310,7 +311,8 @@ class ServiceExecutorTest {
               new ReplicaCounters(0),
               Thread::new,
               done::add,
-              fatal::add);
+              fatal::add,
+              System::nanoTime);
       other.start();
       other.submit(List.of(new Batch(new Delivery(1, 1, Digest.ZERO, 0, 0, requests))));
       List<Result> results = done.poll(20, TimeUnit.SECONDS);

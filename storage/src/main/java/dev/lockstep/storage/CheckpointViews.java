@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The decided views in the head of a checkpoint. Only a group with managers stores them. */
 @NullMarked
-final class CheckpointViews {
+public final class CheckpointViews {
   /** Position among the parts of a head: after the sessions and the checkpoint schedule. */
   private static final int PART = 2;
 
@@ -25,6 +25,16 @@ final class CheckpointViews {
   private static final int VIEW_LEAST = 64;
 
   private CheckpointViews() {}
+
+  /** The view that ordered the last instance of a checkpoint, by the checkpoint's own word. */
+  public static View last(Bytes head, View first) throws LogException {
+    CheckpointHead decoded = decode(head, first);
+    return decoded.parts().size() <= PART + 1
+        ? first
+        : views(decoded).stream()
+            .filter(view -> view.firstInstance() <= decoded.instance())
+            .reduce(first, (earlier, later) -> later);
+  }
 
   /** Whether every view that ordered an instance of the checkpoint is a proven one. */
   static boolean areProven(Bytes head, ProvenViews proven) throws LogException {
@@ -65,16 +75,16 @@ final class CheckpointViews {
     if (proven.newest().managers().needed() == 0) {
       return null;
     }
-    CheckpointHead decoded = decode(head, proven);
+    CheckpointHead decoded = decode(head, proven.first());
     return ViewHistory.isStoredAt(
             decoded.instance(), proven.first(), proven.domains()::restoredView)
         ? decoded
         : null;
   }
 
-  private static CheckpointHead decode(Bytes head, ProvenViews proven) throws LogException {
+  private static CheckpointHead decode(Bytes head, View first) throws LogException {
     try {
-      return CheckpointHead.decode(head, proven.first().codecLimits());
+      return CheckpointHead.decode(head, first.codecLimits());
     } catch (DecodeException e) {
       throw new LogException("a checkpoint cannot be read: " + e.getMessage(), e);
     }

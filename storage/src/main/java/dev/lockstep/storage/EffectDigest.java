@@ -1,5 +1,6 @@
 package dev.lockstep.storage;
 
+import dev.lockstep.protocol.replica.delivery.RecentEffects;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +25,12 @@ public record EffectDigest(
     NONE,
     HEAP,
     DISK
+  }
+
+  /** As replicas compare it with each other. */
+  public long checksum() {
+    return RecentEffects.checksum(
+        replies, Checksums.add(Checksums.add(Checksums.START, pushes), writes));
   }
 
   /**

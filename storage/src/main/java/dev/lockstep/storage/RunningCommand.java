@@ -26,9 +26,14 @@ public record RunningCommand(
   /** How a replica says so, to operators and to clients that ask for its rules. */
   public static final String STUCK = "its service is stuck";
 
+  /** As the position: the service migrates its state to a new version. */
+  public static final int UPGRADE = -2;
+
   /** Names it, as part of a sentence. */
   public String describe() {
-    if (position < 0) {
+    if (position == UPGRADE) {
+      return "onUpgrade at instance " + instance;
+    } else if (position < 0) {
       return "a read of client " + client + " after instance " + instance;
     }
     return commands == 1

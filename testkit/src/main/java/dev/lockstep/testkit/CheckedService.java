@@ -214,7 +214,12 @@ final class CheckedService<S extends Executable & Recoverable> {
     MessageContext read = step.context();
     MessageContext.BatchContext batch =
         new MessageContext.BatchContext(
-            read.instance(), read.regency(), read.leader(), read.timestampMicros(), 0);
+            read.instance(),
+            read.regency(),
+            read.leader(),
+            read.timestampMicros(),
+            0,
+            read.serviceVersion());
     Result ordered =
         execute(
             copy.service,

@@ -2,6 +2,7 @@ package dev.lockstep.testkit;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.MessageContext.BatchContext;
+import dev.lockstep.api.VersionedService;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -38,6 +39,16 @@ public final class TestContexts {
     this.clock = clock;
   }
 
+  /** Migrates the service as a replica does at a switch. Later contexts have this version. */
+  public void upgrade(VersionedService service, int version) {
+    for (int from = Math.max(last.serviceVersion(), service.oldestVersion());
+        from < version;
+        from++) {
+      service.onUpgrade(from + 1);
+    }
+    last = last.withServiceVersion(version);
+  }
+
   /** The next ordered command of {@link #CLIENT}. */
   public MessageContext ordered() {
     return ordered(CLIENT);
@@ -53,7 +64,12 @@ public final class TestContexts {
     long now = ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
     last =
         new BatchContext(
-            last.instance() + 1, 0, 0, Math.max(now, last.timestampMicros() + 1), seeds.nextLong());
+            last.instance() + 1,
+            0,
+            0,
+            Math.max(now, last.timestampMicros() + 1),
+            seeds.nextLong(),
+            last.serviceVersion());
     List<MessageContext> contexts = new ArrayList<>();
     for (UUID client : clients) {
       contexts.add(new MessageContext(last, client, SESSION, ++sequence, contexts.size()));

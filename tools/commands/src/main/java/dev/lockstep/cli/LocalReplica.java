@@ -7,10 +7,12 @@ import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.DivergenceMarks;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.RunningCommand;
 import dev.lockstep.storage.StateCopy;
@@ -82,6 +84,11 @@ public final class LocalReplica {
         CheckpointStore.readNewest(data().get(), directory.cluster().clusterDigest())) {
       return newest == null ? 0 : newest.manifest().instance();
     }
+  }
+
+  /** Where it has found its effects to differ from those of the others. It need not run. */
+  public Divergence divergence() throws IOException {
+    return data().isEmpty() ? Divergence.NONE : DivergenceMarks.read(data().get());
   }
 
   /** The command in which it is stuck, also during its replay, or in which its process ended. */

@@ -6,6 +6,7 @@ import dev.lockstep.cli.backup.BackupCommand;
 import dev.lockstep.cli.backup.LogCommand;
 import dev.lockstep.cli.backup.RestoreCommand;
 import dev.lockstep.cli.cluster.LeaderCommand;
+import dev.lockstep.cli.cluster.RepairCommand;
 import dev.lockstep.cli.cluster.ReplayCommand;
 import dev.lockstep.cli.cluster.ReplicaCommand;
 import dev.lockstep.cli.cluster.RollCommand;
@@ -73,6 +74,7 @@ public final class Main implements Runnable {
           TrustCommand.class,
           DownCommand.class,
           RollCommand.class,
+          RepairCommand.class,
           ReplayCommand.class,
           ReplicaCommand.class,
           LogCommand.class,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.cli.cluster.ReplicaVersions;
+import dev.lockstep.cli.cluster.ServiceCodeLines;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.config.ClusterConfig;
@@ -200,7 +201,7 @@ public final class StatusCommand implements Callable<Integer> {
             "Replica %s has stopped: %s%n",
             row.path("replica").asText(), Text.printable(row.path("reason").asText()));
       }
-      for (String remark : List.of("clock", "misplaced")) {
+      for (String remark : List.of("clock", "misplaced", "diverged")) {
         if (row.path(remark).isTextual()) {
           out.printf(
               "Replica %s: %s.%n",
@@ -234,6 +235,7 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     new ReplicaVersions(rows).lines().forEach(out::println);
+    ServiceCodeLines.of(rows).forEach(out::println);
     int rules = rules(directory, rows);
     out.printf(
         "The group runs under %s.%n",

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,18 @@ public final class AdminClient {
     /** Whether the replica reports that it is ready. */
     public boolean isHealthy() {
       return statusOrNull != null && statusOrNull.path("healthy").asBoolean();
+    }
+
+    /** Whether it would be ready if it had not diverged. */
+    public boolean takesPart() {
+      return isHealthy() || (statusOrNull != null && statusOrNull.path("takesPart").asBoolean());
+    }
+
+    /** Where its effects differ from those of the others, if that makes it unhealthy. */
+    public Optional<String> divergence() {
+      return statusOrNull != null && statusOrNull.hasNonNull("diverged")
+          ? Optional.of(printable(statusOrNull.path("diverged")))
+          : Optional.empty();
     }
 
     /** The class of the service that it runs; empty if it does not answer. */

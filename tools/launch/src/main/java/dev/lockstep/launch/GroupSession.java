@@ -246,7 +246,9 @@ public final class GroupSession implements AutoCloseable {
     if (!canLead.test(up)) {
       throw new GroupException("nothing was changed: replica " + leader + " does not answer");
     }
-    if (!assumesUpgraded) {
+    if (next.serviceVersion() > base.serviceVersion()) {
+      new DeployedVersions(this).require(next.serviceVersion(), assumesUpgraded);
+    } else if (!assumesUpgraded) {
       UpgradeCheck.run(this, base, wanted);
     }
     listener.check(this, wanted);

@@ -27,6 +27,8 @@ record ReplicaProbe(ReplicaDirectory replica, boolean mustBeHealthy, @Nullable S
       }
       if (!mustBeHealthy || answer.isHealthy()) {
         return new Readiness(State.READY, mustBeHealthy ? "takes part" : "answers");
+      } else if (answer.takesPart()) {
+        return new Readiness(State.READY, "takes part, but HAS DIVERGED (see 'lockstep status')");
       }
     }
     String stranger = answer.strangerOrNull();

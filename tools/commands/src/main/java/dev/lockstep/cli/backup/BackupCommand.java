@@ -4,6 +4,8 @@ import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.protocol.port.Divergence;
+import dev.lockstep.storage.DivergenceMarks;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -69,6 +71,15 @@ public final class BackupCommand implements Callable<Integer> {
     } catch (IOException | RuntimeException e) {
       out.abort();
       throw e;
+    }
+    Divergence found = DivergenceMarks.read(data);
+    if (found.isFound()) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "WARNING: this replica differs from others since instance %d, and the backup holds its version.%n",
+              found.first())
+          .flush();
     }
     print(spec.commandLine().getOut(), json, made, "Copied to " + target);
     return 0;

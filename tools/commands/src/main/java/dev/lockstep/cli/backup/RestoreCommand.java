@@ -263,7 +263,8 @@ public final class RestoreCommand implements Callable<Integer> {
             ? ""
             : " (revocations: " + view.revokedIdentities().size() + ")")
         + ", under rules version "
-        + view.rulesVersion();
+        + view.rulesVersion()
+        + (view.serviceVersion() > 1 ? " and service version " + view.serviceVersion() : "");
   }
 
   private void sayWhatIsLeft(PrintWriter out, RestorePlan plan, ClusterDirectory target) {

@@ -18,6 +18,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.services.Services;
@@ -204,7 +205,7 @@ final class RestorePlan {
     newest.revokedIdentities().stream()
         .filter(each -> !next.revoked().contains(each))
         .forEach(each -> remedies.add("--revoke " + ViewDifference.identity(each)));
-    if (newest.rulesVersion() > next.rulesVersion()) {
+    if (newest.rulesVersion() > RulesVersion.FIRST && next.rulesVersion() == RulesVersion.FIRST) {
       remedies.add("--upgrade-rules");
     }
     if (options.managers.isEmpty()

@@ -11,6 +11,7 @@ import dev.lockstep.config.Owner;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.storage.ReplicaLog;
@@ -213,6 +214,7 @@ final class RestoredGroup {
             group.learners(),
             group.managers(),
             group.revoked())
-        .withRulesVersion(group.rulesVersion());
+        .withRulesVersion(group.rulesVersion())
+        .raisedTo(Extensions.ofService(backup.views().at(backup.instance()).serviceVersion()));
   }
 }

@@ -24,9 +24,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -71,6 +73,9 @@ public final class RollCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  /** The roll may be meant to bring these a fix. One that diverges during the roll stops it. */
+  private final Set<Integer> diverged = new HashSet<>();
+
   /** Made by picocli. */
   RollCommand() {}
 
@@ -89,6 +94,9 @@ public final class RollCommand implements Callable<Integer> {
         chosen.put(replica.id(), service.choose(replica));
         chosen.get(replica.id()).requireLoadable();
         replicas.add(replica);
+        if (replica.divergence().isFound()) {
+          diverged.add(replica.id());
+        }
       } else if (replica.isInUse()) {
         throw new CommandFailure(
             "replica "
@@ -137,8 +145,28 @@ public final class RollCommand implements Callable<Integer> {
                 .formatted(replica.id(), timeout, before.available()));
       }
       outwaitLease(replica);
+      requireNoNewDivergence(replicas);
     }
     return 0;
+  }
+
+  private void requireNoNewDivergence(List<LocalReplica> replicas)
+      throws IOException, InterruptedException {
+    for (LocalReplica replica : replicas) {
+      if (!diverged.contains(replica.id()) && replica.divergence().isFound()) {
+        // Replies that differ by design show on the others a moment later, and are then no fault.
+        Thread.sleep(RepairCommand.COMPARISON.toMillis());
+        Optional<String> fault = replica.ask().divergence();
+        if (fault.isPresent()) {
+          throw new CommandFailure(
+              "the roll stops, because replica " + replica.id() + " has diverged: " + fault.get());
+        }
+        diverged.add(replica.id());
+        say(
+            "replica %d: WARNING: its replies differ from those of the others. See 'lockstep status'",
+            replica.id());
+      }
+    }
   }
 
   /**
@@ -193,7 +221,7 @@ public final class RollCommand implements Callable<Integer> {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(timeout, SETTLE_SECONDS));
     while (true) {
       AdminClient.Answer answer = replica.ask();
-      Redundancy now = answer.isHealthy() ? Redundancy.of(answer.statusOrNull(), directory) : null;
+      Redundancy now = answer.takesPart() ? Redundancy.of(answer.statusOrNull(), directory) : null;
       if (now != null && now.mayStop()) {
         return now;
       }
@@ -201,7 +229,7 @@ public final class RollCommand implements Callable<Integer> {
         throw new CommandFailure(
             now == null
                 ? "replica " + replica.id() + " is running but not ready. See 'lockstep status'"
-                : ("replica %d is not restarted: replicas %s are down or behind, and the rest"
+                : ("replica %d is not restarted: replicas %s are down or behind or have diverged, and the rest"
                         + " would not form a quorum")
                     .formatted(replica.id(), now.unavailable()));
       }
@@ -224,7 +252,7 @@ public final class RollCommand implements Callable<Integer> {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
     while (System.nanoTime() < deadline) {
       AdminClient.Answer answer = replica.ask();
-      if (answer.isHealthy()
+      if (answer.takesPart()
           && Redundancy.ids(answer.statusOrNull().path("connected")).containsAll(members)
           && answer.statusOrNull().path("lag").asLong() == 0) {
         return true;

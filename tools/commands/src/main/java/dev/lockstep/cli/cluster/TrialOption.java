@@ -4,6 +4,7 @@ import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.replica.HistoryReplay;
+import dev.lockstep.storage.DivergedData;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,7 +38,8 @@ final class TrialOption {
     }
     List<LocalReplica> changing = new ArrayList<>();
     for (LocalReplica replica : replicas) {
-      if (replica.data().isPresent() && changes(replica, choice.apply(replica), out)) {
+      if (replica.data().filter(data -> !DivergedData.isMarked(data)).isPresent()
+          && changes(replica, choice.apply(replica), out)) {
         changing.add(replica);
       }
     }

@@ -50,6 +50,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       ViewRevokeCommand.class,
       ViewUpgradeRulesCommand.class,
+      ViewUpgradeServiceCommand.class,
       ViewSetManagersCommand.class,
       ViewReplaceManagerCommand.class,
       ViewApproveCommand.class,
@@ -87,7 +88,7 @@ public final class ViewCommand implements Runnable {
       names = "--force",
       scope = ScopeType.INHERIT,
       description =
-          "Remove members even if too few of the others have a ledger's whole archive, and change the policy or the rules even if replicas seem to run an older release.")
+          "Remove members even if too few of the others have a ledger's whole archive, and change the policy, the rules or the service's version even if replicas seem to run older code.")
   private boolean force;
 
   @Spec private CommandSpec spec;

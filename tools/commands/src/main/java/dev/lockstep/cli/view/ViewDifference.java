@@ -80,6 +80,7 @@ public final class ViewDifference {
     List<String> all = new ArrayList<>();
     all.add("faults " + view.faults());
     all.add("rules version " + view.rulesVersion());
+    all.add("service version " + view.serviceVersion());
     all.add("batch-bytes " + Units.SIZE.format(view.limits().batchBytes()));
     all.add("clock-bound " + Units.DURATION.format(view.limits().clockBoundMicros()));
     all.add("request-timeout " + ViewReport.requestTimeout(view.limits()));
@@ -153,6 +154,9 @@ public final class ViewDifference {
                         limits.policy().tunedUntilMicros() == 0
                             ? 0
                             : before.limits().policy().tunedUntilMicros()));
+    if (after.serviceVersion() > shown.serviceVersion()) {
+      shown = shown.withServiceVersion(after.serviceVersion());
+    }
     if (!(after.upgradesRules() ? shown.withUpgradedRules() : shown).equals(after)) {
       lines.add("- " + before);
       lines.add("+ " + after);

@@ -44,6 +44,9 @@ final class ViewReport {
     out.printf("a change needs %d of these managers:%n", view.managers().needed());
     ViewDifference.managers(ViewChange.of(view)).forEach(line -> out.println("  " + line));
     out.println(ViewUpgradeRulesCommand.describe(view.rulesVersion()));
+    if (view.serviceVersion() > 1) {
+      out.println("service version " + view.serviceVersion());
+    }
     if (!limits.policy().equals(Policy.DEFAULT)) {
       out.println("policy " + policy(limits.policy()));
     }
@@ -106,6 +109,7 @@ final class ViewReport {
     summary.put("replicas", replicas);
     summary.put("revoked", view.revokedIdentities().size());
     summary.put("rules", view.rulesVersion());
+    summary.put("service_version", view.serviceVersion());
     summary.put(
         "managers",
         view.managers().keys().stream().map(key -> new SigningPublicKey(key).toString()).toList());

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -89,8 +90,8 @@ public final class GroupRoutes {
 
   private Group ask() {
     try {
-      Map<Integer, CompletableFuture<Boolean>> stuck =
-          proxy.view().everybody().collect(Collectors.toMap(View.Member::replica, this::isStuck));
+      Map<Integer, CompletableFuture<Boolean>> unfit =
+          proxy.view().everybody().collect(Collectors.toMap(View.Member::replica, this::isUnfit));
       Set<Integer> answering =
           new GroupManager(cluster, proxy, List.of())
               .answering(
@@ -101,7 +102,7 @@ public final class GroupRoutes {
           Quorum.isFormed(
               view,
               answering.stream()
-                  .filter(id -> !stuck.containsKey(id) || !stuck.get(id).join())
+                  .filter(id -> !unfit.containsKey(id) || !unfit.get(id).join())
                   .toList());
       List<Member> members =
           view.everybody()
@@ -124,15 +125,19 @@ public final class GroupRoutes {
     }
   }
 
-  /** A stuck replica refuses this query, and says why. One of an earlier release never does. */
-  private CompletableFuture<Boolean> isStuck(View.Member member) {
+  /**
+   * A stuck or diverged replica refuses this query, and says why. One of an earlier release never
+   * does.
+   */
+  private CompletableFuture<Boolean> isUnfit(View.Member member) {
     return proxy
         .askOne(member.replica(), RulesQuery.QUESTION.array())
         .orTimeout(1, TimeUnit.SECONDS)
         .handle(
             (answer, failure) ->
                 failure != null
-                    && String.valueOf(failure.getMessage()).endsWith(RunningCommand.STUCK));
+                    && Stream.of(RunningCommand.STUCK, RulesQuery.DIVERGED)
+                        .anyMatch(String.valueOf(failure.getMessage())::endsWith));
   }
 
   private @Nullable Integer leader() throws InterruptedException {

@@ -95,6 +95,7 @@ final class LedgerAuditCommand implements Callable<Integer> {
               folder,
               trust,
               fresh,
+              cluster.view().serviceVersion(),
               (view, instance) -> guard.enter(instance, view.withRulesVersion(founded)),
               ProgressLines.counting(spec.commandLine().getErr(), "entries"));
       spec.commandLine().getOut().printf("All %d entries are reproduced.%n", head.size()).flush();

@@ -2,6 +2,7 @@ package dev.lockstep.apps.ledger;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.VersionedService;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.view.View;
@@ -18,16 +19,23 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Audit {
   private final InnerService service;
-  private final LongConsumer beforeInstance;
+  private final VersionedService versioned;
+  private final Trust views;
+  private final ObjLongConsumer<View> guard;
   private final List<Entry> group = new ArrayList<>();
   private final List<byte[]> commands = new ArrayList<>();
 
   /** The index of the group's first entry. */
   private long done;
 
-  private Audit(Executable service, LongConsumer beforeInstance) {
-    this.beforeInstance = beforeInstance;
+  private int version;
+
+  private Audit(Executable service, Trust views, ObjLongConsumer<View> guard, int firstVersion) {
     this.service = new InnerService(service);
+    this.views = views;
+    this.guard = guard;
+    versioned = VersionedService.of(service);
+    version = Math.max(firstVersion, views.viewAt(1).serviceVersion());
   }
 
   /**
@@ -52,11 +60,26 @@ public final class Audit {
       ObjLongConsumer<View> guard,
       LongConsumer progress)
       throws IOException {
+    return run(mirror, trust, service, 1, guard, progress);
+  }
+
+  /**
+   * The same with the service's version at the group's founding, which a trust file of an earlier
+   * release lacks.
+   */
+  public static TreeHead run(
+      Path mirror,
+      Trust trust,
+      Executable service,
+      int firstVersion,
+      ObjLongConsumer<View> guard,
+      LongConsumer progress)
+      throws IOException {
     Trust views;
     try (MirrorFolder folder = new MirrorFolder(mirror, false)) {
       views = folder.withViews(trust);
     }
-    Audit audit = new Audit(service, instance -> guard.accept(views.viewAt(instance), instance));
+    Audit audit = new Audit(service, views, guard, firstVersion);
     TreeHead head = MirrorReader.read(mirror, trust, audit::add, progress);
     audit.executeGroup();
     return head;
@@ -73,14 +96,46 @@ public final class Audit {
       executeGroup();
     }
     if (group.isEmpty()) {
-      beforeInstance.accept(entry.context().instance());
+      enter(entry.context().instance());
     }
     group.add(entry);
     commands.add(command);
   }
 
+  private void enter(long instance) {
+    View view = views.viewAt(instance);
+    guard.accept(view, instance);
+    int needed =
+        version < versioned.oldestVersion() ? version : Math.max(version, view.serviceVersion());
+    if (needed < versioned.oldestVersion() || needed > versioned.version()) {
+      throw new VerificationException(
+          "entry %d needs version %d of the service, which this code lacks"
+              .formatted(done, needed));
+    }
+    while (version < needed) {
+      try {
+        versioned.onUpgrade(++version);
+      } catch (RuntimeException e) {
+        throw new VerificationException(
+            "the service's onUpgrade(%d) fails before entry %d with %s"
+                .formatted(version, done, e));
+      }
+    }
+  }
+
+  /** An entry does not hold the version, because the certified views say it. */
+  private MessageContext contextOf(Entry entry) {
+    MessageContext at = entry.context();
+    return new MessageContext(
+        at.batch().withServiceVersion(version),
+        at.client(),
+        at.session(),
+        at.sequence(),
+        at.position());
+  }
+
   private void executeGroup() {
-    List<MessageContext> contexts = group.stream().map(Entry::context).toList();
+    List<MessageContext> contexts = group.stream().map(this::contextOf).toList();
     List<byte[]> results = service.execute(commands, contexts, context -> (client, push) -> {});
     for (int i = 0; i < group.size(); i++, done++) {
       if (!Arrays.equals(Merkle.sha256(results.get(i)), group.get(i).resultHash().array())) {

@@ -199,6 +199,11 @@ public sealed class Ledger
   }
 
   @Override
+  public boolean attestsOnlyReplies() {
+    return !(service instanceof Attesting own) || own.attestsOnlyReplies();
+  }
+
+  @Override
   public Snapshot snapshot() {
     LedgerAuditors named = auditors.current();
     Journal.State own = journal.state(named.serial() > 0);

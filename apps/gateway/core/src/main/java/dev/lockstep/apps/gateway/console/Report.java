@@ -82,6 +82,9 @@ record Report(JsonNode status, Map<String, Double> metrics, long nanos) {
   }
 
   boolean hasDiverged() {
+    if (status.has("diverged")) {
+      return status.hasNonNull("diverged");
+    }
     return metrics.entrySet().stream()
         .anyMatch(each -> each.getKey().startsWith("diverged/") && each.getValue() > 0);
   }

@@ -108,8 +108,12 @@ record Warning(boolean serious, String text, String remedy) {
           case DIVERGED ->
               new Warning(
                   true,
-                  name + " computes other results than the others.",
-                  "On one replica, its hardware is faulty: start it with an empty `data/` on another machine. On several, the service is not deterministic.");
+                  name
+                      + " computes other results than the others"
+                      + (report == null || report.number("divergedAt") <= 0
+                          ? "."
+                          : ", from instance " + report.number("divergedAt") + " on."),
+                  "On a minority, remove the cause and run `lockstep repair DIR`. Otherwise fix the service, and restore one replica's backup on all.");
           case STUCK ->
               new Warning(
                   true,

@@ -31,6 +31,8 @@ function verdict(group) {
     : group.fullMargin > 0 ? 'It cannot take another fault.' : 'It is too small to take any fault.';
   if (group.margin < 0 && members.filter(replica => replica.state === 'STUCK').length > group.faults) {
     return ['bad', 'bad', 'Service stuck', 'A command does not end, so no call is answered.'];
+  } else if (group.margin < 0 && members.filter(replica => replica.state === 'DIVERGED').length > group.faults) {
+    return ['bad', 'bad', 'Replicas differ', 'Calls are ordered, but those whose results differ get no answer.'];
   } else if (group.margin < 0) {
     return ['bad', 'bad', 'No quorum', 'The group orders nothing until more members are back.'];
   } else if (group.leader === undefined) {

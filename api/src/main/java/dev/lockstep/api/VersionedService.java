@@ -1,0 +1,49 @@
+package dev.lockstep.api;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Implemented by a service whose behavior changes over the life of its group. The managers switch
+ * the version at one instance, with {@code lockstep view DIR upgrade-service}, and each command
+ * must be executed by its {@link MessageContext#serviceVersion}. A service without this interface
+ * has version 1.
+ *
+ * <pre>{@code
+ * long step = context.serviceVersion() >= 2 ? 10 : 1;
+ * }</pre>
+ */
+@NullMarked
+public interface VersionedService {
+  /** The newest version that this code can execute. Asked once, at the start. */
+  int version();
+
+  /**
+   * The oldest one. A replica does not start from a checkpoint or log of an earlier version, so
+   * keep the earlier code for as long as you keep its backups. The audit of a ledger needs all
+   * versions.
+   */
+  default int oldestVersion() {
+    return 1;
+  }
+
+  /**
+   * Migrates the state from {@code version - 1}, before the first command or read of that version.
+   * If a switch skips versions, it is called for each in turn. It runs on the executing thread,
+   * must be deterministic, and may write to the {@linkplain ServiceHost#store store}.
+   *
+   * <p>If it throws, the replica stops and keeps the state from before the switch, so that
+   * corrected code can start.
+   */
+  default void onUpgrade(int version) {}
+
+  /**
+   * The service itself, the first versioned one that it {@linkplain ServiceWrapper wraps}, or else
+   * version 1.
+   */
+  static VersionedService of(Executable service) {
+    if (service instanceof VersionedService versioned) {
+      return versioned;
+    }
+    return service instanceof ServiceWrapper wrapper ? of(wrapper.inner()) : () -> 1;
+  }
+}

@@ -1,0 +1,133 @@
+package dev.lockstep.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.client.ServiceProxy;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replicas find out that their effects differ, and the operator repairs them. */
+@Timeout(180)
+class DivergenceTest extends GroupTest {
+  private static final String STAMP =
+      " store.put(new byte[] {2}, (\"\" + System.nanoTime()).getBytes());";
+
+  private JsonNode status(int id) throws IOException {
+    return group.json("status @g").path("replicas").path(id);
+  }
+
+  private void awaitDiverged(int... ids) throws Exception {
+    for (int id : ids) {
+      TestGroup.await(
+          "replica " + id + " diverges",
+          () ->
+              status(id).path("divergedAt").asLong() > 0
+                  && status(id).path("divergedPeers").size() == ids.length - 1);
+    }
+  }
+
+  @Test
+  void oneReplicaInAnotherEnvironmentIsNamedAndRepaired() throws Exception {
+    group.init("--replicas 3 --crash-only");
+    Files.createFile(group.path("elsewhere-1"));
+    Shop.start(group, Shop.ANY_STEP + " if (x == 105 && " + Shop.isElsewhere(group) + ") n++;");
+    awaitDiverged(1);
+    long instance = status(1).path("divergedAt").asLong();
+    assertThat(group.ok("log @g/replica-0 show --commands --from %d --to %<d".formatted(instance)))
+        .contains("105");
+    assertThat(group.run("status @g").code()).isOne();
+    TestGroup.await("the others do without it", () -> status(0).path("available").size() == 1);
+
+    group.delete("elsewhere-1");
+    group.ok("down @g --replica 1");
+    assertThat(group.ok("up @g")).contains("HAS DIVERGED");
+    assertThat(group.run("status @g").out())
+        .contains("2 of 3", "writes or pushes at instance " + instance);
+    assertThat(group.ok("repair @g")).contains("replica 1: repaired");
+    assertThat(group.path("g/replica-1/data/diverged-data-1/log.header")).exists();
+    group.ok("status @g");
+    group.ok("down @g --replica 0");
+    assertThat(Shop.highest(group)).isEqualTo(105);
+  }
+
+  @Test
+  @Tag("slow")
+  void aRepairNeedsTheOthersAndNoticesThatTheCauseIsStillThere() throws Exception {
+    group.init("");
+    Files.createFile(group.path("elsewhere-2"));
+    Shop.start(group, Shop.ANY_STEP + " if (" + Shop.isElsewhere(group) + ") reply += 1;");
+    awaitDiverged(2);
+    assertThat(status(2).path("healthy").asBoolean()).isFalse();
+    assertThat(group.refused("repair @g")).contains("diverged again");
+    assertThat(group.refused("roll @g --timeout 2")).contains("[2]", "diverged");
+    group.ok("down @g --replica 3");
+    assertThat(group.refused("repair @g")).contains("replicas [3] are down");
+  }
+
+  @Test
+  void repliesThatDifferByDesignAreOnlyReported() throws Exception {
+    group.init("--replicas 3 --crash-only");
+    Shop.build(group, "v1", "reply += host.replica();");
+    group.ok("up @g --service shop.Shop --classpath @v1");
+    try (ServiceProxy proxy = Shop.connect(group)) {
+      proxy.invokeOrderedAsync(new byte[] {'1'});
+      awaitDiverged(0, 1, 2);
+    }
+    assertThat(group.ok("status @g")).contains("3 of 3", "its replies at instance");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--ledger"})
+  @Tag("slow")
+  void aSplitGroupIsFixedAndRestoredFromOneReplica(String options) throws Exception {
+    group.init(options);
+    Shop.start(group, Shop.ANY_STEP + STAMP);
+    awaitDiverged(0, 1, 2, 3);
+    assertThat(group.refused("repair @g")).contains("no quorum");
+    group.ok("roll @g");
+
+    Shop.build(
+        group,
+        "v2",
+        Shop.ANY_STEP + STAMP.replace("System.nanoTime()", "context.timestampMicros()"));
+    group.ok("down @g");
+    assertThat(group.run("backup @g/replica-0 @b").err()).contains("differs from others");
+    loseData(0, 1, 2, 3);
+    group.ok("restore @b @g --forget-later-decisions");
+    String refusal = group.refused("up @g --classpath @v2");
+    group.ok("up @g --classpath @v2" + ChangedResultsTest.acceptance(refusal));
+    Thread.sleep(2000); // four rounds of the comparison
+    group.ok("status @g");
+    assertThat(Shop.highest(group)).isEqualTo(105);
+  }
+
+  @Test
+  @Tag("slow")
+  void aLedgerWhoseRepliesDifferIsRestoredToTheInstanceBefore() throws Exception {
+    group.init("--ledger");
+    Shop.start(group, Shop.ANY_STEP + " if (x == 200) reply += System.nanoTime();");
+    group.ok("ledger mirror @g @m");
+    try (ServiceProxy proxy = Shop.connect(group)) {
+      proxy.invokeOrderedAsync("200".getBytes(UTF_8));
+      awaitDiverged(0, 1, 2, 3);
+    }
+    long instance = status(0).path("divergedAt").asLong();
+    group.ok("backup @g/replica-0 @b");
+    loseData(0, 1, 2, 3);
+    group.ok("restore @b @g --forget-later-decisions --until " + (instance - 1));
+    Shop.build(group, "v2", Shop.ANY_STEP);
+    group.ok("up @g --classpath @v2");
+    assertThat(Shop.highest(group)).isEqualTo(105);
+    Shop.bid(group, 200);
+    group.ok("ledger mirror @g @after");
+  }
+}

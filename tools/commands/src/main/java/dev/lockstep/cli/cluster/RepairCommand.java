@@ -1,0 +1,214 @@
+package dev.lockstep.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.BackgroundProcesses;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.AdminClient;
+import dev.lockstep.launch.LocalProcesses;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.Quorum;
+import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.DivergedData;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep repair} command. */
+@Command(
+    name = "repair",
+    description = {
+      "Give this folder's diverged replicas the state of the others.",
+      "Remove the cause first. Each such replica is stopped, its data is moved to a folder diverged-data-N"
+          + " within its data folder, and it recovers as after a lost disk. The members that have not diverged must be running, and form a quorum."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class)
+@NullMarked
+public final class RepairCommand implements Callable<Integer> {
+  /**
+   * Long enough for a few rounds in which replicas compare their effects and tell each other what
+   * they found.
+   */
+  static final Duration COMPARISON = Duration.ofSeconds(2);
+
+  @Mixin private ClusterArgument folder;
+  @Mixin private ServiceOptions service;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "600",
+      description = "How long to wait for each replica (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  RepairCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    ClusterDirectory directory = folder.open();
+    List<LocalReplica> here = LocalReplicas.of(directory);
+    List<LocalReplica> diverged = new ArrayList<>();
+    List<LocalReplica> others = new ArrayList<>();
+    for (LocalReplica replica : here) {
+      if (!replica.isRetired()) {
+        (replica.divergence().isFound() ? diverged : others).add(replica);
+      }
+    }
+    if (diverged.isEmpty()) {
+      say("No replica in this folder has diverged.");
+      return 0;
+    }
+    // All mistakes are found before anything is stopped.
+    List<ProcessSpec> starts = new ArrayList<>();
+    for (LocalReplica replica : diverged) {
+      ReplicaDirectory.open(replica.folder()); // checks its keys
+      starts.add(ReplicaProcesses.of(replica.directory(), command(replica, others, directory)));
+    }
+    Thread.sleep(COMPARISON.toMillis());
+    requireQuorum(directory, here, diverged.stream().map(LocalReplica::id).toList());
+    List<ProcessSpec> own = new ArrayList<>();
+    for (int i = 0; i < diverged.size(); i++) {
+      LocalReplica replica = diverged.get(i);
+      if (replica.process().isPresent() || !replica.isInUse()) {
+        own.add(starts.get(i));
+      }
+    }
+    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
+    if (!processes.down(own, Duration.ofSeconds(timeout))) {
+      throw new CommandFailure("the diverged replicas do not stop");
+    }
+    for (int i = 0; i < diverged.size(); i++) {
+      LocalReplica replica = diverged.get(i);
+      DivergedData.markForRepair(replica.data().orElseThrow());
+      if (own.contains(starts.get(i))) {
+        start(replica, starts.get(i), processes);
+      } else {
+        say(
+            "replica %d: was not started by 'lockstep up'. Restart it now where it was started, and it recovers from the others"
+                .formatted(replica.id()));
+      }
+    }
+    return 0;
+  }
+
+  /** Its own code may be the cause, so that of the others comes first. */
+  private ReplicaProcesses.Command command(
+      LocalReplica replica, List<LocalReplica> others, ClusterDirectory directory)
+      throws IOException {
+    Optional<ReplicaProcesses.Command> fixed =
+        Applications.replicaCommand(directory.path()).map(each -> each.apply(replica.directory()));
+    if (fixed.isPresent()) {
+      return fixed.get();
+    }
+    for (Application application : Applications.all()) {
+      if (application.owns(directory.path())) {
+        throw new CommandFailure(
+            "a node of '"
+                + application.name()
+                + "' cannot be repaired in place; replace replica "
+                + replica.id()
+                + " with a new node");
+      }
+    }
+    ChosenService chosen = service.choose(others.isEmpty() ? replica : others.get(0));
+    chosen.requireLoadable();
+    return chosen.command(replica.directory());
+  }
+
+  /** Any running replica can tell, since it hears all others wherever they run. */
+  private static void requireQuorum(
+      ClusterDirectory directory, List<LocalReplica> here, List<Integer> repaired)
+      throws IOException {
+    for (LocalReplica witness : here) {
+      AdminClient.Answer answer = witness.ask();
+      JsonNode status = answer.statusOrNull();
+      if (status != null && status.has("divergedPeers") && status.has("available")) {
+        Redundancy group = Redundancy.of(status, directory);
+        Set<Integer> diverged = new TreeSet<>(Redundancy.ids(status.path("divergedPeers")));
+        diverged.addAll(repaired);
+        if (status.path("divergedAt").asLong() > 0) {
+          diverged.add(witness.id());
+        }
+        List<Integer> sound = new ArrayList<>(group.available());
+        if (answer.isHealthy()) {
+          sound.add(witness.id());
+        }
+        sound.removeAll(diverged);
+        requireQuorum(group.view(), diverged, sound);
+        diverged.removeAll(repaired);
+        diverged.retainAll(Redundancy.ids(status.path("connected")));
+        if (!group.view().byzantine() && !diverged.isEmpty()) {
+          throw new CommandFailure(
+              "nothing was changed: in crash mode any replica may supply the state, so first stop the diverged replicas "
+                  + diverged);
+        }
+        return;
+      }
+    }
+    throw new CommandFailure(
+        "nothing was changed: no replica here answers, so it is not known whether the others agree. Start it as it is first");
+  }
+
+  private static void requireQuorum(View view, Set<Integer> diverged, List<Integer> sound) {
+    List<Integer> rest = Quorum.membersWithout(view, diverged);
+    if (!Quorum.isFormed(view, rest)) {
+      throw new CommandFailure(
+          "nothing was changed: replicas %s have diverged, and the rest are no quorum. Fix the service, and restore one replica's backup on all; see 'Replicas that differ' in the manual"
+              .formatted(diverged));
+    } else if (!Quorum.isFormed(view, sound)) {
+      throw new CommandFailure(
+          "nothing was changed: replicas %s are down or behind, and a recovery needs them"
+              .formatted(rest.stream().filter(id -> !sound.contains(id)).toList()));
+    }
+  }
+
+  private void start(LocalReplica replica, ProcessSpec process, LocalProcesses processes)
+      throws IOException, InterruptedException {
+    boolean started = processes.up(List.of(process), Duration.ofSeconds(timeout));
+    Thread.sleep(COMPARISON.toMillis());
+    if (!started || replica.process().isEmpty()) {
+      throw new CommandFailure(
+          "replica %d has not recovered; see its replica.log. If it has signed what the others contradict, it needs a new key: 'lockstep view DIR replace %<d'"
+              .formatted(replica.id()));
+    } else if (replica.divergence().isFound()) {
+      throw new CommandFailure(
+          "replica %d has diverged again, at instance %d: its code or its environment still differs from the others'"
+              .formatted(replica.id(), replica.divergence().first()));
+    }
+    say(
+        "replica %d: repaired. Delete %s when you no longer need its old data"
+            .formatted(
+                replica.id(), replica.data().orElseThrow().resolve(DivergedData.FOLDER + "*")));
+  }
+
+  private void say(String line) {
+    spec.commandLine().getOut().println(line);
+    spec.commandLine().getOut().flush();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.lockstep.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.Text;
+import dev.lockstep.network.wire.ServiceRange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Says which code of a user's service the replicas run that answered {@code status}. */
+@NullMarked
+public final class ServiceCodeLines {
+  private ServiceCodeLines() {}
+
+  /** Empty for a built-in service, whose code is that of the release. */
+  public static List<String> of(List<? extends JsonNode> rows) {
+    Map<String, List<Integer>> replicasByCode = new LinkedHashMap<>();
+    int inForce = 1;
+    int common = Integer.MAX_VALUE;
+    for (JsonNode row : rows) {
+      JsonNode code = row.path("code");
+      if (code.isObject() && !row.path("service").asText().startsWith("dev.lockstep.")) {
+        ServiceRange range =
+            new ServiceRange(code.path("oldestVersion").asInt(), code.path("version").asInt());
+        replicasByCode
+            .computeIfAbsent(
+                Text.printable(code.path("fingerprint").asText()) + " (" + range + ")",
+                any -> new ArrayList<>())
+            .add(row.path("replica").asInt());
+        inForce = Math.max(inForce, row.path("serviceVersion").asInt());
+        common = Math.min(common, range.newest());
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    replicasByCode.forEach(
+        (code, ids) -> lines.add("Service code %s runs on replicas %s.".formatted(code, ids)));
+    if (!lines.isEmpty()) {
+      lines.add(
+          "The service runs version %d%s."
+              .formatted(
+                  inForce,
+                  common > inForce
+                      ? "; 'lockstep view DIR upgrade-service' switches to version " + common
+                      : ""));
+    }
+    return lines;
+  }
+}

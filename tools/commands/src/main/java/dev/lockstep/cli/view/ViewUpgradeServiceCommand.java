@@ -1,0 +1,59 @@
+package dev.lockstep.cli.view;
+
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.launch.DeployedVersions;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.protocol.view.View;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** The {@code lockstep view upgrade-service} command. */
+@Command(
+    name = "upgrade-service",
+    description = {
+      "Switch the service to a later version, at one instance. This cannot be undone.",
+      "First deploy code that implements VersionedService to all members and learners. The first switch"
+          + " also takes the group to version 3 of the rules, which replicas of 0.4 cannot follow."
+    },
+    mixinStandardHelpOptions = true)
+@NullMarked
+final class ViewUpgradeServiceCommand implements Callable<Integer> {
+  @ParentCommand private ViewCommand view;
+
+  @Parameters(
+      paramLabel = "VERSION",
+      arity = "0..1",
+      description = "The version (default: the newest that is deployed).")
+  private @Nullable Integer version;
+
+  /** Made by picocli. */
+  ViewUpgradeServiceCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (GroupSession group = view.open()) {
+      View now = group.manager().view();
+      int wanted = version == null ? new DeployedVersions(group).newest() : version;
+      if (wanted == now.serviceVersion()) {
+        group.say(
+            "The service already runs version %d%s.",
+            wanted, version == null ? ", and no replica that answers has a later one" : "");
+        return 0;
+      } else if (now.rulesVersion() == RulesVersion.FIRST) {
+        throw new CommandFailure(
+            "the group runs under rules version 1; run 'lockstep view DIR upgrade-rules' first");
+      }
+      group.change(change -> change.withServiceVersion(wanted));
+      if (!group.isProposing()) {
+        group.say("The service runs version %d.", wanted);
+      }
+      return 0;
+    }
+  }
+}
