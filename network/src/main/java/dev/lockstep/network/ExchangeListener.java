@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -109,6 +110,14 @@ public final class ExchangeListener implements AutoCloseable {
 
   @Override
   public void close() {
+    if (!loop.isShuttingDown()) {
+      // A loop that is shut down during a task ends without closing its channels.
+      loop.execute(
+          () -> {
+            server.close();
+            List.copyOf(exchanges).forEach(exchange -> exchange.channel.close());
+          });
+    }
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
