@@ -156,9 +156,12 @@ class DatabaseKillTest {
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(true);
       statement.execute("CREATE TABLE big (id INT PRIMARY KEY, s VARCHAR)");
-      statement.execute(
-          "INSERT INTO big SELECT x, REPEAT(CAST(x AS VARCHAR), 200)"
-              + " FROM GENERATE_SERIES(1, 40000) n (x)");
+      // In parts, because each statement has the workload's timeout.
+      for (int first = 0; first < 40_000; first += 4_000) {
+        statement.execute(
+            "INSERT INTO big SELECT x, REPEAT(CAST(x AS VARCHAR), 200)"
+                + " FROM GENERATE_SERIES(%d, %d) n (x)".formatted(first + 1, first + 4_000));
+      }
     }
   }
 }
