@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 final class Allowance {
   static final int MAX_KEYS = 100_000;
 
-  private static final int MAX_BYTES = 16 << 20;
+  static final int MAX_BYTES = 16 << 20;
   private static final int BYTES_PER_KEY = 128;
   private static final int PASSES = 8;
 

@@ -57,6 +57,14 @@ final class DiskVersions implements Versions {
     return new byte[] {(byte) (kind + 1)};
   }
 
+  private static byte[] liveEnd(KeyRange range) {
+    return range.to == null ? end(LIVE) : row(LIVE, range.to);
+  }
+
+  private static byte[] versionsEnd(KeyRange range) {
+    return range.to == null ? end(VERSION) : versionRow(range.to, Long.MAX_VALUE, 0);
+  }
+
   private static byte[] withoutKind(byte[] row) {
     return Arrays.copyOfRange(row, 1, row.length);
   }
@@ -130,10 +138,10 @@ final class DiskVersions implements Versions {
   }
 
   @Override
-  public void scan(Version from, Predicate<Version> visitor) {
+  public void scan(Version from, KeyRange range, Predicate<Version> visitor) {
     store.scan(
         versionRow(from.key, from.mod, from.index),
-        end(VERSION),
+        versionsEnd(range),
         (row, stored) -> {
           ByteBuffer in = ByteBuffer.wrap(row).position(row.length - POSITION_BYTES);
           return visitor.test(
@@ -145,16 +153,15 @@ final class DiskVersions implements Versions {
         });
   }
 
-  private byte @Nullable [] rowBelow(byte kind, byte[] bound) {
+  private byte @Nullable [] lastRow(byte[] from, byte[] to) {
     List<byte[]> found = new ArrayList<>();
-    store.scanBackward(new byte[] {kind}, bound, (row, stored) -> !found.add(row));
+    store.scanBackward(from, to, (row, stored) -> !found.add(row));
     return found.isEmpty() ? null : found.get(0);
   }
 
   @Override
-  public byte @Nullable [] keyBelow(byte @Nullable [] bound) {
-    byte[] row =
-        rowBelow(VERSION, bound == null ? end(VERSION) : versionRow(bound, Long.MAX_VALUE, 0));
+  public byte @Nullable [] lastKey(KeyRange range) {
+    byte[] row = lastRow(versionRow(range.from, Long.MAX_VALUE, 0), versionsEnd(range));
     return row == null ? null : keyOf(row);
   }
 
@@ -207,7 +214,7 @@ final class DiskVersions implements Versions {
     long[] count = {0};
     store.scan(
         row(LIVE, range.from),
-        range.to == null ? end(LIVE) : row(LIVE, range.to),
+        liveEnd(range),
         (row, position) -> {
           count[0]++;
           return true;
@@ -216,16 +223,16 @@ final class DiskVersions implements Versions {
   }
 
   @Override
-  public void scanLive(byte[] from, Predicate<Version> visitor) {
+  public void scanLive(KeyRange range, Predicate<Version> visitor) {
     store.scan(
-        row(LIVE, from),
-        end(LIVE),
+        row(LIVE, range.from),
+        liveEnd(range),
         (row, position) -> visitor.test(at(withoutKind(row), ByteBuffer.wrap(position))));
   }
 
   @Override
-  public byte @Nullable [] liveKeyBelow(byte @Nullable [] bound) {
-    byte[] row = rowBelow(LIVE, bound == null ? end(LIVE) : row(LIVE, bound));
+  public byte @Nullable [] lastLiveKey(KeyRange range) {
+    byte[] row = lastRow(row(LIVE, range.from), liveEnd(range));
     return row == null ? null : withoutKind(row);
   }
 

@@ -28,14 +28,17 @@ final class HeapVersions implements Versions {
   }
 
   @Override
-  public void scan(Version from, Predicate<Version> visitor) {
-    versions.scanFrom(from, (same, version) -> visitor.test(version));
+  public void scan(Version from, KeyRange range, Predicate<Version> visitor) {
+    versions.scanFrom(
+        from, (same, version) -> range.endsAfter(version.key) && visitor.test(version));
   }
 
   @Override
-  public byte @Nullable [] keyBelow(byte @Nullable [] bound) {
-    long rank = bound == null ? versions.size() : versions.rank(Version.newest(bound));
-    return rank == 0 ? null : versions.entryAt(rank - 1).getKey().key;
+  public byte @Nullable [] lastKey(KeyRange range) {
+    long rank = range.to == null ? versions.size() : versions.rank(Version.newest(range.to));
+    return rank <= versions.rank(Version.newest(range.from))
+        ? null
+        : versions.entryAt(rank - 1).getKey().key;
   }
 
   @Override
@@ -65,14 +68,14 @@ final class HeapVersions implements Versions {
   }
 
   @Override
-  public void scanLive(byte[] from, Predicate<Version> visitor) {
-    live.scanFrom(from, (key, version) -> visitor.test(version));
+  public void scanLive(KeyRange range, Predicate<Version> visitor) {
+    live.scanFrom(range.from, (key, version) -> range.endsAfter(key) && visitor.test(version));
   }
 
   @Override
-  public byte @Nullable [] liveKeyBelow(byte @Nullable [] bound) {
-    long rank = bound == null ? live.size() : live.rank(bound);
-    return rank == 0 ? null : live.entryAt(rank - 1).getKey();
+  public byte @Nullable [] lastLiveKey(KeyRange range) {
+    long rank = range.to == null ? live.size() : live.rank(range.to);
+    return rank <= live.rank(range.from) ? null : live.entryAt(rank - 1).getKey();
   }
 
   @Override

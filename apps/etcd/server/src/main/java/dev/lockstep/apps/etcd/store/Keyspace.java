@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -30,7 +31,13 @@ final class Keyspace {
 
   private final Versions versions;
 
-  private final List<Change> pending = new ArrayList<>();
+  /**
+   * The pending changes that concern a lease, without their values. A deletion may make more
+   * changes than the heap holds.
+   */
+  private final List<Change> leased = new ArrayList<>();
+
+  private int pending;
   private long revision = 1;
   private long compacted = -1;
 
@@ -68,7 +75,7 @@ final class Keyspace {
 
   /** The revision including the pending changes. */
   long head() {
-    return pending.isEmpty() ? revision : revision + 1;
+    return pending == 0 ? revision : revision + 1;
   }
 
   long compacted() {
@@ -92,7 +99,7 @@ final class Keyspace {
   }
 
   int pendingChanges() {
-    return pending.size();
+    return pending;
   }
 
   @Nullable Version get(byte[] key) {
@@ -106,8 +113,8 @@ final class Keyspace {
   }
 
   private @Nullable Version newestUpTo(byte[] key, long mod, int index) {
-    Version found = first(visitor -> versions.scan(Version.tombstone(key, mod, index), visitor));
-    return found != null && Arrays.equals(found.key, key) ? found : null;
+    KeyRange only = new KeyRange(key, KeyRange.successor(key));
+    return first(visitor -> versions.scan(Version.tombstone(key, mod, index), only, visitor));
   }
 
   private static @Nullable Version first(Consumer<Predicate<Version>> scan) {
@@ -126,28 +133,24 @@ final class Keyspace {
 
   void scan(KeyRange range, Moment at, Visitor visitor) {
     if (isHead(at)) {
-      versions.scanLive(
-          range.from,
-          version -> range.endsAfter(version.key) && visitor.visit(version.key, version));
+      versions.scanLive(range, version -> visitor.visit(version.key, version));
       return;
     }
-    PastScan scan = new PastScan(range, at, visitor);
+    PastScan scan = new PastScan(at, visitor);
     for (byte[] from = range.from; from != null; from = scan.resume) {
       scan.resume = null;
-      versions.scan(Version.newest(from), scan);
+      versions.scan(Version.newest(from), range, scan);
     }
   }
 
   private final class PastScan implements Predicate<Version> {
-    private final KeyRange range;
     private final Moment moment;
     private final Visitor visitor;
     private byte[] key = Version.NOTHING;
     private int skipped;
     private byte @Nullable [] resume;
 
-    PastScan(KeyRange range, Moment moment, Visitor visitor) {
-      this.range = range;
+    PastScan(Moment moment, Visitor visitor) {
       this.moment = moment;
       this.visitor = visitor;
     }
@@ -161,19 +164,18 @@ final class Keyspace {
       key = version.key;
       skipped = 0;
       boolean visible = moment.includes(version) && !version.isTombstone();
-      return range.endsAfter(key) && visitor.visit(key, visible ? version : at(key, moment));
+      return visitor.visit(key, visible ? version : at(key, moment));
     }
   }
 
   void scanBackwards(KeyRange range, Moment at, Visitor visitor) {
-    for (byte[] key = keyBelow(range.to, at);
-        key != null && range.contains(key) && visitor.visit(key, at(key, at)); ) {
-      key = keyBelow(key, at);
+    for (byte[] key = lastKey(range, at); key != null && visitor.visit(key, at(key, at)); ) {
+      key = lastKey(new KeyRange(range.from, key), at);
     }
   }
 
-  private byte @Nullable [] keyBelow(byte @Nullable [] bound, Moment at) {
-    return isHead(at) ? versions.liveKeyBelow(bound) : versions.keyBelow(bound);
+  private byte @Nullable [] lastKey(KeyRange range, Moment at) {
+    return isHead(at) ? versions.lastLiveKey(range) : versions.lastKey(range);
   }
 
   /** Visits the changes from a position on, until the visitor returns false. */
@@ -186,45 +188,55 @@ final class Keyspace {
     long mod = revision + 1;
     Version now =
         before == null
-            ? new Version(key, value, mod, mod, pending.size(), 1, lease)
-            : new Version(
-                before.key, value, before.create, mod, pending.size(), before.count + 1, lease);
+            ? new Version(key, value, mod, mod, pending, 1, lease)
+            : new Version(before.key, value, before.create, mod, pending, before.count + 1, lease);
     append(now, before);
     versions.setLive(now);
   }
 
   void delete(Version before) {
     versions.removeLive(before.key);
-    append(Version.tombstone(before.key, revision + 1, pending.size()), before);
+    append(Version.tombstone(before.key, revision + 1, pending), before);
   }
 
   private void append(Version now, @Nullable Version before) {
     versions.add(now);
     versions.addEvent(now);
     bytes += now.bytes();
-    pending.add(new Change(now, before));
+    pending++;
+    if (now.lease != 0 || (before != null && before.lease != 0)) {
+      leased.add(new Change(now.shortened(0), before == null ? null : before.shortened(0)));
+    }
   }
 
-  /** Makes the pending changes, if there are any, the next revision. */
+  /**
+   * Makes the pending changes, if there are any, the next revision. The listener gets those that
+   * concern a lease.
+   */
   void commit(Consumer<Change> listener) {
     revision = head();
-    pending.forEach(listener);
-    pending.clear();
+    leased.forEach(listener);
+    leased.clear();
+    pending = 0;
   }
 
+  /** Finds the pending changes among the events. */
   void rollBack() {
-    for (int i = pending.size() - 1; i >= 0; i--) {
-      Change change = pending.get(i);
-      forget(change.now());
-      versions.removeEvent(change.now());
-      Version before = change.before();
-      if (before == null) {
-        versions.removeLive(change.now().key);
+    while (pending > 0) {
+      int index = --pending;
+      Version now =
+          Objects.requireNonNull(
+              first(visitor -> versions.scanEvents(revision + 1, index, visitor)));
+      Version before = newestUpTo(now.key, now.mod, index - 1);
+      forget(now);
+      versions.removeEvent(now);
+      if (before == null || before.isTombstone()) {
+        versions.removeLive(now.key);
       } else {
         versions.setLive(before);
       }
     }
-    pending.clear();
+    leased.clear();
   }
 
   private void forget(Version version) {

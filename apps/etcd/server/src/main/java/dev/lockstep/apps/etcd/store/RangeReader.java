@@ -4,9 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.apps.etcd.proto.RangePage;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
 import dev.lockstep.apps.etcd.proto.RangeResponse;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +103,7 @@ final class RangeReader {
   private void readSorted(long room) {
     boolean cutsFirst = RequestChecks.cutsBeforeSorting(request);
     boolean byValue = request.getSortTarget() == RangeRequest.SortTarget.VALUE;
-    List<Version> found = new ArrayList<>();
+    SortedRecords found = new SortedRecords(keys, moment, request, room);
     keys.scan(
         range,
         moment,
@@ -114,19 +111,11 @@ final class RangeReader {
           // Sorting compares whole values, so long ones count as several keys.
           allowance.visit(byValue && version != null ? 1 + version.value.length / 4096 : 1);
           count += version == null ? 0 : 1;
-          if (version != null && passesFilters(version) && !(cutsFirst && found.size() > room)) {
-            found.add(version);
+          if (version != null && passesFilters(version) && !(cutsFirst && found.offered() > room)) {
+            found.offer(version);
           }
           return true;
         });
-    Comparator<Version> order =
-        switch (request.getSortTarget()) {
-          case VERSION -> Comparator.comparingLong(version -> version.count);
-          case CREATE -> Comparator.comparingLong(version -> version.create);
-          case MOD -> Comparator.comparingLong(version -> version.mod);
-          default -> Comparator.comparing(version -> version.value, KeyRange.ORDER);
-        };
-    found.sort(isDescending() ? order.reversed() : order);
     found.forEach(version -> add(version, room));
   }
 

@@ -5,6 +5,7 @@ import dev.lockstep.apps.etcd.proto.Compare;
 import dev.lockstep.apps.etcd.proto.DeferredRead;
 import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
 import dev.lockstep.apps.etcd.proto.DeleteRangeResponse;
+import dev.lockstep.apps.etcd.proto.KeyValue;
 import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.PutResponse;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
@@ -19,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,6 +29,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Transaction {
+  private static final int DELETED_AT_ONCE = 256;
+
   private final StoreState state;
   private final Keyspace keys;
   private final UUID client;
@@ -161,39 +165,59 @@ final class Transaction {
   }
 
   DeleteRangeResponse.Builder delete(DeleteRangeRequest delete) {
-    List<Version> found = live(delete.getKey(), delete.getRangeEnd());
+    KeyRange range = visit(delete.getKey(), delete.getRangeEnd());
     DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
     if (delete.getPrevKv()) {
       readOrDefer(
           0,
-          () ->
-              response.addAllPrevKvs(
-                  found.stream().map(version -> allowance.send(version, true)).toList()));
+          () -> {
+            List<KeyValue> records = new ArrayList<>();
+            scanLive(range, version -> records.add(allowance.send(version, true)));
+            response.addAllPrevKvs(records);
+          });
     }
-    found.forEach(keys::delete);
-    return response.setDeleted(found.size());
+    List<Version> some = new ArrayList<>();
+    KeyRange rest = range;
+    while (true) {
+      scanLive(rest, version -> some.add(version.shortened(0)) && some.size() < DELETED_AT_ONCE);
+      some.forEach(keys::delete);
+      response.setDeleted(response.getDeleted() + some.size());
+      if (some.size() < DELETED_AT_ONCE) {
+        return response;
+      }
+      rest = new KeyRange(some.get(some.size() - 1).key, range.to);
+      some.clear();
+    }
   }
 
-  private List<Version> live(ByteString key, ByteString end) {
+  /** Charges for all keys of the range. */
+  private KeyRange visit(ByteString key, ByteString end) {
     KeyRange range = KeyRange.of(key, end);
     allowance.visitInBulk(end.isEmpty() ? 1 : keys.count(range));
-    List<Version> found = new ArrayList<>();
+    return range;
+  }
+
+  private void scanLive(KeyRange range, Predicate<Version> visitor) {
     keys.scan(
         range,
         Moment.endOf(keys.head()),
-        (same, version) -> found.add(Objects.requireNonNull(version)));
-    return found;
+        (key, version) -> visitor.test(Objects.requireNonNull(version)));
   }
 
   /** A missing key has no value, and 0 for every number. */
   private boolean holds(Compare compare) {
-    List<Version> found = live(compare.getKey(), compare.getRangeEnd());
     byte[] value = compare.getValue().toByteArray();
-    if (found.isEmpty()) {
-      return compare.getTarget() != Compare.Target.VALUE
-          && holds(compare, value, Version.tombstone(Version.NOTHING, 0, 0));
-    }
-    return found.stream().allMatch(version -> holds(compare, value, version));
+    boolean[] result = {
+      compare.getTarget() != Compare.Target.VALUE
+          && holds(compare, value, Version.tombstone(Version.NOTHING, 0, 0))
+    };
+    scanLive(
+        visit(compare.getKey(), compare.getRangeEnd()),
+        version -> {
+          result[0] = holds(compare, value, version);
+          return result[0];
+        });
+    return result[0];
   }
 
   private static boolean holds(Compare compare, byte[] value, Version version) {

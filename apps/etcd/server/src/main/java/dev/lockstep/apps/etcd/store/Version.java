@@ -58,6 +58,13 @@ final class Version {
     return tombstone(key, Long.MAX_VALUE, 0);
   }
 
+  /** The same with no more than the start of its value, to be held while a large range is read. */
+  Version shortened(int valueBytes) {
+    return value.length <= valueBytes
+        ? this
+        : new Version(key, Arrays.copyOf(value, valueBytes), create, mod, index, count, lease);
+  }
+
   boolean isTombstone() {
     return count == 0;
   }

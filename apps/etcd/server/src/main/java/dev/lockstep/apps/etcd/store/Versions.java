@@ -18,11 +18,14 @@ interface Versions {
 
   void remove(Version version);
 
-  /** Visits the versions from this one on, in the order of {@link Version#BY_KEY}. */
-  void scan(Version from, Predicate<Version> visitor);
+  /**
+   * Visits the versions from this one on, in the order of {@link Version#BY_KEY}, to the end of the
+   * range.
+   */
+  void scan(Version from, KeyRange range, Predicate<Version> visitor);
 
-  /** The greatest key with a version below the bound, or of all if that is null. */
-  byte @Nullable [] keyBelow(byte @Nullable [] bound);
+  /** The greatest key of the range that has a version. */
+  byte @Nullable [] lastKey(KeyRange range);
 
   @Nullable Version live(byte[] key);
 
@@ -34,9 +37,9 @@ interface Versions {
 
   long countLive(KeyRange range);
 
-  void scanLive(byte[] from, Predicate<Version> visitor);
+  void scanLive(KeyRange range, Predicate<Version> visitor);
 
-  byte @Nullable [] liveKeyBelow(byte @Nullable [] bound);
+  byte @Nullable [] lastLiveKey(KeyRange range);
 
   /** Visits the live versions that have a lease. */
   void forEachLeased(Consumer<Version> action);
