@@ -40,8 +40,11 @@ interface Entries {
   /** The entry with this many keys before it. */
   Map.Entry<byte[], Stored> entryAt(long rank);
 
-  /** Visits the entries from a key on, until the visitor returns false. */
-  void scan(byte @Nullable [] from, CowTree.Visitor<byte[], Stored, RuntimeException> visitor);
+  /** Visits the entries of a range, until the visitor returns false. */
+  void scan(
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      CowTree.Visitor<byte[], Stored, RuntimeException> visitor);
 
   /** Takes constant time. */
   Frozen freeze();

@@ -55,8 +55,13 @@ final class HeapEntries implements Entries {
 
   @Override
   public void scan(
-      byte @Nullable [] from, CowTree.Visitor<byte[], Stored, RuntimeException> visitor) {
-    tree.scanFrom(from == null ? new byte[0] : from, visitor);
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      CowTree.Visitor<byte[], Stored, RuntimeException> visitor) {
+    tree.scanFrom(
+        from == null ? new byte[0] : from,
+        (key, stored) ->
+            (to == null || Arrays.compareUnsigned(key, to) < 0) && visitor.visit(key, stored));
   }
 
   @Override

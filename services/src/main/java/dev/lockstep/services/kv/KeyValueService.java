@@ -181,8 +181,14 @@ public final class KeyValueService extends QuotaService {
 
   /** Visits the entries from a key on, until the visitor returns false. It must change nothing. */
   public void scan(byte[] from, Predicate<KeyValueStore.Entry> visitor) {
+    scan(from, null, visitor);
+  }
+
+  /** The same up to the first key beyond the range, unless that is null. */
+  public void scan(byte[] from, byte[] to, Predicate<KeyValueStore.Entry> visitor) {
     entries.scan(
         from,
+        to,
         (key, stored) ->
             visitor.test(new KeyValueStore.Entry(key, stored.value(), stored.version())));
   }
@@ -232,23 +238,21 @@ public final class KeyValueService extends QuotaService {
       throw new RefusedException(
           Status.MALFORMED, "A range read asks for at least 1 entry, not " + most + ".");
     }
-    Page page = new Page(reply, to, most);
-    entries.scan(from, page);
+    Page page = new Page(reply, most);
+    entries.scan(from, to, page);
     page.finish();
   }
 
-  /** Collects entries into a reply, up to a key, a number and a size. */
+  /** Collects entries into a reply, up to a number and a size. */
   private static final class Page implements CowTree.Visitor<byte[], Stored, RuntimeException> {
     private final ByteWriter reply;
-    private final byte[] to;
     private final int most;
     private final int moreAt;
     private int count;
     private boolean more;
 
-    Page(ByteWriter reply, byte[] to, int most) {
+    Page(ByteWriter reply, int most) {
       this.reply = reply;
-      this.to = to;
       this.most = most;
       moreAt = reply.size();
       reply.flag(false).i32(0);
@@ -256,9 +260,6 @@ public final class KeyValueService extends QuotaService {
 
     @Override
     public boolean visit(byte[] key, Stored stored) {
-      if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
-        return false;
-      }
       int size = key.length + stored.value().length + ENTRY_OVERHEAD_BYTES;
       if (count == most || count > 0 && reply.size() + size > REPLY_BYTES_MAX) {
         more = true;
@@ -289,10 +290,8 @@ public final class KeyValueService extends QuotaService {
     long[] bytes = {0};
     entries.scan(
         from,
+        to,
         (key, stored) -> {
-          if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
-            return false;
-          }
           count[0]++;
           bytes[0] += cost(key, stored.value());
           return bytes[0] <= COUNTED_BYTES_MAX;

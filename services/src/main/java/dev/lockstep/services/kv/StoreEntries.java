@@ -102,8 +102,10 @@ final class StoreEntries implements Entries {
 
   @Override
   public void scan(
-      byte @Nullable [] from, CowTree.Visitor<byte[], Stored, RuntimeException> visitor) {
-    store.scan(from, null, (key, value) -> visitor.visit(key, decode(value)));
+      byte @Nullable [] from,
+      byte @Nullable [] to,
+      CowTree.Visitor<byte[], Stored, RuntimeException> visitor) {
+    store.scan(from, to, (key, value) -> visitor.visit(key, decode(value)));
   }
 
   @Override

@@ -14,6 +14,12 @@ final class MergedCursor {
   private final int direction;
   private final List<@Nullable Change> heads = new ArrayList<>();
 
+  /**
+   * The key that was returned last. Its cursors move on only when more is wanted, since that may be
+   * slow.
+   */
+  private byte @Nullable [] taken;
+
   MergedCursor(List<Cursor> cursors, boolean backward) throws IOException {
     this.cursors = cursors;
     direction = backward ? -1 : 1;
@@ -24,6 +30,12 @@ final class MergedCursor {
 
   /** The next change, which may be a deletion; null at the end. */
   @Nullable Change next() throws IOException {
+    for (int i = 0; i < heads.size(); i++) {
+      Change head = heads.get(i);
+      if (head != null && Arrays.equals(head.key(), taken)) {
+        heads.set(i, cursors.get(i).next());
+      }
+    }
     Change first = null;
     for (Change head : heads) {
       if (head != null
@@ -31,12 +43,7 @@ final class MergedCursor {
         first = head;
       }
     }
-    for (int i = 0; first != null && i < heads.size(); i++) {
-      Change head = heads.get(i);
-      if (head != null && Arrays.equals(head.key(), first.key())) {
-        heads.set(i, cursors.get(i).next());
-      }
-    }
+    taken = first == null ? null : first.key();
     return first;
   }
 }

@@ -85,7 +85,7 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
   }
 
   private void scan(KeyRange range, Predicate<KeyValueStore.Entry> visitor) {
-    store.scan(range.from(), entry -> range.contains(entry.key()) && visitor.test(entry));
+    store.scan(range.from(), range.to(), visitor);
   }
 
   static KeyValueStore.Entry readEntry(ByteReader in) throws RefusedException {
@@ -120,12 +120,7 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
     byte[] from = range.from();
     do {
       keys.clear();
-      store.scan(
-          from,
-          entry ->
-              range.contains(entry.key())
-                  && keys.add(entry.key())
-                  && keys.size() < REMOVED_AT_ONCE);
+      store.scan(from, range.to(), entry -> keys.add(entry.key()) && keys.size() < REMOVED_AT_ONCE);
       keys.forEach(store::discard);
       from = keys.isEmpty() ? from : keys.get(keys.size() - 1);
     } while (keys.size() == REMOVED_AT_ONCE);
