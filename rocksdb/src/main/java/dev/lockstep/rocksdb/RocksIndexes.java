@@ -5,6 +5,7 @@ import dev.lockstep.storage.rolling.Index;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.NativeLibraryLoader;
@@ -22,6 +23,24 @@ public final class RocksIndexes implements DiskIndexes {
   }
 
   @Override
+  public void requireUsable(Path place) throws IOException {
+    try {
+      requireUsable();
+    } catch (IOException perhapsNoexec) {
+      Path existing = place.toAbsolutePath();
+      while (!Files.isDirectory(existing)) {
+        existing = Objects.requireNonNull(existing.getParent());
+      }
+      Path trial = Files.createTempDirectory(existing, "lockstep-rocksdb-");
+      try {
+        load(trial.toString());
+      } finally {
+        IndexFolder.delete(trial);
+      }
+    }
+  }
+
+  @Override
   public Index open(Path folder, long cacheBytes) throws IOException {
     // Here the unpacked library has a fixed name. In the temporary folder each kill would leave
     // one.
@@ -35,7 +54,7 @@ public final class RocksIndexes implements DiskIndexes {
       RocksDB.loadLibrary();
     } catch (IOException | RuntimeException | LinkageError e) {
       throw new IOException(
-          "a store on disk needs the native library of RocksDB, which cannot be loaded on %s %s: %s"
+          "a store on disk needs the native library of RocksDB, which cannot be loaded on %s %s; its file system must not be mounted noexec: %s"
               .formatted(
                   System.getProperty("os.name"), System.getProperty("os.arch"), e.getMessage()),
           e);

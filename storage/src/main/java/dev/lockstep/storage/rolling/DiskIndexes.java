@@ -24,6 +24,14 @@ public interface DiskIndexes {
   void requireUsable() throws IOException;
 
   /**
+   * The same, but it is enough if an index can be opened below this folder, which need not exist
+   * yet.
+   */
+  default void requireUsable(Path place) throws IOException {
+    requireUsable();
+  }
+
+  /**
    * Opens an empty index, with the images that the folder has.
    *
    * @param cacheBytes bounds its cache and write buffers together

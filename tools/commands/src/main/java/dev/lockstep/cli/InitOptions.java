@@ -128,7 +128,7 @@ public final class InitOptions extends PlacementOptions {
             "'" + spec.qualifiedName() + "' does not support --store disk; leave that option out");
       }
       StoreKind.requireDisk(
-          rulesVersion(), "leave out --rules, and upgrade all replicas in --join");
+          rulesVersion(), "leave out --rules, and upgrade all replicas in --join", directory());
     }
     List<Owner> owners = owners();
     if (ownersManage() && owners.size() < 2) {

@@ -112,7 +112,7 @@ final class RestorePlan {
 
   private void checkStore() throws IOException {
     if (continuesOnDisk()) {
-      StoreKind.requireDisk(group.group().rulesVersion(), "add --upgrade-rules");
+      StoreKind.requireDisk(group.group().rulesVersion(), "add --upgrade-rules", target.path());
     } else if (isOnDisk(backup.cluster())) {
       throw new IOException(
           backup.path()
