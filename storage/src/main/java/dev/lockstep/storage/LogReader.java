@@ -85,6 +85,14 @@ public final class LogReader {
 
     /** A sentence about a place where something is missing or cannot be read. */
     void onProblem(String problem) throws IOException;
+
+    /**
+     * A record was begun and nothing follows it in its segment, as after a crash or while it is
+     * written.
+     */
+    default void onTorn(String problem) throws IOException {
+      onProblem(problem);
+    }
   }
 
   private final Disk disk = Disk.SYSTEM;
@@ -217,9 +225,10 @@ public final class LogReader {
       visit(file, header, cursor, first, visitor);
     }
     String problem = null;
+    boolean isTorn = cursor.stop() == SegmentCursor.Stop.BAD && cursor.isTorn();
     if (cursor.stop() == SegmentCursor.Stop.BAD) {
       problem =
-          cursor.isTorn()
+          isTorn
               ? " was not written to its end (a crash does that)"
               : " is damaged, and what follows it in the segment cannot be read";
     } else if (cursor.hasLater(ordinal, Long.MIN_VALUE)) {
@@ -227,7 +236,11 @@ public final class LogReader {
     }
     // A running replica may have written the record since the cursor read that place.
     if (problem != null && SegmentCursor.at(file, header.nonce(), cursor.position()) == null) {
-      visitor.onProblem(place(header, cursor.position()) + problem);
+      if (isTorn) {
+        visitor.onTorn(place(header, cursor.position()) + problem);
+      } else {
+        visitor.onProblem(place(header, cursor.position()) + problem);
+      }
     }
     return ordinal;
   }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +54,14 @@ public final class StateCopy {
     void onPieces(long done, long reused, long total);
   }
 
+  /** The source had more than can be read from it. */
+  public static final class Incomplete extends IOException {
+    private Incomplete(String message) {
+      super(message);
+    }
+  }
+
+  private Consumer<String> onLossOrNull;
   private Progress progress = (done, reused, total) -> {};
   private PieceFiles earlierOrNull;
   private long until = Long.MAX_VALUE;
@@ -100,6 +109,12 @@ public final class StateCopy {
   /** Leaves out the decisions after this instance, which must not be before the checkpoint. */
   public StateCopy until(long instance) {
     until = instance;
+    return this;
+  }
+
+  /** Copies as much as can be read. The listener hears what {@link Incomplete} would have said. */
+  public StateCopy allowingLoss(Consumer<String> listener) {
+    onLossOrNull = listener;
     return this;
   }
 
@@ -220,6 +235,7 @@ public final class StateCopy {
     views.extend(reader.certifiedViews());
     views.chain().forEach(view -> log.append(new Record.Certified(view)));
     copyServiceRecord(target);
+    List<Long> published = from.instances();
     long checkpoint = 0;
     long bytes = 0;
     try (CheckpointReader newest = newest(from, to)) {
@@ -231,7 +247,12 @@ public final class StateCopy {
     }
     log.next = checkpoint + 1;
     reader.read(log);
+    if (log.problem != null) {
+      log.problem = null;
+      reader.read(log); // a running replica may have been starting a segment
+    }
     log.finish();
+    requireWhole(log, published, from);
     if (log.next == 1) {
       throw new LogException.Empty(
           source + " holds neither an intact checkpoint nor a log that starts at instance 1");
@@ -247,6 +268,33 @@ public final class StateCopy {
               + "); take it from another replica");
     }
     return new Result(checkpoint, bytes, log.next - 1, report.signatures());
+  }
+
+  /** The copy must reach every decision and checkpoint of which the source has a trace. */
+  private void requireWhole(Writer log, List<Long> checkpoints, CheckpointStore from)
+      throws IOException {
+    long reached = checkpoints.stream().reduce(log.highest, Math::max);
+    if (log.isAtUncertifiedView
+        || log.next > until
+        || (log.problem == null && log.next > reached)) {
+      return;
+    } else if (!from.instances().equals(checkpoints)) {
+      throw new NoSuchFileException("its log was truncated meanwhile");
+    }
+    String loss =
+        "%s can be read only up to instance %d: %s"
+            .formatted(
+                source,
+                log.next - 1,
+                log.problem != null
+                    ? log.problem
+                    : "it reached instance "
+                        + reached
+                        + ", but a checkpoint or a segment is missing or damaged");
+    if (onLossOrNull == null) {
+      throw new Incomplete(loss);
+    }
+    onLossOrNull.accept(loss);
   }
 
   private void copyServiceRecord(Path target) throws IOException {
@@ -298,6 +346,14 @@ public final class StateCopy {
     private long next;
     private long ticket;
     private int unwritten;
+    private long highest;
+    private boolean isAtUncertifiedView;
+
+    /**
+     * The first one behind the last decision that was taken, or null. It may hide further
+     * decisions.
+     */
+    private String problem;
 
     Writer(Path target, int replica) throws IOException {
       LogListener listener =
@@ -324,8 +380,15 @@ public final class StateCopy {
 
     @Override
     public void onEntry(LogReader.Entry entry) throws IOException {
-      if (entry.record() instanceof Record.Decided decided && decided.batch().instance() == next) {
-        if (next > until || decided.batch().header().view() > views.newest().id()) {
+      if (!(entry.record() instanceof Record.Decided decided)) {
+        return;
+      }
+      long instance = decided.batch().instance();
+      highest = Math.max(highest, instance);
+      problem = instance <= next ? null : problem;
+      if (instance == next) {
+        isAtUncertifiedView = decided.batch().header().view() > views.newest().id();
+        if (next > until || isAtUncertifiedView) {
           return;
         }
         next++;
@@ -341,8 +404,13 @@ public final class StateCopy {
     }
 
     @Override
-    public void onProblem(String problem) {
-      // The end of a log that is being written looks torn; what is missing ends the run.
+    public void onProblem(String found) {
+      problem = problem == null ? found : problem;
+    }
+
+    @Override
+    public void onTorn(String found) {
+      // The end of a log that is being written. Anywhere else, the next segment shows the gap.
     }
 
     void finish() throws IOException {

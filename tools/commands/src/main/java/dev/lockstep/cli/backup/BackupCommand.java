@@ -43,6 +43,12 @@ public final class BackupCommand implements Callable<Integer> {
           "A folder that does not exist yet. If the service uses the sorted store, it may hold an earlier backup of the group: only what has changed is copied, and that backup is replaced.")
   private Path target;
 
+  @Option(
+      names = "--allow-incomplete",
+      description =
+          "If the replica's data is damaged, copy it up to the damage. The backup then LACKS ACKNOWLEDGED WRITES.")
+  private boolean allowsLoss;
+
   @Option(names = "--json", description = "Print one JSON object.")
   private boolean json;
 
@@ -56,21 +62,24 @@ public final class BackupCommand implements Callable<Integer> {
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
-    BackupFolder out = new BackupFolder(target, cluster);
-    Path work = out.work();
     StateCopy.Result made;
-    try {
+    try (BackupFolder out = new BackupFolder(target)) {
+      Path work = out.begin(cluster);
       StateCopy copy =
           new StateCopy(data, cluster.storageDigest(), LogCommand.views(replica))
               .reporting(new CopyProgress(spec.commandLine().getErr()));
       out.earlierState().ifPresent(copy::reusing);
+      if (allowsLoss) {
+        copy.allowingLoss(
+            loss -> spec.commandLine().getErr().printf("WARNING: %s.%n", loss).flush());
+      }
       made = copy.backUpTo(work.resolve(Backup.STATE), replica.settings().id());
       Backup.copyServiceFiles(work, cluster, data, work);
       BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
       out.commit(made.lastDecision());
-    } catch (IOException | RuntimeException e) {
-      out.abort();
-      throw e;
+    } catch (StateCopy.Incomplete e) {
+      throw new IOException(
+          e.getMessage() + "; back up another replica, or give --allow-incomplete", e);
     }
     Divergence found = DivergenceMarks.read(data);
     if (found.isFound()) {

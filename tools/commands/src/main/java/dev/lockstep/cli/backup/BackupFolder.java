@@ -4,9 +4,14 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.DurableMove;
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,29 +23,52 @@ import org.jspecify.annotations.NullMarked;
  * is made beside it, with links to the pieces that both have, and then takes its name.
  */
 @NullMarked
-final class BackupFolder {
+final class BackupFolder implements Closeable {
   private final Path target;
+
+  /** Holds the next three. A run that gets the lock may clear away what a dead one left. */
+  private final Path scratch;
+
   private final Path work;
+  private final Path old;
+  private final Path lockFile;
+  private final FileChannel lock;
 
   /** The last instance of the earlier backup; -1 without one. */
-  private final long earlier;
+  private long earlier = -1;
 
-  /** Creates the folder to work in. */
-  BackupFolder(Path given, ClusterConfig cluster) throws IOException {
-    boolean exists = Files.exists(given);
-    target = exists ? given.toRealPath() : given;
-    earlier = exists ? earlierInstance(given, cluster) : -1;
-    work = exists ? beside(".new") : target;
-    if (exists) {
-      for (Path left : List.of(work, beside(".old"))) {
-        if (Files.exists(left)) {
-          throw new IOException(
-              left
-                  + " exists, perhaps from a backup that is running or was interrupted; delete it, or move it away");
-        }
-      }
+  /** Keeps other runs out until it is closed. */
+  BackupFolder(Path given) throws IOException {
+    target = Files.exists(given) ? given.toRealPath() : given;
+    scratch = target.resolveSibling(target.getFileName() + ".unfinished-backup");
+    work = scratch.resolve("new");
+    old = scratch.resolve("old");
+    lockFile = scratch.resolve("lock");
+    if (!Files.isDirectory(scratch, LinkOption.NOFOLLOW_LINKS)) {
+      ClusterDirectory.createPrivate(scratch);
     }
+    lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    // A run that has just ended deletes the file before it lets go of the lock.
+    if (!isLocked(lock) || !Files.exists(lockFile)) {
+      lock.close();
+      throw new IOException("another backup to " + given + " is running");
+    }
+  }
+
+  private static boolean isLocked(FileChannel file) throws IOException {
+    try {
+      return file.tryLock() != null;
+    } catch (OverlappingFileLockException inThisProcess) {
+      return false;
+    }
+  }
+
+  /** Returns the new, empty folder to work in. */
+  Path begin(ClusterConfig cluster) throws IOException {
+    clear();
+    earlier = Files.exists(target) ? earlierInstance(target, cluster) : -1;
     ClusterDirectory.createPrivate(work);
+    return work;
   }
 
   private static long earlierInstance(Path folder, ClusterConfig cluster) throws IOException {
@@ -68,15 +96,6 @@ final class BackupFolder {
     return BackupManifest.verify(folder).map(BackupManifest::instance).orElse(0L);
   }
 
-  private Path beside(String suffix) {
-    return target.resolveSibling(target.getFileName() + suffix);
-  }
-
-  /** Where the new backup is written. */
-  Path work() {
-    return work;
-  }
-
   /** The data folder of the earlier backup, if there is one. */
   Optional<Path> earlierState() {
     return earlier < 0 ? Optional.empty() : Optional.of(target.resolve(Backup.STATE));
@@ -84,25 +103,35 @@ final class BackupFolder {
 
   /** The new backup is complete and durable, and reaches this instance. */
   void commit(long instance) throws IOException {
-    if (earlier < 0) {
-      return;
-    } else if (instance < earlier) {
+    if (instance < earlier) {
       throw new IOException(
           "%s holds instance %d, and this replica only %d; use another replica, or a new folder"
               .formatted(target, earlier, instance));
     }
-    Path old = beside(".old");
-    DurableMove.replace(target, old);
+    if (earlier >= 0) {
+      DurableMove.replace(target, old);
+    }
     DurableMove.replace(work, target);
-    FolderTrees.delete(old);
   }
 
-  /** The new backup failed. */
-  void abort() throws IOException {
-    if (earlier >= 0
-        ? Files.exists(target) && Files.exists(work)
-        : !Files.exists(work.resolve(Backup.STATE))) {
-      FolderTrees.delete(work);
+  private void clear() throws IOException {
+    if (Files.exists(old) && Files.exists(work) && !Files.exists(target)) {
+      DurableMove.replace(old, target); // the run ended between its two renames
     }
+    for (Path left : List.of(work, old)) {
+      if (Files.exists(left)) {
+        FolderTrees.delete(left);
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      clear();
+      Files.delete(lockFile);
+    }
+    // Fails if the next run has begun.
+    scratch.toFile().delete();
   }
 }
