@@ -193,8 +193,11 @@ class SqlGroupChangeTest {
       processes.kill(id);
       Files.move(processes.replica(id).resolve("data"), folder.resolve("before-" + id));
     }
+    // As a pool would, this keeps the client from before the restore in use.
+    Connection stale = processes.database().connect();
     run("restore", backup, shop, "--forget-later-decisions", "--replace=0,1,2");
     run("sql", "up", shop);
+    stale.close();
     assertThat(shell("insert into t select count(*) from t; select sum(id) from t"))
         .contains("1002");
     assertThat(run("sql", "verify", shop)).contains("checkpoints of replicas [3, 4, 5, 6] load");

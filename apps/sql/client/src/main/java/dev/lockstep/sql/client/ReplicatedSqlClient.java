@@ -11,8 +11,12 @@ import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.message.TrialLoad;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +38,8 @@ final class ReplicatedSqlClient implements SqlClient {
   /** Replicas that contradict others cause a verification this often at most. */
   private static final long VERIFY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+  private Path clusterFileOrNull;
+  private byte[] clusterBytes;
   private final SecureRandom random = new SecureRandom();
   private final SqlClientSettings settings;
   private final ServiceProxy proxy;
@@ -239,5 +245,24 @@ final class ReplicatedSqlClient implements SqlClient {
     keeper.shutdownNow();
     proxy.close();
     links.close();
+  }
+
+  ReplicatedSqlClient readFrom(Path clusterFile) {
+    clusterFileOrNull = clusterFile;
+    clusterBytes = readClusterFile();
+    return this;
+  }
+
+  @Override
+  public boolean isOutdated() {
+    return clusterFileOrNull != null && !Arrays.equals(clusterBytes, readClusterFile());
+  }
+
+  private byte[] readClusterFile() {
+    try {
+      return Files.readAllBytes(clusterFileOrNull);
+    } catch (IOException e) {
+      return clusterBytes; // a running program needs its folder no longer
+    }
   }
 }

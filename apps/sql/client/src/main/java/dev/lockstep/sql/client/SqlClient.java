@@ -64,14 +64,23 @@ public interface SqlClient extends AutoCloseable {
           SqlClusterFile.read(
               client.clusterFile().resolveSibling(SqlClusterFile.NAME), client.cluster());
       return new ReplicatedSqlClient(
-          client.cluster(),
-          client.credentials(),
-          ServiceProxy.builder(client),
-          sql.endpoints(),
-          settings);
+              client.cluster(),
+              client.credentials(),
+              ServiceProxy.builder(client),
+              sql.endpoints(),
+              settings)
+          .readFrom(client.clusterFile());
     } catch (IOException e) {
       throw SqlErrors.exception("08001", e.getMessage());
     }
+  }
+
+  /**
+   * Whether the {@code cluster.yaml} from which it was opened has changed since. After a restore,
+   * only a new client gets through.
+   */
+  default boolean isOutdated() {
+    return false;
   }
 
   /** A session of its own, with auto-commit on. Sends nothing. */

@@ -74,7 +74,7 @@ final class SharedClients {
   synchronized Lease lease(Path folder, SqlVariant variant) throws SQLException {
     Key key = new Key(folder.normalize(), variant);
     Shared shared = clients.get(key);
-    if (shared == null) {
+    if (shared == null || shared.client.isOutdated()) {
       shared = new Shared(opener.open(key.clientFolder, variant));
       clients.put(key, shared);
     }

@@ -2,7 +2,9 @@ package dev.lockstep.sql.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlVariant;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,5 +58,21 @@ class SharedClientsTest {
     assertThat(closed.await(10, TimeUnit.SECONDS)).isTrue();
     assertThat(clients.lease(Path.of("/a"), SqlVariant.OPTIMISED).client())
         .isNotSameAs(one.client());
+  }
+
+  @Test
+  void anOutdatedClientGetsNoNewConnection() throws Exception {
+    SharedClients clients =
+        new SharedClients(
+            (folder, variant) ->
+                (SqlClient)
+                    Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {SqlClient.class},
+                        (self, method, given) ->
+                            method.getName().equals("isOutdated") ? true : null),
+            60_000);
+    SqlClient before = clients.lease(Path.of("/a"), SqlVariant.OPTIMISED).client();
+    assertThat(clients.lease(Path.of("/a"), SqlVariant.OPTIMISED).client()).isNotSameAs(before);
   }
 }
