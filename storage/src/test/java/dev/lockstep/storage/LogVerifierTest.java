@@ -206,12 +206,15 @@ class LogVerifierTest {
       assertThat(start.records()).hasSize(10).allMatch(Record.Decided.class::isInstance);
     }
 
-    // Without the newest checkpoint the older one must do, to which the log reaches back.
+    // Without the newest checkpoint only the older one is left, to which this log does not reach
+    // back.
     byte[] bytes = Files.readAllBytes(newest);
     bytes[2000] ^= 1;
     Files.write(newest, bytes);
     Path older = temporary.resolve("older");
-    assertThat(copy(directory).to(older, 2).checkpoint()).isEqualTo(10);
+    assertThatThrownBy(() -> copy(directory).to(older, 2))
+        .hasMessageContaining("only up to instance 10: it reached instance 40");
+    assertThat(copy(directory).allowingLoss(loss -> {}).to(older, 2).checkpoint()).isEqualTo(10);
     assertThat(Files.exists(newest)).isTrue();
   }
 
