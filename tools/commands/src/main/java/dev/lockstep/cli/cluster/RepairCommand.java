@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -121,11 +120,6 @@ public final class RepairCommand implements Callable<Integer> {
   private ReplicaProcesses.Command command(
       LocalReplica replica, List<LocalReplica> others, ClusterDirectory directory)
       throws IOException {
-    Optional<ReplicaProcesses.Command> fixed =
-        Applications.replicaCommand(directory.path()).map(each -> each.apply(replica.directory()));
-    if (fixed.isPresent()) {
-      return fixed.get();
-    }
     for (Application application : Applications.all()) {
       if (application.owns(directory.path())) {
         throw new CommandFailure(

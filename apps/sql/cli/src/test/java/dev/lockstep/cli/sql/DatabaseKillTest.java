@@ -130,6 +130,9 @@ class DatabaseKillTest {
     shop.awaitInLog(3, "the replica ended");
     limitFiles(database, "unlimited");
     shop.assertDatabasesAreEqual();
+    assertThat(Commands.run("status", folder.resolve("shop").toString()).out())
+        .contains("4 of 4")
+        .doesNotContain("gives other", "differ from");
   }
 
   /** Of the process and of those that it has begun, as far as they still run. */

@@ -6,6 +6,7 @@ import dev.lockstep.api.Service;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.VaryingReplies;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ViewFollower;
 import dev.lockstep.services.command.RefusedException;
@@ -40,9 +41,17 @@ import org.slf4j.LoggerFactory;
  * way. Both come to the same: what a transaction reads follows from its snapshot, and what it
  * writes nobody else has written since, or the engine would have refused it. Steps whose results no
  * lock guards are done again by all.
+ *
+ * <p>Its replies vary, with the engine's messages and while a database is broken. {@link Outcomes}
+ * and {@link Verification} compare what counts.
  */
 public final class SqlService
-    implements Service, DirectQueries, ServiceWarnings, ViewFollower, AutoCloseable {
+    implements Service,
+        DirectQueries,
+        ServiceWarnings,
+        VaryingReplies,
+        ViewFollower,
+        AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
 
   /** What happens to a replica's database that the replica cannot mend by itself. */

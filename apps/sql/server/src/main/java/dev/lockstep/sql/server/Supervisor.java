@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server;
 
-import dev.lockstep.storage.DivergedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +106,6 @@ public final class Supervisor implements AutoCloseable {
     if (forget) {
       empty(data); // a replica that finds nothing there knows that it has lost its votes
     }
-    DivergedData.setAsideIfMarked(data); // before the outcomes are read
     running = maker.make().start();
     return running;
   }
