@@ -3,6 +3,7 @@ package dev.lockstep.checks;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,15 @@ public final class WriteApiBaseline {
   private static void strip(ClassFile type) {
     type.getFields()
         .removeIf(f -> isHidden(f.getAccessFlags()) && !f.getName().equals("serialVersionUID"));
-    type.getMethods().removeIf(method -> isHidden(method.getAccessFlags()));
+    // japicmp takes a class without any constructor for one that can be extended.
+    boolean isOpen = !Modifier.isFinal(type.getAccessFlags());
+    type.getMethods()
+        .removeIf(
+            method ->
+                isHidden(method.getAccessFlags())
+                    && !(isOpen
+                        && method.isConstructor()
+                        && AccessFlag.isPrivate(method.getAccessFlags())));
     type.getMethods().forEach(MethodInfo::removeCodeAttribute);
     // Javassist cannot renumber the constants of these when it compacts the constant pool.
     List.of("BootstrapMethods", "Record", "PermittedSubclasses").forEach(type::removeAttribute);
