@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.cli.fixtures.TestGroup;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -93,5 +94,26 @@ class ChangedResultsTest extends GroupTest {
     group.ok("down @g");
     assertThat(group.refused("up @g --accept-changed-results " + "0".repeat(16)))
         .contains("different checkpoints");
+  }
+
+  @Test
+  void refusedCodeLeavesNoCheckpoint() throws Exception {
+    group.init("--replicas 1");
+    group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 24"));
+    Shop.start(group, Shop.ANY_STEP);
+    Shop.bid(group, new long[30]);
+    Shop.bid(group, 7);
+    TestGroup.await(
+        "a checkpoint", () -> LocalReplica.in(group.path("g/replica-0")).checkpoint() == 24);
+    group.ok("down @g");
+    group.delete("g/replica-0/data/checkpoint-%019d.ckpt".formatted(24));
+    // A later part of the replay, so that the checkpoint has time to be written.
+    Shop.build(
+        group,
+        "v2",
+        Shop.ANY_STEP
+            + " if (x == 7) { java.util.concurrent.locks.LockSupport.parkNanos(500_000_000); n++; }");
+    assertThat(group.refused(START_V2)).contains("gives other");
+    assertThat(LocalReplica.in(group.path("g/replica-0")).checkpoint()).isZero();
   }
 }

@@ -93,6 +93,18 @@ class RollingUpgradeTest {
     group.run("roll", "--service", "map", "--timeout", "" + RunningGroup.TIMEOUT);
     step("rolled", List.of(), List.of(1, 2, 3, 4));
 
+    group.run("view", "upgrade-rules");
+    group.run(
+        "roll",
+        "--service",
+        VersionedMap.class.getName(),
+        "--change-service",
+        "--timeout",
+        "" + RunningGroup.TIMEOUT);
+    assertThat(group.run("view", "upgrade-service")).contains("runs version 2");
+    step("service switched", List.of(), List.of(1, 2, 3, 4));
+    assertThat(group.run("status")).contains("rules version 3").doesNotContain("differ");
+
     load.stop();
     assertThat(ask(ReleasedClient.VERDICT)).isEqualTo(ReleasedClient.OK);
     assertThat(load.withoutResult()).isZero();
