@@ -192,6 +192,7 @@ public final class Client {
    * @throws IllegalArgumentException if the handle is in use
    */
   public void openSession(long handle, long closes) {
+    follower.onSession();
     sessions.open(handle, closes);
   }
 
@@ -201,6 +202,7 @@ public final class Client {
    * calls go to the new session. No effect while an OPEN is under way. An unknown handle is opened.
    */
   public void reopenSession(long handle) {
+    follower.onSession();
     sessions.reopen(handle);
   }
 
@@ -319,6 +321,7 @@ public final class Client {
 
   /** The channel to the replica was made anew; what was sent on the old one may be lost. */
   public void onReconnect(int replica) {
+    follower.onConnected(replica);
     sender.resendTo(replica);
     gaps.onInterrupted(replica);
   }

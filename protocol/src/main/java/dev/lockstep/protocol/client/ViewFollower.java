@@ -34,6 +34,7 @@ final class ViewFollower {
   private final ClientActions actions;
 
   private ViewChain chain;
+  private boolean hasStarted;
 
   /** The proofs of all views that it came to. */
   private final List<CertifiedView> followed = new ArrayList<>();
@@ -83,6 +84,23 @@ final class ViewFollower {
     if (view > sender.view().id()) {
       heardOf = Math.max(heardOf, view);
       ask();
+    }
+  }
+
+  /**
+   * The client's view may be long over. Requests that reach only a few of today's members would
+   * hold the group up (trace F64).
+   */
+  void onSession() {
+    if (!hasStarted) {
+      hasStarted = true;
+      sender.view().members().forEach(member -> onConnected(member.replica()));
+    }
+  }
+
+  void onConnected(int replica) {
+    if (hasStarted && sender.view().managers().needed() > 0) {
+      actions.fetchViews(replica, new Message.FetchViews(sender.view().id()));
     }
   }
 

@@ -19,6 +19,7 @@ import dev.lockstep.protocol.view.View.Member;
 import dev.lockstep.protocol.view.Views;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** RULES 31 and 35: a client that trusts one view comes to the newest by itself. */
@@ -27,6 +28,13 @@ class ViewFollowerTest {
   private final ViewChain chain = new ViewChain(Domains.only(ClientHarness.CLUSTER), crypto);
   private final View first = Views.managed(ClientHarness.byzantine(4));
   private final ClientHarness harness = ClientHarness.open(new ClientHarness(first));
+
+  @BeforeEach
+  void asksAtItsStartAndAfterAReconnect() {
+    harness.client.onReconnect(2);
+    assertThat(harness.asked).containsExactly(0, 1, 2, 3, 2);
+    harness.asked.clear();
+  }
 
   /** As many views as there are ids, each without its first member and with another one. */
   private List<CertifiedView> chainTo(int last) {
