@@ -139,7 +139,8 @@ final class HostileData {
             "(row(%s, '')::stamped).at",
             "lower(('[' || %s || ',)')::tstzrange)",
             "lower(('{[' || %s || ',)}')::tsmultirange)",
-            "date '2020-01-01' + %s::time")
+            // With today's date, the oracle recognises the time of 'now'.
+            "current_date + %s::time")
         .formatted(source());
   }
 
