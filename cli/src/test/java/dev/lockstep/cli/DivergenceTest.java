@@ -9,6 +9,8 @@ import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +54,9 @@ class DivergenceTest extends GroupTest {
     assertThat(group.ok("up @g")).contains("HAS DIVERGED");
     assertThat(group.run("status @g").out())
         .contains("2 of 3", "writes or pushes at instance " + instance);
+    assertThat(group.refused("repair @g --timeout 0")).contains("at least 1");
+    Shop.build(group, "v2", Shop.STEPS_OF_TEN);
+    assertThat(group.refused("repair @g --classpath @v2")).contains("nothing was changed");
     assertThat(group.ok("repair @g")).contains("replica 1: repaired");
     assertThat(group.path("g/replica-1/data/diverged-data-1/log.header")).exists();
     group.ok("status @g");
@@ -102,7 +107,7 @@ class DivergenceTest extends GroupTest {
     group.ok("down @g");
     assertThat(group.run("backup @g/replica-0 @b").err()).contains("differs from others");
     loseData(0, 1, 2, 3);
-    group.ok("restore @b @g --forget-later-decisions");
+    assertThat(group.ok("restore @b @g --forget-later-decisions")).contains("differed from others");
     String refusal = group.refused("up @g --classpath @v2");
     group.ok("up @g --classpath @v2" + ChangedResultsTest.acceptance(refusal));
     Thread.sleep(2000); // four rounds of the comparison
@@ -129,5 +134,42 @@ class DivergenceTest extends GroupTest {
     assertThat(Shop.highest(group)).isEqualTo(105);
     Shop.bid(group, 200);
     group.ok("ledger mirror @g @after");
+  }
+
+  private void startWithField() throws Exception {
+    group.init("");
+    Shop.buildWithField(group, "v1", "n += x; reply += n;");
+    Shop.buildWithField(group, "v2", "n += x == 7 ? 50 : x; reply += n;");
+    group.ok("up @g --service shop.Shop --classpath @v1");
+    Shop.bid(group, 1);
+  }
+
+  @Test
+  @Tag("slow")
+  void aCarelessRollUnderLoadStopsWhileTheGroupStillAnswers() throws Exception {
+    startWithField();
+    CompletableFuture<String> roll =
+        CompletableFuture.supplyAsync(() -> group.refused("roll @g --classpath @v2"));
+    TestGroup.await(
+        "one has the new code",
+        () -> Set.copyOf(group.json("status @g").findValuesAsText("fingerprint")).size() == 2);
+    Shop.bid(group, 7);
+    assertThat(roll.join()).contains("the roll stops", "lockstep repair");
+    assertThat(Shop.highest(group)).isEqualTo(8);
+    group.ok("repair @g");
+    group.ok("status @g");
+  }
+
+  @Test
+  void aGroupThatNewCodeHasSplitIsNotHealthy() throws Exception {
+    startWithField();
+    group.ok("down @g --replica 2");
+    group.ok("down @g --replica 3");
+    group.ok("up @g --classpath @v2");
+    try (ServiceProxy proxy = Shop.connect(group)) {
+      proxy.invokeOrderedAsync(new byte[] {'7'});
+      awaitDiverged(0, 1, 2, 3);
+    }
+    assertThat(group.run("status @g").out()).contains("2 of 4 replicas healthy");
   }
 }

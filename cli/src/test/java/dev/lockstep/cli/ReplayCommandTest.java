@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.testkit.RecordedHistory;
 import java.io.IOException;
@@ -100,5 +102,50 @@ class ReplayCommandTest extends GroupTest {
     group.ok("replay @b --classpath @v3");
     assertThat(group.ok("roll @g --classpath @v3")).contains("from the checkpoint");
     assertThat(Shop.highest(group)).isEqualTo(106);
+  }
+
+  @Test
+  void aChangeThatOnlyTheFieldsShowIsRefused() throws Exception {
+    group.init("--replicas 1");
+    Shop.buildWithField(group, "v1", "n += x;");
+    Shop.buildWithField(group, "same", "n = x + n;");
+    Shop.buildWithField(group, "v2", "n += x - 1;");
+    group.ok("up @g --service shop.Shop --classpath @v1");
+    Shop.bid(group, 10, 10);
+    assertRefused("roll @g --classpath @v2");
+    assertThat(group.refused("roll @g --classpath @v2 --no-replay"))
+        .contains("runs its earlier code again");
+    group.ok("roll @g --classpath @same");
+    assertThat(Shop.highest(group)).isEqualTo(20);
+    group.ok("down @g");
+    String refusal = group.refused("replica @g/replica-0 --classpath @v2");
+    group.ok("up @g --classpath @v2" + ChangedResultsTest.acceptance(refusal));
+    assertThat(Shop.highest(group)).isEqualTo(18);
+  }
+
+  @Test
+  void theEarlierCodeIsNotGivenTheCommandThatEndedIt() throws Exception {
+    group.init("--replicas 1");
+    group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 16"));
+    Shop.build(
+        group,
+        "v1",
+        "if (context.instance() == 17) { new java.io.File(\""
+            + group.path("ran")
+            + "\").mkdir(); throw new InternalError(); }");
+    Shop.build(group, "v2", "");
+    group.ok("up @g --service shop.Shop --classpath @v1");
+    LocalReplica replica = LocalReplica.in(group.path("g/replica-0"));
+    try (ServiceProxy proxy = Shop.connect(group)) {
+      while (replica.ask().statusOrNull().path("lastDelivered").asLong() < 16) {
+        proxy.invokeOrdered(new byte[] {'1'});
+      }
+      TestGroup.await("a checkpoint", () -> replica.checkpoint() == 16);
+      proxy.invokeOrderedAsync(new byte[] {'1'});
+      TestGroup.await("it ends", () -> replica.process().isEmpty());
+    }
+    group.delete("ran");
+    group.ok("up @g --classpath @v2");
+    assertThat(group.path("ran")).doesNotExist();
   }
 }

@@ -63,6 +63,32 @@ final class Shop {
     return "new java.io.File(\"" + group.path("elsewhere-") + "\" + host.replica()).exists()";
   }
 
+  /** As {@link #build}, with the number in a field. */
+  static void buildWithField(TestGroup group, String folder, String rule) throws Exception {
+    compile(
+        group,
+        folder,
+        """
+    package shop;
+    import dev.lockstep.api.*;
+    import java.io.*;
+    public final class Shop implements Service {
+      private long n;
+      public byte[] executeUnordered(byte[] query, MessageContext context) { return ("" + n).getBytes(); }
+      public byte[] executeOrdered(byte[] command, MessageContext context) {
+        if (command.length == 0) return executeUnordered(command, context);
+        long x = Long.parseLong(new String(command));
+        String reply = "ok";
+        %s
+        return reply.getBytes();
+      }
+      public Snapshot snapshot() { long now = n; return out -> new DataOutputStream(out).writeLong(now); }
+      public void restore(InputStream in) throws IOException { n = new DataInputStream(in).readLong(); }
+    }
+    """
+            .formatted(rule));
+  }
+
   private static void compile(TestGroup group, String folder, String text) throws Exception {
     Path source = Files.createDirectories(group.path(folder)).resolve("Shop.java");
     Files.writeString(source, text);

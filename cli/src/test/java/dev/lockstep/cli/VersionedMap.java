@@ -10,7 +10,7 @@ import java.io.InputStream;
 
 /** The map of lists with a second version, which changes nothing. */
 public final class VersionedMap implements Service, VersionedService {
-  private final Service map = (Service) Services.create("map");
+  private final Service map = Services.create("map");
 
   @Override
   public int version() {

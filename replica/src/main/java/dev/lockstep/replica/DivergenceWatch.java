@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.VaryingReplies;
+import dev.lockstep.api.VersionedService;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.replica.Replica;
@@ -16,6 +17,7 @@ import dev.lockstep.storage.EffectDigest;
 import dev.lockstep.storage.EffectFiles;
 import dev.lockstep.storage.EffectRecord;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,17 +40,20 @@ import org.slf4j.LoggerFactory;
 final class DivergenceWatch {
   private static final Logger LOG = LoggerFactory.getLogger(DivergenceWatch.class);
   private static final long LOOK_MILLIS = 200;
+  private static final String CODE_CHANGED = "code-changed";
 
   /**
    * What is known at one moment.
    *
    * @param peers the members that say that they have diverged
    * @param isMinority whether the remaining members are a quorum
+   * @param isStrict whether the code is recent enough to declare {@link VaryingReplies}
    */
-  private record Standing(Divergence found, List<Integer> peers, boolean isMinority) {
+  private record Standing(
+      Divergence found, List<Integer> peers, boolean isMinority, boolean isStrict) {
     /** Replies may differ by design, and then on most replicas. Such a group must keep running. */
     boolean isUnhealthy() {
-      return found.state() > 0 || (found.isFound() && isMinority);
+      return found.state() > 0 || (found.isFound() && (isMinority || isStrict));
     }
 
     String describe() {
@@ -66,6 +71,7 @@ final class DivergenceWatch {
   private final Optional<Path> data;
   private final Queue<EffectDigest> executed = new ConcurrentLinkedQueue<>();
   private volatile Standing standing;
+  private volatile boolean isStrict;
 
   /** Reads what an earlier process found. */
   DivergenceWatch(ReplicaSettings settings, Executable service) throws IOException {
@@ -76,7 +82,16 @@ final class DivergenceWatch {
       stored = new Divergence(0, stored.state());
       DivergenceMarks.write(data.orElseThrow(), stored);
     }
-    standing = new Standing(stored, List.of(), true);
+    isStrict =
+        ServiceReplica.innermost(service) instanceof VersionedService
+            || data.filter(folder -> Files.exists(folder.resolve(CODE_CHANGED))).isPresent();
+    standing = new Standing(stored, List.of(), true, isStrict);
+  }
+
+  /** From now on, replies that differ are always a fault. */
+  void onNewCode() throws IOException {
+    Files.write(data.orElseThrow().resolve(CODE_CHANGED), new byte[0]);
+    isStrict = true;
   }
 
   /**
@@ -123,7 +138,7 @@ final class DivergenceWatch {
     if (!found.equals(standing.found)) {
       store(found);
     }
-    standing = new Standing(found, peers, rest.isVoteQuorum());
+    standing = new Standing(found, peers, rest.isVoteQuorum(), isStrict);
   }
 
   private void store(Divergence found) {

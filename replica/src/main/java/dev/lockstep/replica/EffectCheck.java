@@ -7,8 +7,10 @@ import dev.lockstep.storage.EffectDigest;
 import dev.lockstep.storage.EffectFiles;
 import dev.lockstep.storage.EffectRecord;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -20,6 +22,11 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class EffectCheck {
   private static final Logger LOG = LoggerFactory.getLogger(EffectCheck.class);
+
+  /** Half the time for which a stop waits for the service. */
+  private static final Duration SUM_AT_STOP = Duration.ofSeconds(5);
+
+  private static final Duration SUM_IN_REPLAY = Duration.ofMinutes(10);
 
   /** The replica has been stopped, and nothing more may be executed. */
   static final class Stopped extends RuntimeException {
@@ -38,6 +45,11 @@ final class EffectCheck {
   private final AtomicLong differences = new AtomicLong();
   private volatile @Nullable String warning;
   private boolean hasAccepted;
+  private final Executable service;
+  private final boolean isNewCode;
+
+  /** The state that other code had at its last stop, until the execution gets there. */
+  private @Nullable EffectRecord earlierState;
 
   /**
    * Reads the service's code for its fingerprint.
@@ -59,6 +71,11 @@ final class EffectCheck {
     signs = service instanceof Attesting && mode == View.Mode.BYZANTINE;
     signsOnlyReplies = service instanceof Attesting signer && signer.attestsOnlyReplies();
     acceptsChanges = ServiceCode.text(code).equalsIgnoreCase(acceptedCode);
+    this.service = service;
+    EffectRecord newest = files.newest();
+    isNewCode = newest != null && newest.firstCode() != code;
+    EffectRecord state = FieldState.isKeptBy(service) ? files.readState() : null;
+    earlierState = state == null || state.isFrom(code) ? null : state;
   }
 
   /**
@@ -77,6 +94,54 @@ final class EffectCheck {
     } catch (IOException e) {
       throw stop("the log failed at the effect digest of instance " + now.instance() + ": " + e);
     }
+  }
+
+  /**
+   * The service has the state after this instance, and may be asked for a snapshot. Throws as
+   * {@link #check} does.
+   *
+   * @param isLast whether the replica stops now
+   */
+  void onState(EffectDigest now, boolean isLast) {
+    EffectRecord before = earlierState;
+    if (before != null && now.instance() < before.digest().instance()) {
+      return;
+    }
+    earlierState = null;
+    if (before != null
+        && before.digest().batch() == now.batch()
+        && before.digest().store() == now.store()) {
+      OptionalLong sum = FieldState.checksum(service, SUM_IN_REPLAY);
+      boolean isSigned = before.signed() && !signsOnlyReplies;
+      if (!sum.equals(OptionalLong.of(before.digest().writes())) && (isSigned || !acceptsChanges)) {
+        throw stop(
+            "the history up to instance "
+                + now.instance()
+                + " gives other snapshot bytes than before, and the service's code has changed. "
+                + remedy(isSigned));
+      }
+      sum.ifPresent(each -> recordState(now, each));
+    } else if (isLast && FieldState.isKeptBy(service)) {
+      FieldState.checksum(service, SUM_AT_STOP).ifPresent(each -> recordState(now, each));
+    }
+  }
+
+  private void recordState(EffectDigest now, long sum) {
+    try {
+      files.writeState(
+          new EffectRecord(
+              new EffectDigest(now.instance(), now.batch(), 0, 0, sum, now.store()),
+              signs,
+              code,
+              code));
+    } catch (IOException e) {
+      LOG.warn("replica {}: cannot record the checksum of its state: {}", self, e.toString());
+    }
+  }
+
+  /** Whether other code executed the latest instance first. */
+  boolean isNewCode() {
+    return isNewCode;
   }
 
   private void compare(EffectRecord before, EffectDigest now) throws IOException {

@@ -10,6 +10,7 @@ import dev.lockstep.storage.EffectDigest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,11 @@ final class EffectDigests {
   private final Consumer<EffectDigest> onFinal;
   private final Deque<EffectDigest> undelivered = new ArrayDeque<>();
   private long batch;
+  private BiConsumer<EffectDigest, Boolean> onState = (digest, isLast) -> {};
+  private @Nullable OwnCheckpoint checkpoint;
+
+  /** Null unless the service has exactly the verified state after this instance. */
+  private @Nullable EffectDigest settled;
 
   EffectDigests(Executable service, @Nullable StoredState stored, Consumer<EffectDigest> onFinal) {
     this.stored = stored;
@@ -32,7 +38,34 @@ final class EffectDigests {
     repliesVary = service instanceof VaryingReplies;
   }
 
+  /** See {@link EffectCheck#onState}. */
+  EffectDigests withStates(BiConsumer<EffectDigest, Boolean> listener) {
+    onState = listener;
+    return this;
+  }
+
+  /** A service need not support a second snapshot while this one is written. */
+  void onCheckpoint(OwnCheckpoint taking) {
+    checkpoint = taking;
+  }
+
+  /** The state is being replaced. */
+  void onInstall() {
+    settled = null;
+  }
+
+  void onStop() {
+    offerState(settled, true);
+  }
+
+  private void offerState(@Nullable EffectDigest digest, boolean isLast) {
+    if (digest != null && (checkpoint == null || checkpoint.hasClosedSnapshot())) {
+      onState.accept(digest, isLast);
+    }
+  }
+
   void begin(Delivery delivery) {
+    settled = null;
     batch = Checksums.add(delivery.timestampMicros(), delivery.nonceSeed().a());
     takeWrites(); // those of the service's constructor or its restore belong to no instance
   }
@@ -74,6 +107,10 @@ final class EffectDigests {
     EffectDigest digest = undelivered.remove();
     if (verified) {
       onFinal.accept(digest);
+      if (undelivered.isEmpty()) {
+        offerState(digest, false);
+        settled = digest;
+      }
     }
   }
 

@@ -112,8 +112,8 @@ public final class HistoryReplay {
   }
 
   /**
-   * The code that made the history. It runs first if digests are missing, as in data of release
-   * 0.4.
+   * The code that made the history. It runs first if it keeps state in fields, whose snapshots are
+   * then compared, or if digests are missing, as in data of release 0.4.
    */
   public HistoryReplay earlierCode(Function<ServiceHost, ? extends Executable> service) {
     earlier = service;
@@ -147,8 +147,11 @@ public final class HistoryReplay {
     // The earlier code has not got past its newest digest, and the next command may be why.
     EffectRecord newest = newestRecord(copy);
     long executed = newest == null ? last : newest.digest().instance();
-    if (earlier != null && countRecords(copy, start, executed) < executed - start) {
-      offline(earlier, copy).run(executed, false, progress);
+    OfflineReplica before = earlier != null && executed > start ? offline(earlier, copy) : null;
+    if (before != null
+        && (before.keepsStateInFields()
+            || countRecords(copy, start, executed) < executed - start)) {
+      before.run(executed, false, progress);
       Path fresh = scratch.resolve("second"); // without that code's files, index and stuck thread
       copy(copy, fresh);
       copy = fresh;

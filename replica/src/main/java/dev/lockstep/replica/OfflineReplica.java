@@ -47,6 +47,10 @@ final class OfflineReplica {
     return Optional.ofNullable(failure.getNow(null));
   }
 
+  boolean keepsStateInFields() {
+    return FieldState.isKeptBy(given.service);
+  }
+
   Optional<String> warning() {
     return warning;
   }
@@ -85,7 +89,9 @@ final class OfflineReplica {
         given.approvals.prepare(given.service);
         given.state.onUnverified();
         executor.beforeEachBatch(batch -> given.approvals.enter(batch.instance(), batch.view()));
-        executor.observe(new EffectDigests(given.service, stored, check::check), marker);
+        executor.observe(
+            new EffectDigests(given.service, stored, check::check).withStates(check::onState),
+            marker);
         executor.start();
         Checkpoint start = restore(checkpoints, executor);
         StartState found = log.start(start);

@@ -32,6 +32,7 @@ final class OwnCheckpoint {
   private long since;
 
   private volatile boolean givenUp;
+  private volatile boolean closedSnapshot;
 
   // On the checkpoint thread.
   private CheckpointWriter writer;
@@ -66,8 +67,17 @@ final class OwnCheckpoint {
     if (snapshot instanceof StoredState.Marked marked) {
       marked.capture(instance, this::onFixed);
     } else {
-      thread.later("writing the checkpoint at instance " + instance, () -> write(snapshot));
+      thread.later(
+          "writing the checkpoint at instance " + instance,
+          () -> {
+            write(snapshot);
+            closedSnapshot = true;
+          });
     }
+  }
+
+  boolean hasClosedSnapshot() {
+    return closedSnapshot;
   }
 
   private boolean isUnwanted() {

@@ -277,6 +277,7 @@ final class ReplicaAssembly {
               state.checkpoint() == null ? 0 : state.checkpoint().instance(),
               (part, done) ->
                   protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
+      serviceWatch.onReplayed();
       protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
       new Upkeep(self, cluster, settings, space, network.trust(), clients, status, threads.reader())
           .begin(protocol.loop());

@@ -87,7 +87,7 @@ final class ServiceCode {
   }
 
   /** These keep their results across releases by the versions of their rules. */
-  private static boolean isBuiltIn(Class<?> type) {
+  static boolean isBuiltIn(Class<?> type) {
     return type.getName().startsWith("dev.lockstep.");
   }
 

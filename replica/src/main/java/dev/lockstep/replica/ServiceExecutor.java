@@ -341,6 +341,7 @@ final class ServiceExecutor {
       for (Work work : bundle) {
         if (work instanceof Stop) {
           tentative.close();
+          effects.onStop();
           return false;
         } else if (work instanceof Restore restore) {
           begin(restore);
@@ -396,6 +397,7 @@ final class ServiceExecutor {
 
   private void fix(OwnCheckpoint taking) {
     try {
+      effects.onCheckpoint(taking);
       taking.onFixed(tentative.deliveredState());
     } catch (Throwable e) {
       LOG.error(
@@ -419,6 +421,7 @@ final class ServiceExecutor {
     } else if (work instanceof Install install) {
       reads.dropAll(); // they were admitted for the state that is being replaced
       thrown.setVerified(false);
+      effects.onInstall();
       state.onUnverified();
       boolean installed =
           state instanceof StoredState stored

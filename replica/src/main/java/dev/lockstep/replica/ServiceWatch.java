@@ -61,7 +61,9 @@ final class ServiceWatch {
     commands =
         new CommandWatch(
             given.settings.id(), marker, given.settings.stuckAfter(), executor::executing);
-    executor.observe(new EffectDigests(given.service, stored, this::onFinal), marker);
+    EffectDigests digests = new EffectDigests(given.service, stored, this::onFinal);
+    check.ifPresent(each -> digests.withStates(each::onState));
+    executor.observe(digests, marker);
   }
 
   private static CommandMarker openMarker(ReplicaSettings settings) throws IOException {
@@ -101,6 +103,13 @@ final class ServiceWatch {
     }
     executor.startIn(versions, ServiceVersions.of(found.checkpoint(), given.cluster.view()));
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
+  }
+
+  /** The code has reproduced the log. */
+  void onReplayed() throws IOException {
+    if (check.filter(EffectCheck::isNewCode).isPresent()) {
+      divergence.onNewCode();
+    }
   }
 
   ServiceVersions versions() {

@@ -1,10 +1,14 @@
 package dev.lockstep.storage;
 
 import java.io.Closeable;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class EffectFiles implements Closeable {
   static final int RECORDS_PER_FILE = 16_384;
   private static final Pattern NAME = Pattern.compile("effects-([0-9]{15})\\.dig");
+
+  private static final String STATE = "state.dig";
 
   private final Path directory;
   private final boolean writable;
@@ -54,6 +60,10 @@ public final class EffectFiles implements Closeable {
   static void copy(Path source, Path target, long first, long last) throws IOException {
     try (EffectFiles from = readOnly(source);
         EffectFiles to = open(target)) {
+      EffectRecord state = from.readState();
+      if (state != null) {
+        to.writeState(state);
+      }
       for (long instance = first; instance <= last; instance++) {
         EffectRecord found = from.read(instance);
         if (found != null) {
@@ -97,6 +107,29 @@ public final class EffectFiles implements Closeable {
     seek(record.digest().instance()).write(record.encode());
     position += EffectRecord.BYTES;
     length = Math.max(length, position);
+  }
+
+  /** The last record of {@link #writeState}, or null if there is no valid one. */
+  public @Nullable EffectRecord readState() throws IOException {
+    Path path = directory.resolve(STATE);
+    if (!Files.exists(path)) {
+      return null;
+    }
+    try (InputStream in = new FileInputStream(path.toFile())) {
+      byte[] bytes = Arrays.copyOf(in.readNBytes(EffectRecord.BYTES), EffectRecord.BYTES);
+      return EffectRecord.decode(bytes, ByteBuffer.wrap(bytes).getLong(Integer.BYTES));
+    }
+  }
+
+  /**
+   * Keeps one record whose {@code writes} are the checksum of the service's whole snapshot after
+   * its instance.
+   */
+  public void writeState(EffectRecord record) throws IOException {
+    try (RandomAccessFile out = new RandomAccessFile(directory.resolve(STATE).toFile(), "rw")) {
+      out.write(record.encode());
+      out.getFD().sync();
+    }
   }
 
   /** Files of earlier instances are deleted when the next file is opened. Never waits. */

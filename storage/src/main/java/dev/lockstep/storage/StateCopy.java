@@ -257,7 +257,8 @@ public final class StateCopy {
       throw new LogException.Empty(
           source + " holds neither an intact checkpoint nor a log that starts at instance 1");
     }
-    EffectFiles.copy(source, target, checkpoint + 1, log.next - 1);
+    // The checkpoint's own digest shows how far the service got, if it failed in the next instance.
+    EffectFiles.copy(source, target, checkpoint, log.next - 1);
     LogVerifier.Report report = LogVerifier.verify(target, configuration, views);
     if (!report.isInOrder()) {
       throw new LogException(

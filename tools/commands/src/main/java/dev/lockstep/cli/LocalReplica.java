@@ -12,6 +12,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.DivergedData;
 import dev.lockstep.storage.DivergenceMarks;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.RunningCommand;
@@ -104,8 +105,11 @@ public final class LocalReplica {
         command -> command.stuck() && (status == null || status.hasNonNull("stuck")));
   }
 
-  /** Names that command with its stack, if there is one. */
+  /** Names that command with its stack, if there is one, and a pending repair. */
   public void printUnfinished(PrintWriter out) throws IOException {
+    if (data().filter(DivergedData::isMarked).isPresent()) {
+      out.printf("Replica %d: its repair waits for its next start.%n", id()).flush();
+    }
     Optional<RunningCommand> command = unfinished();
     if (command.isPresent()) {
       out.printf(

@@ -62,6 +62,7 @@ public final class BackupCommand implements Callable<Integer> {
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
+    Divergence found = DivergenceMarks.read(data);
     StateCopy.Result made;
     try (BackupFolder out = new BackupFolder(target)) {
       Path work = out.begin(cluster);
@@ -75,13 +76,13 @@ public final class BackupCommand implements Callable<Integer> {
       }
       made = copy.backUpTo(work.resolve(Backup.STATE), replica.settings().id());
       Backup.copyServiceFiles(work, cluster, data, work);
+      DivergenceMarks.write(work.resolve(Backup.STATE), found);
       BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
       out.commit(made.lastDecision());
     } catch (StateCopy.Incomplete e) {
       throw new IOException(
           e.getMessage() + "; back up another replica, or give --allow-incomplete", e);
     }
-    Divergence found = DivergenceMarks.read(data);
     if (found.isFound()) {
       spec.commandLine()
           .getErr()

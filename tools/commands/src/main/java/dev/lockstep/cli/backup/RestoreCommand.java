@@ -13,9 +13,11 @@ import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
+import dev.lockstep.storage.DivergenceMarks;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -135,6 +137,12 @@ public final class RestoreCommand implements Callable<Integer> {
       warnOrRefuse(out, extension);
     }
     out.println(saved.describe());
+    Divergence found = DivergenceMarks.read(backup.resolve(Backup.STATE));
+    if (found.isFound()) {
+      out.printf(
+          "WARNING: its replica differed from others since instance %d. The group may have acknowledged other results.%n",
+          found.first());
+    }
     if (kept.instance() < saved.instance()) {
       out.printf(
           "WARNING: --until discards its instances %d to %d.%n", until + 1, saved.instance());

@@ -54,6 +54,7 @@ public final class RepairCommand implements Callable<Integer> {
 
   @Mixin private ClusterArgument folder;
   @Mixin private ServiceOptions service;
+  @Mixin private TrialOption trial;
 
   @Option(
       names = "--timeout",
@@ -70,6 +71,9 @@ public final class RepairCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (timeout < 1) {
+      throw new IOException("--timeout is " + timeout + " but must be at least 1");
+    }
     ClusterDirectory directory = folder.open();
     List<LocalReplica> here = LocalReplicas.of(directory);
     List<LocalReplica> diverged = new ArrayList<>();
@@ -84,10 +88,12 @@ public final class RepairCommand implements Callable<Integer> {
       return 0;
     }
     // All mistakes are found before anything is stopped.
+    ChosenService chosen = choose(others.isEmpty() ? diverged.get(0) : others.get(0), directory);
+    trial.require(others, any -> chosen, spec.commandLine().getOut());
     List<ProcessSpec> starts = new ArrayList<>();
     for (LocalReplica replica : diverged) {
       ReplicaDirectory.open(replica.folder()); // checks its keys
-      starts.add(ReplicaProcesses.of(replica.directory(), command(replica, others, directory)));
+      starts.add(ReplicaProcesses.of(replica.directory(), chosen.command(replica.directory())));
     }
     Thread.sleep(COMPARISON.toMillis());
     requireQuorum(directory, here, diverged.stream().map(LocalReplica::id).toList());
@@ -104,6 +110,9 @@ public final class RepairCommand implements Callable<Integer> {
     }
     for (int i = 0; i < diverged.size(); i++) {
       LocalReplica replica = diverged.get(i);
+      if (own.contains(starts.get(i))) {
+        chosen.named().write(replica.data().orElseThrow());
+      }
       DivergedData.markForRepair(replica.data().orElseThrow());
       if (own.contains(starts.get(i))) {
         start(replica, starts.get(i), processes);
@@ -116,23 +125,19 @@ public final class RepairCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Its own code may be the cause, so that of the others comes first. */
-  private ReplicaProcesses.Command command(
-      LocalReplica replica, List<LocalReplica> others, ClusterDirectory directory)
-      throws IOException {
+  /** A diverged replica's own code may be the cause, so another replica is the better model. */
+  private ChosenService choose(LocalReplica model, ClusterDirectory directory) throws IOException {
     for (Application application : Applications.all()) {
       if (application.owns(directory.path())) {
         throw new CommandFailure(
             "a node of '"
                 + application.name()
-                + "' cannot be repaired in place; replace replica "
-                + replica.id()
-                + " with a new node");
+                + "' cannot be repaired in place; replace it with a new one");
       }
     }
-    ChosenService chosen = service.choose(others.isEmpty() ? replica : others.get(0));
+    ChosenService chosen = service.choose(model);
     chosen.requireLoadable();
-    return chosen.command(replica.directory());
+    return chosen;
   }
 
   /** Any running replica can tell, since it hears all others wherever they run. */
@@ -188,7 +193,7 @@ public final class RepairCommand implements Callable<Integer> {
     Thread.sleep(COMPARISON.toMillis());
     if (!started || replica.process().isEmpty()) {
       throw new CommandFailure(
-          "replica %d has not recovered; see its replica.log. If it has signed what the others contradict, it needs a new key: 'lockstep view DIR replace %<d'"
+          "replica %d has not recovered; correct what its replica.log names, and run 'lockstep up'. Only if it has signed another ledger than the others, it needs 'lockstep view DIR replace %<d'"
               .formatted(replica.id()));
     } else if (replica.divergence().isFound()) {
       throw new CommandFailure(

@@ -12,6 +12,7 @@ import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.config.Units;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.LocalProcesses;
@@ -131,12 +132,22 @@ public final class RollCommand implements Callable<Integer> {
       ProcessSpec process =
           ReplicaProcesses.of(
               replica.directory(), chosen.get(replica.id()).command(replica.directory()));
+      String code = fingerprint(replica);
+      Optional<ServiceRecord> earlier =
+          replica.service().filter(each -> !each.equals(chosen.get(replica.id()).named()));
       if (!processes.stop(process, Duration.ofSeconds(timeout))) {
         throw new CommandFailure("replica " + replica.id() + " does not stop");
       }
       if (!processes.up(List.of(process), Duration.ofSeconds(timeout))) {
+        boolean isBack = earlier.isPresent() && startAgain(replica, earlier.get(), processes);
+        requireNoNewDivergence(replicas);
         throw new CommandFailure(
-            "replica " + replica.id() + " did not become ready again; the others were left alone");
+            "replica "
+                + replica.id()
+                + (isBack
+                    ? " does not start with the new code, and runs its earlier code again"
+                    : " did not become ready again")
+                + "; the others were left alone");
       }
       if (!hasCaughtUp(replica, before)) {
         throw new CommandFailure(
@@ -145,9 +156,28 @@ public final class RollCommand implements Callable<Integer> {
                 .formatted(replica.id(), timeout, before.available()));
       }
       outwaitLease(replica);
+      if (!before.available().isEmpty() && !fingerprint(replica).equals(code)) {
+        Thread.sleep(RepairCommand.COMPARISON.toMillis());
+      }
       requireNoNewDivergence(replicas);
     }
     return 0;
+  }
+
+  private static String fingerprint(LocalReplica replica) throws IOException {
+    JsonNode status = replica.ask().statusOrNull();
+    return status == null ? "" : status.path("code").path("fingerprint").asText();
+  }
+
+  /** The group may need it, if a replica that already has the new code has diverged. */
+  private boolean startAgain(LocalReplica replica, ServiceRecord earlier, LocalProcesses processes)
+      throws IOException, InterruptedException {
+    ReplicaProcesses.Command command =
+        new ChosenService(earlier, false).command(replica.directory());
+    return replica.process().isEmpty()
+        && processes.up(
+            List.of(ReplicaProcesses.of(replica.directory(), command)),
+            Duration.ofSeconds(timeout));
   }
 
   private void requireNoNewDivergence(List<LocalReplica> replicas)

@@ -82,7 +82,7 @@ public final class GroupRoutes {
                             throw Problem.notExecuted(
                                 503,
                                 "unavailable",
-                                "Too few replicas answer, or their service is stuck.");
+                                "Too few replicas answer, or they are stuck or have diverged.");
                           }
                           return Response.json(new Health(true));
                         }));
