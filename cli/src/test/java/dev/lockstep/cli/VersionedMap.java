@@ -1,16 +1,39 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.StateSize;
 import dev.lockstep.api.VersionedService;
-import dev.lockstep.services.Services;
+import dev.lockstep.services.map.MapListService;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.OptionalLong;
 
 /** The map of lists with a second version, which changes nothing. */
-public final class VersionedMap implements Service, VersionedService {
-  private final Service map = Services.create("map");
+public final class VersionedMap implements Service, VersionedService, ManagedService, StateSize {
+  private final MapListService map = new MapListService();
+
+  @Override
+  public void setApprovals(Approvals approvals) {
+    map.setApprovals(approvals);
+  }
+
+  @Override
+  public long stateBytes() {
+    return map.stateBytes();
+  }
+
+  @Override
+  public OptionalLong quotaBytes() {
+    return map.quotaBytes();
+  }
+
+  @Override
+  public void setFirstQuota(long bytes) {
+    map.setFirstQuota(bytes);
+  }
 
   @Override
   public int version() {
