@@ -88,4 +88,14 @@ public final class Statements {
         .digest(request)
         .toByteArray();
   }
+
+  /** A member's word that the group's state after an instance has this hash (RULES 51). */
+  public static byte[] state(Digest cluster, long instance, Digest hash) {
+    return new Encoder(128)
+        .label("LOCKSTEP-STATE")
+        .digest(cluster)
+        .i64(instance)
+        .digest(hash)
+        .toByteArray();
+  }
 }

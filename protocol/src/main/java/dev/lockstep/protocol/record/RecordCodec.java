@@ -138,4 +138,16 @@ public final class RecordCodec {
   private static Muted muted(Decoder in) throws DecodeException {
     return new Muted(in.i64(), in.i64());
   }
+
+  /** Writes a record after its length, as one of several. */
+  public static void put(Encoder out, Record record) {
+    List<byte[]> parts = parts(record);
+    out.i32(parts.stream().mapToInt(part -> part.length).sum());
+    parts.forEach(out::raw);
+  }
+
+  /** Reads what {@link #put} wrote. */
+  public static Record get(Decoder in, CodecLimits limits) throws DecodeException {
+    return decode(in.bytes(CodecLimits.MESSAGE_BYTES, "record").array(), limits);
+  }
 }

@@ -94,6 +94,7 @@ abstract class CatchUpAssembly extends AllFacts {
         out,
         log,
         voice,
+        peers,
         protocolState,
         ports,
         ports,

@@ -1,5 +1,6 @@
 package dev.lockstep.protocol.replica;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.port.Divergence;
@@ -84,6 +85,11 @@ public final class Inspection {
   /** Digest of the delivered session state, equal at equal {@link Replica#lastDelivered}. */
   public Digest sessionHash() {
     return parts.sessions.hash();
+  }
+
+  /** The protocol's part of a checkpoint at the last delivered instance, which must be executed. */
+  public Bytes checkpointHead() {
+    return parts.protocolState.executed(parts.protocolState.delivered()).get();
   }
 
   /** Human-readable summary of what this replica waits for, for stall reports. */

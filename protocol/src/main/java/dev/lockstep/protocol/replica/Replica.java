@@ -17,6 +17,7 @@ import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.replica.checkpoint.ExtraCheckpoints;
 import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Timers;
@@ -344,6 +345,11 @@ public final class Replica {
     }
     touchNext();
     advance();
+  }
+
+  /** Checkpoints outside the schedule. */
+  public ExtraCheckpoints extraCheckpoints() {
+    return parts.checkpoints.extra();
   }
 
   /** See {@link Actions#readPiece}. */

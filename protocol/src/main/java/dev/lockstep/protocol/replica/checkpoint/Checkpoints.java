@@ -11,6 +11,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.Execution;
 import dev.lockstep.protocol.port.VoteStorage;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Voice;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
@@ -58,6 +59,7 @@ public final class Checkpoints implements DeliveryListener {
   private final TransferRule rule;
   private final int pieceBytes;
   private final long pinnedMicros;
+  private final ExtraCheckpoints extra;
   private final TreeMap<Long, KeptCheckpoint> kept = new TreeMap<>();
 
   /** The instance at which one is being taken, or 0. */
@@ -65,6 +67,9 @@ public final class Checkpoints implements DeliveryListener {
 
   /** Whether it is of a state that is not known to be right yet. */
   private boolean provisional;
+
+  /** Whether it is taken only because a peer wants its hash. */
+  private boolean isForPeer;
 
   /** Its answer is of no use any more. */
   private boolean forgotten;
@@ -90,6 +95,7 @@ public final class Checkpoints implements DeliveryListener {
       Outbox out,
       DecisionLog log,
       Voice voice,
+      Peers peers,
       ReplicatedState protocolState,
       Execution execution,
       CheckpointStorage storage,
@@ -114,6 +120,15 @@ public final class Checkpoints implements DeliveryListener {
     this.rule = rule;
     this.pieceBytes = pieceBytes;
     this.pinnedMicros = pinnedMicros;
+    extra = new ExtraCheckpoints(this, views, log, peers, clock);
+  }
+
+  public ExtraCheckpoints extra() {
+    return extra;
+  }
+
+  boolean areTaken() {
+    return schedule.isOn();
   }
 
   /** Whether the replica takes a checkpoint after the last instance, as far as it goes by plan. */
@@ -127,16 +142,25 @@ public final class Checkpoints implements DeliveryListener {
    * @param wanted take one although it is not due: to compare it with another replica's
    */
   public void onDelivered(long instance, boolean wanted) {
+    boolean isAllowed = !voice.isTentative() && rule.mayCheckpoint(views);
+    boolean isTurn = isAllowed && isDue(self) && !leavesOutTurn();
+    if (taking != 0) {
+      if (isTurn && isForPeer) {
+        extra.onMissedTurn();
+      }
+      return;
+    }
     boolean own =
-        !voice.isTentative()
-            && ((isDue(self) && !leavesOutTurn()) || hasServiceSwitched(instance))
-            && rule.mayCheckpoint(views);
-    if (taking != 0 || !(wanted || own)) {
+        isTurn || (isAllowed && (hasServiceSwitched(instance) || extra.isWanted(instance)));
+    isForPeer = isAllowed && !own && !wanted && extra.charge(instance);
+    if (own) {
+      extra.onBegun(instance, isTurn);
+    } else if (!wanted && !isForPeer) {
       return;
     }
     taking = instance;
-    loggedAtLast = schedule.loggedBytes();
-    provisional = voice.isTentative();
+    loggedAtLast = isForPeer ? loggedAtLast : schedule.loggedBytes();
+    provisional = voice.isTentative() || isForPeer;
     noted = protocolState.delivered();
     execution.snapshot(instance);
   }
@@ -174,6 +198,10 @@ public final class Checkpoints implements DeliveryListener {
     return taking != 0;
   }
 
+  boolean isTaking(long instance) {
+    return taking != 0 && taking == instance;
+  }
+
   public void onExecuted(long instance) {
     if (instance != taking || noted == null) {
       return;
@@ -195,7 +223,12 @@ public final class Checkpoints implements DeliveryListener {
       return null;
     }
     KeptCheckpoint made = made(checkpoint, manifest);
-    if (!provisional) {
+    if (isForPeer) {
+      extra.onHashed(made.instance, made.hash);
+      storage.releaseCheckpoint(made.instance);
+      return null;
+    } else if (!provisional) {
+      extra.onHashed(made.instance, made.hash);
       out.count(Event.CHECKPOINTED);
       kept.put(checkpoint.instance(), made);
       prune();

@@ -55,6 +55,9 @@ public final class Peers {
   /** The instance whose delivery confirms what this replica replayed of past views (RULES 35). */
   private long confirming;
 
+  /** The instance of a checkpoint outside the schedule (RULES 51). */
+  private long awaited;
+
   /**
    * @param statusPeriodMicros how often STATUS is sent
    */
@@ -97,6 +100,14 @@ public final class Peers {
   public void awaitConfirmation(long instance) {
     confirming = instance;
     waitingSince = clock.now();
+  }
+
+  /** The same for a checkpoint, which may be further ahead. */
+  public void awaitInstance(long instance) {
+    if (highestWish() == 0 && views.pendingOrNull() == null) {
+      waitingSince = clock.now();
+    }
+    awaited = instance;
   }
 
   /** Something was delivered: nobody waits in vain. */
@@ -186,7 +197,8 @@ public final class Peers {
   // -------- who learns
 
   private long ownWish() {
-    return rule.awaitedConfirmation(confirming, log.last());
+    long step = awaited > log.last() ? Math.min(awaited, log.last() + 2L * genesis.window()) : 0;
+    return Math.max(step, rule.awaitedConfirmation(confirming, log.last()));
   }
 
   /** The highest wish of this replica and of learners themselves, or 0: others would echo. */

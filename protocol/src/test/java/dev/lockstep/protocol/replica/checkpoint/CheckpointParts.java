@@ -34,6 +34,7 @@ final class CheckpointParts {
             facts.out,
             facts.log,
             facts.voice,
+            facts.peers,
             state,
             facts,
             facts,

@@ -121,4 +121,32 @@ class CheckpointsTest {
         .isNotNull();
     assertThat(checkpoints.kept()).isEmpty();
   }
+
+  @Test
+  void anExtraOneAsksForEmptyBatchesAndIsKept() {
+    checkpoints.extra().takeFrom(3);
+    assertThat(parts.facts.peers.highestWish()).isEqualTo(3);
+    parts.deliverUpTo(3);
+    parts.finish();
+    assertThat(checkpoints.extra().pin(3)).isTrue();
+    assertThat(checkpoints.extra().isBusy()).isFalse();
+    assertThat(parts.facts.peers.highestWish()).isZero();
+  }
+
+  @Test
+  void aPeerGetsFewHashesAndCannotPreventACheckpoint() {
+    for (int instance : new int[] {3, 6, 9}) {
+      assertThat(checkpoints.extra().hashFor(3, instance)).isTrue();
+      parts.deliverUpTo(instance + 1);
+      parts.finish();
+      assertThat(checkpoints.extra().hashAt(instance)).isNotNull();
+    }
+    assertThat(dropped()).isEqualTo("release 3, release 6, release 9");
+    parts.deliverUpTo(11);
+    parts.finish();
+    assertThat(checkpoints.keptOrNull(11)).as("for the turn at 10").isNotNull();
+    assertThat(checkpoints.extra().hashFor(3, 29)).isFalse();
+    parts.takeUpTo(30);
+    assertThat(checkpoints.extra().hashFor(3, 35)).isTrue();
+  }
 }

@@ -31,6 +31,7 @@ class StateProofTest {
           parts.facts.out,
           parts.facts.log,
           parts.facts.voice,
+          parts.facts.peers,
           null,
           null,
           parts.facts,

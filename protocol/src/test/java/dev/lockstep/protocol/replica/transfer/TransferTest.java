@@ -48,6 +48,7 @@ class TransferTest {
               facts.out,
               facts.log,
               facts.voice,
+              facts.peers,
               state,
               facts,
               facts,
