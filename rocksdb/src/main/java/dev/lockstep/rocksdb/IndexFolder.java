@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -52,6 +53,7 @@ final class IndexFolder {
   }
 
   void markDamaged() throws IOException {
+    Files.createDirectories(folder);
     Files.write(damageMark(), new byte[0]);
   }
 
@@ -63,16 +65,20 @@ final class IndexFolder {
         .toList();
   }
 
-  Map<Long, byte[]> labels() throws IOException {
+  void dropImagesIfDamaged() throws IOException {
     if (Files.exists(damageMark())) {
       dropImages(any -> true);
       Files.delete(damageMark());
     }
+  }
+
+  Map<Long, byte[]> labels() throws IOException {
+    dropImagesIfDamaged();
     Map<Long, byte[]> labels = new TreeMap<>();
     for (long instance : instances()) {
       Path label = image(instance).resolve(LABEL);
       if (Files.exists(label)) {
-        byte[] bytes = Files.readAllBytes(label);
+        byte[] bytes = readOrEmpty(label);
         labels.put(
             instance,
             Arrays.copyOfRange(bytes, Math.min(Integer.BYTES, bytes.length), bytes.length));
@@ -92,7 +98,7 @@ final class IndexFolder {
       if (!name.startsWith(LABEL)) {
         crc.update((name + " " + Files.size(file)).getBytes(UTF_8));
         if (!isTable(file)) {
-          crc.update(Files.readAllBytes(file));
+          crc.update(readOrEmpty(file));
         }
       }
     }
@@ -105,8 +111,17 @@ final class IndexFolder {
 
   /** Whether an image that has a label is as it was made. */
   boolean isIntact(long instance) throws IOException {
-    return ByteBuffer.wrap(Files.readAllBytes(image(instance).resolve(LABEL))).getInt()
-        == checksum(instance);
+    byte[] label = readOrEmpty(image(instance).resolve(LABEL));
+    return label.length >= Integer.BYTES && ByteBuffer.wrap(label).getInt() == checksum(instance);
+  }
+
+  /** An image with an unreadable file then fails its checksum. */
+  private static byte[] readOrEmpty(Path file) {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException unreadable) {
+      return new byte[0];
+    }
   }
 
   /** Completes an image whose other files are durable. A damaged label matches no segments. */
@@ -174,6 +189,8 @@ final class IndexFolder {
   private static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.sorted().toList();
+    } catch (NoSuchFileException deleted) {
+      return List.of();
     }
   }
 }

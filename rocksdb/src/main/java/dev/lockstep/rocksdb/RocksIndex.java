@@ -2,17 +2,22 @@ package dev.lockstep.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.storage.Scrub;
 import dev.lockstep.storage.rolling.Change;
 import dev.lockstep.storage.rolling.Cursor;
+import dev.lockstep.storage.rolling.DamagedIndexException;
 import dev.lockstep.storage.rolling.Index;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongPredicate;
@@ -44,6 +49,12 @@ final class RocksIndex implements Index {
 
   private static final int LARGE_BYTES = 256;
 
+  /** What a check reads at a time. */
+  private static final int STEP_BYTES = 256 << 10;
+
+  /** Reading an entry takes about as long as reading this many more bytes. */
+  private static final int ENTRY_BYTES = 256;
+
   private interface Use<T extends @Nullable Object> {
     T on(RocksDB database) throws RocksDBException, IOException;
   }
@@ -54,6 +65,7 @@ final class RocksIndex implements Index {
   private @Nullable RocksDB database;
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
   private boolean closed;
+  private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
 
   RocksIndex(Path path, long cacheBytes) throws IOException {
     folder = new IndexFolder(path);
@@ -80,11 +92,18 @@ final class RocksIndex implements Index {
     }
   }
 
+  private IOException damaged(String what, @Nullable Throwable cause) throws IOException {
+    folder.markDamaged();
+    return new DamagedIndexException("the index is damaged: " + what, cause);
+  }
+
   private IOException failure(RocksDBException e) throws IOException {
-    if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption) {
-      folder.markDamaged();
-      return new IOException(
-          "the index is damaged, and the next start rebuilds it: " + e.getMessage(), e);
+    Status status = e.getStatus();
+    if (status != null
+        && (status.getCode() == Status.Code.Corruption
+            || (status.getCode() == Status.Code.IOError
+                && status.getSubCode() != Status.SubCode.NoSpace))) {
+      return damaged(String.valueOf(e.getMessage()), e);
     }
     return new IOException("the index cannot be used: " + e.getMessage(), e);
   }
@@ -110,10 +129,10 @@ final class RocksIndex implements Index {
   @Override
   public Cursor scan(byte @Nullable [] from, byte @Nullable [] to, boolean backward)
       throws IOException {
-    return use(db -> new RocksCursor(db, from, to, backward));
+    return use(db -> new RocksCursor(db, families.get(0), from, to, backward));
   }
 
-  /** Holds the read lock until it is closed, by the thread that opened it. */
+  /** It is closed with its database at the latest. */
   private final class RocksCursor implements Cursor {
     private final List<Slice> bounds = new ArrayList<>();
     private final ReadOptions options = new ReadOptions().setFillCache(false);
@@ -121,7 +140,12 @@ final class RocksIndex implements Index {
     private final boolean backward;
     private boolean started;
 
-    RocksCursor(RocksDB db, byte @Nullable [] from, byte @Nullable [] to, boolean backward) {
+    RocksCursor(
+        RocksDB db,
+        ColumnFamilyHandle family,
+        byte @Nullable [] from,
+        byte @Nullable [] to,
+        boolean backward) {
       this.backward = backward;
       if (from != null) {
         options.setIterateLowerBound(bound(from));
@@ -129,8 +153,8 @@ final class RocksIndex implements Index {
       if (to != null) {
         options.setIterateUpperBound(bound(to));
       }
-      iterator = db.newIterator(options);
-      lock.readLock().lock();
+      iterator = db.newIterator(family, options);
+      cursors.add(this);
     }
 
     private Slice bound(byte[] key) {
@@ -141,7 +165,13 @@ final class RocksIndex implements Index {
 
     @Override
     public @Nullable Change next() throws IOException {
-      if (!started) {
+      return RocksIndex.this.<@Nullable Change>use(db -> step());
+    }
+
+    private @Nullable Change step() throws IOException, RocksDBException {
+      if (!iterator.isOwningHandle()) {
+        throw new IOException("the index was replaced during a scan");
+      } else if (!started) {
         started = true;
         if (backward) {
           iterator.seekToLast();
@@ -158,21 +188,81 @@ final class RocksIndex implements Index {
       if (iterator.isValid()) {
         return new Change(iterator.key(), iterator.value());
       }
-      try {
-        iterator.status(); // an error looks like the end of the range
-        return null;
-      } catch (RocksDBException e) {
-        throw failure(e);
-      }
+      iterator.status(); // an error looks like the end of the range
+      return null;
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
       iterator.close();
       options.close();
       bounds.forEach(Slice::close);
-      lock.readLock().unlock();
+      cursors.remove(this);
     }
+  }
+
+  @Override
+  public void check(Scrub scrub) throws IOException {
+    checkFiles(scrub);
+    for (int family : List.of(0, 1)) {
+      byte[] next = new byte[0];
+      while (next != null) {
+        byte[] from = next;
+        next = this.<byte @Nullable []>use(db -> readStep(db, families.get(family), from));
+        scrub.pause(STEP_BYTES);
+      }
+    }
+  }
+
+  /**
+   * RocksDB verifies each block that it reads. Returns the key to go on with, or null at the end.
+   */
+  private byte @Nullable [] readStep(RocksDB db, ColumnFamilyHandle family, byte[] from)
+      throws IOException, RocksDBException {
+    try (RocksCursor cursor = new RocksCursor(db, family, from, null, false)) {
+      long bytes = 0;
+      for (Change each = cursor.step(); each != null; each = cursor.step()) {
+        if (bytes >= STEP_BYTES) {
+          return each.key();
+        }
+        bytes += ENTRY_BYTES + each.key().length + Change.lengthOf(each.value());
+      }
+      return null;
+    }
+  }
+
+  private synchronized void checkFiles(Scrub scrub) throws IOException {
+    for (Path table : tables()) {
+      // A compaction may have dropped it meanwhile.
+      if (!Files.isRegularFile(table) && tables().contains(table)) {
+        throw damaged(table + " is missing", null);
+      }
+    }
+    for (long instance : folder.labels().keySet()) {
+      if (!folder.isIntact(instance)) {
+        folder.dropImages(each -> each == instance);
+        scrub.onDamage(folder.image(instance), () -> false);
+      }
+    }
+  }
+
+  private List<Path> tables() throws IOException {
+    return use(
+        db ->
+            db.getLiveFilesMetaData().stream()
+                .map(table -> Path.of(table.path(), table.fileName()))
+                .toList());
+  }
+
+  @Override
+  public void compact() throws IOException {
+    use(
+        db -> {
+          for (ColumnFamilyHandle family : families) {
+            db.compactRange(family, null, null, settings.compacting);
+          }
+          return db;
+        });
   }
 
   private void write(Filling filling) throws IOException {
@@ -235,6 +325,7 @@ final class RocksIndex implements Index {
 
   @Override
   public synchronized void clear() throws IOException {
+    folder.dropImagesIfDamaged();
     reopen(null);
   }
 
@@ -249,6 +340,7 @@ final class RocksIndex implements Index {
       if (image != null) {
         folder.cloneImage(image);
       }
+      Files.createDirectories(folder.live());
       // Without this, an image that lost its file CURRENT would open as an empty database.
       settings
           .options
@@ -271,6 +363,7 @@ final class RocksIndex implements Index {
 
   private void closeDatabase() {
     if (database != null) {
+      cursors.forEach(RocksCursor::close);
       families.forEach(ColumnFamilyHandle::close);
       families.clear();
       database.close();
@@ -340,6 +433,7 @@ final class RocksIndex implements Index {
 
   @Override
   public void close() {
+    settings.cancelCompaction();
     lock.writeLock().lock();
     try {
       if (!closed) {

@@ -1,15 +1,19 @@
 package dev.lockstep.rocksdb;
 
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
@@ -26,9 +30,13 @@ final class RocksSettings implements AutoCloseable {
    */
   private static final int SYNC_BYTES = 1 << 20;
 
+  /** A table is compacted if half of so many entries in a row are deletions. */
+  private static final int DELETION_WINDOW = 16 << 10;
+
   final Cache cache;
   final DBOptions options = new DBOptions();
-  final ColumnFamilyOptions family = new ColumnFamilyOptions();
+  final ColumnFamilyOptions family = compactingOnDeletions();
+  final CompactRangeOptions compacting = new CompactRangeOptions();
 
   /** The segments and the replica's log are the truth, so RocksDB needs no log of its own. */
   final WriteOptions writing = new WriteOptions().setDisableWAL(true);
@@ -61,8 +69,26 @@ final class RocksSettings implements AutoCloseable {
                 .setPartitionFilters(true));
   }
 
+  private static ColumnFamilyOptions compactingOnDeletions() {
+    try (Options all = new Options();
+        TablePropertiesCollectorFactory deletions =
+            TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                DELETION_WINDOW, DELETION_WINDOW / 2, 0)) {
+      all.setTablePropertiesCollectorFactory(List.of(deletions));
+      return new ColumnFamilyOptions(all);
+    }
+  }
+
+  /** Ends a manual compaction, which would hold up the closing of the database. */
+  synchronized void cancelCompaction() {
+    if (compacting.isOwningHandle()) {
+      compacting.setCanceled(true);
+    }
+  }
+
   @Override
-  public void close() {
+  public synchronized void close() {
+    compacting.close();
     options.close();
     family.close();
     writing.close();

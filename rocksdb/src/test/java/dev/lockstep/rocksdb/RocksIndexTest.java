@@ -23,6 +23,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -187,7 +189,7 @@ class RocksIndexTest {
   }
 
   @Test
-  void aDamagedTableIsFatalOnceAndThenRebuilt() throws Exception {
+  void aDamagedTableIsRebuiltInTheMiddleOfAScan() throws Exception {
     change(1_000);
     List<Digest> checkpoint = checkpoint(store, 1);
     Path table =
@@ -196,12 +198,12 @@ class RocksIndexTest {
             .findFirst()
             .orElseThrow();
     byte[] bytes = Files.readAllBytes(table);
-    bytes[100] ^= 1;
+    bytes[bytes.length / 2] ^= 1;
     Files.write(table, bytes);
     restart(1, checkpoint);
-    assertThatThrownBy(() -> assertRange(null, null))
-        .isInstanceOf(InternalError.class)
-        .hasMessageContaining("the next start rebuilds it");
+    assertThat(applied).isZero();
+    assertRange(null, null);
+    assertThat(applied).isPositive();
     restart(1, checkpoint);
     assertRange(null, null);
   }
@@ -212,5 +214,32 @@ class RocksIndexTest {
     assertThatThrownBy(() -> index.get(new byte[1])).hasMessage("the index is closed");
     assertThatThrownBy(index::clear).hasMessage("the index is closed");
     assertThat(index.cacheBytes()).isZero();
+  }
+
+  private static int recurse(RollingStore on, int step) {
+    byte[] key = {9, (byte) step, (byte) (step >> 8)};
+    on.scan(key, null, (any, value) -> false);
+    on.put(key, new byte[1]);
+    return recurse(on, step + 1) + 1;
+  }
+
+  @Test
+  void aStackOverflowLeavesNoWriteAndNoLock() throws Exception {
+    change(300);
+    FutureTask<Boolean> commands =
+        new FutureTask<>(
+            () -> {
+              for (int i = 0; i < 12; i++) {
+                RollingStore on = i % 2 == 0 ? store : onHeap;
+                assertThatThrownBy(() -> on.atomically(() -> recurse(on, 0)))
+                    .isInstanceOf(StackOverflowError.class);
+              }
+            },
+            true);
+    new Thread(null, commands, "small-stack", 160 << 10).start();
+    commands.get();
+    assertRange(null, null);
+    assertThat(checkpoint(store, 1)).isEqualTo(checkpoint(onHeap, 1));
+    thread.submit(() -> index.loadImage(1)).get(30, TimeUnit.SECONDS);
   }
 }

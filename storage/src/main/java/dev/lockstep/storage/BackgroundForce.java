@@ -61,6 +61,7 @@ final class BackgroundForce implements LogWriter {
         appender.append(item.record());
       }
       appender.write();
+      force.checkPresence();
     } catch (IOException | RuntimeException e) {
       onFailure.accept(e);
       return monitor.confirmed();

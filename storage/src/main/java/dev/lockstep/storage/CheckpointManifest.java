@@ -6,6 +6,8 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.port.Checkpoint;
+import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import java.util.List;
 
 /**
@@ -67,6 +69,17 @@ public record CheckpointManifest(long instance, Bytes head, long totalBytes, Lis
     out.i64(instance).i64(totalBytes).i32(pieces.size());
     pieces.forEach(out::digest);
     return out.hash();
+  }
+
+  /** The hash of the whole state, which is equal on all correct replicas. */
+  public Digest stateHash() throws LogException {
+    try {
+      return CheckpointHead.manifest(
+              new Checkpoint(instance, head, totalBytes, pieces), PIECE_BYTES)
+          .hash();
+    } catch (DecodeException e) {
+      throw new LogException("the checkpoint at instance " + instance + " cannot be read", e);
+    }
   }
 
   public byte[] encode() {

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The checkpoints of one replica, in the directory of its log, which must be open: its lock guards
@@ -21,7 +23,7 @@ import java.util.List;
  *   checkpoint-INSTANCE.ckpt           published
  *   checkpoint-INSTANCE.tmp            being taken, or not published; worthless after a crash
  *   checkpoint-INSTANCE.part           being received, with its manifest in .part.manifest
- *   checkpoint-INSTANCE.ckpt.damaged   refused by {@link #openNewest}, until the next is published
+ *   checkpoint-INSTANCE.ckpt.damaged   refused by {@link #openNewest}, until the next start or checkpoint
  *   pieces/DIGEST                      a piece of the content, if the store {@linkplain #share shares} them
  * </pre>
  *
@@ -49,6 +51,7 @@ public final class CheckpointStore {
   private final Path directory;
   private final Digest cluster;
   private final PieceFiles files;
+  private final Set<Long> kept = ConcurrentHashMap.newKeySet();
 
   /** Touches nothing: for offline reading. */
   CheckpointStore(Disk disk, Path directory, Digest cluster) {
@@ -82,9 +85,16 @@ public final class CheckpointStore {
     for (String name : disk.list(directory)) {
       if (name.startsWith(PREFIX) && name.endsWith(TEMPORARY)) {
         disk.delete(directory.resolve(name));
+      } else if (name.endsWith(COMPLETE + LogRecovery.DAMAGED)) {
+        Path again = directory.resolve(name.replace(LogRecovery.DAMAGED, ""));
+        if (!disk.exists(again)) {
+          disk.rename(directory.resolve(name), again); // a peer may have its pieces now
+        }
       }
     }
-    return new CheckpointStore(disk, directory, cluster);
+    CheckpointStore store = new CheckpointStore(disk, directory, cluster);
+    store.kept.addAll(store.instances());
+    return store;
   }
 
   /**
@@ -120,6 +130,19 @@ public final class CheckpointStore {
     if (isSharing()) {
       files.hold(path(manifest.instance(), suffix), manifest.pieces());
     }
+  }
+
+  Disk disk() {
+    return disk;
+  }
+
+  /** The published checkpoints that should have a file. */
+  Set<Long> kept() {
+    return kept;
+  }
+
+  Path path(long instance) {
+    return path(instance, COMPLETE);
   }
 
   private Path path(long instance, String suffix) {
@@ -299,6 +322,7 @@ public final class CheckpointStore {
     }
     disk.rename(path(instance, from), path(instance, COMPLETE));
     disk.syncDirectory(directory);
+    kept.add(instance);
     files.move(path(instance, from), path(instance, COMPLETE));
     files.sweep();
     boolean damaged = false;
@@ -315,6 +339,7 @@ public final class CheckpointStore {
 
   /** The published checkpoint is not needed any more. One that is open can still be read. */
   public synchronized void release(long instance) throws IOException {
+    kept.remove(instance);
     discard(instance, COMPLETE);
   }
 
@@ -357,7 +382,7 @@ public final class CheckpointStore {
   /** Those of older instances are not needed any more. */
   public synchronized void releaseBelow(long instance) throws IOException {
     boolean any = false;
-    for (long old : instances()) {
+    for (long old : List.copyOf(kept)) {
       if (old < instance) {
         release(old);
         any = true;
@@ -382,7 +407,13 @@ public final class CheckpointStore {
   }
 
   /** The same among those of instances below. */
-  public synchronized CheckpointReader openNewest(long below) throws IOException {
+  public CheckpointReader openNewest(long below) throws IOException {
+    return openNewest(below, null, 0);
+  }
+
+  /** The same, but one that is damaged is first given to {@link CheckpointRepair#mend}. */
+  public synchronized CheckpointReader openNewest(
+      long below, CheckpointRepair repairOrNull, long firstDecision) throws IOException {
     for (long instance : instances()) {
       if (instance >= below) {
         continue;
@@ -394,6 +425,10 @@ public final class CheckpointStore {
         }
         reader.close();
       }
+      if (repairOrNull != null && repairOrNull.mend(instance, firstDecision)) {
+        return open(instance);
+      }
+      kept.remove(instance);
       Path path = path(instance, COMPLETE);
       disk.rename(path, directory.resolve(path.getFileName() + LogRecovery.DAMAGED));
       files.abandon(path);
@@ -435,7 +470,7 @@ public final class CheckpointStore {
   public synchronized CheckpointReader open(long instance) throws IOException {
     DiskFile file;
     try {
-      file = disk.openReadOnly(path(instance, COMPLETE));
+      file = new LenientFile(disk.openReadOnly(path(instance, COMPLETE)));
     } catch (NoSuchFileException e) {
       return null;
     }

@@ -45,6 +45,16 @@ interface Disk {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
+  /** Gives a name this content in one step. The content is synced, and the name is not. */
+  default void replace(Path path, byte[] content) throws IOException {
+    Path temporary = path.resolveSibling(path.getFileName() + LogRecovery.TEMPORARY);
+    try (DiskFile file = create(temporary)) {
+      file.write(ByteBuffer.wrap(content), 0);
+      file.force();
+    }
+    rename(temporary, path);
+  }
+
   default void delete(Path path) throws IOException {
     Files.deleteIfExists(path);
   }

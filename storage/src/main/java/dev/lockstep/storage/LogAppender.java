@@ -74,6 +74,14 @@ final class LogAppender {
   private final List<Indexed> buffered = new ArrayList<>();
 
   private final StandingRecords standing;
+  private final OpenVotes votes;
+
+  /** Of all that is in the files. */
+  private volatile LogSummary summary;
+
+  /** No further record goes into segments up to this one. */
+  private volatile long sealed;
+
   private Segment segment;
   private long lastNumber;
   private long lastOrdinal;
@@ -105,6 +113,7 @@ final class LogAppender {
       DecisionIndex index,
       Host host,
       StandingRecords standing,
+      OpenVotes votes,
       Segment last,
       long end,
       long number,
@@ -121,6 +130,18 @@ final class LogAppender {
     allocated = last == null ? 0 : last.file().size();
     lastNumber = number;
     lastOrdinal = ordinal;
+    this.votes = votes;
+    summary = votes.summary(ordinal, standing);
+  }
+
+  /** Any thread. */
+  LogSummary summary() {
+    return summary;
+  }
+
+  /** Ends this segment, so that a truncation can drop it. Any thread. */
+  void seal(long number) {
+    sealed = number;
   }
 
   /** Bytes of frames that were written since the start. */
@@ -190,7 +211,7 @@ final class LogAppender {
       buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
       zeros = ByteBuffer.allocateDirect(config.mode() == LogMode.DURABLE ? PREALLOCATED_BYTES : 0);
     }
-    if (segment == null || isFull(Frame.size(payload))) {
+    if (segment == null || lastNumber <= sealed || isFull(Frame.size(payload))) {
       write();
       begin();
     }
@@ -216,6 +237,7 @@ final class LogAppender {
     Frame.put(
         buffer, payload, type, lastOrdinal + 1, host.synced(), instance, segment.header().nonce());
     lastOrdinal++;
+    votes.onFrame(type, lastOrdinal, instance);
     segment.sawInstance(instance);
     return offset;
   }
@@ -231,6 +253,7 @@ final class LogAppender {
       index.add(decision.instance, decision.segment, decision.offset);
     }
     buffered.clear();
+    summary = votes.summary(lastOrdinal, standing);
   }
 
   private void write(ByteBuffer bytes) throws IOException {
@@ -245,6 +268,7 @@ final class LogAppender {
     segment.file().write(bytes, position);
     // After the write: a force that starts before it must not count as having covered it.
     host.onWritten(segment);
+    segment.onWritten(lastOrdinal);
     writtenBytes += end - position;
     position = end;
     allocated = Math.max(allocated, end);

@@ -4,17 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /** Forces a log to the disk, and looks whether its files are still there. On the log's thread. */
 final class LogForce {
-  /**
-   * How often the file's identity is compared. That reads its times, and Linux then updates the
-   * inode with the next write, which can make the following sync a third slower.
-   */
-  private static final long COMPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private final Disk disk;
   private final Path directory;
   private final ConcurrentSkipListMap<Long, Segment> segments;
@@ -22,7 +15,7 @@ final class LogForce {
   private final LongUnaryOperator confirm;
   private final LogListener listener;
 
-  private long comparedAt = System.nanoTime() - COMPARE_NANOS;
+  private final SegmentPresence presence;
 
   /** Highest ordinal that is on the disk itself; read by any thread. */
   private volatile long synced;
@@ -46,6 +39,7 @@ final class LogForce {
     this.confirm = confirm;
     this.listener = listener;
     this.synced = synced;
+    presence = new SegmentPresence(disk, directory);
   }
 
   long synced() {
@@ -69,26 +63,11 @@ final class LogForce {
     }
   }
 
-  /** A write to a file that was deleted succeeds: the names must be looked at. */
+  /** A write to a file that was deleted succeeds: the names must be looked at. Any thread. */
   void checkPresence() throws IOException {
     Map.Entry<Long, Segment> newest = segments.lastEntry();
-    if (newest == null) {
-      return;
-    }
-    Segment last = newest.getValue();
-    long now = System.nanoTime();
-    if (now - comparedAt < COMPARE_NANOS && disk.exists(last.path())) {
-      return;
-    }
-    comparedAt = now;
-    Object there;
-    try {
-      there = disk.identity(last.path());
-    } catch (IOException e) {
-      throw new LogException(last.path() + " has vanished while the replica was running", e);
-    }
-    if (last.identity() != null && !last.identity().equals(there)) {
-      throw new LogException(last.path() + " was replaced while the replica was running");
+    if (newest != null) {
+      presence.check(newest.getValue());
     }
   }
 }

@@ -50,7 +50,6 @@ record LogHeader(
 
   static final String NAME = "log.header";
 
-  private static final String TEMPORARY = "log.header.tmp";
   private static final long MAGIC = 0x4c53_5450_4c4f_4700L;
   private static final int VERSION = 1;
   private static final int FIXED_BYTES = 75;
@@ -116,7 +115,7 @@ record LogHeader(
   /** The header in a directory, or null if there is none or it cannot be trusted. */
   static LogHeader read(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(NAME);
-    try (DiskFile file = disk.openReadOnly(path)) {
+    try (DiskFile file = new LenientFile(disk.openReadOnly(path))) {
       if (file.size() > MOST_BYTES) {
         return null;
       }
@@ -130,12 +129,7 @@ record LogHeader(
 
   /** Returns when the header, and the name of the file, is on the disk itself. */
   void write(Disk disk, Path directory) throws IOException {
-    Path temporary = directory.resolve(TEMPORARY);
-    try (DiskFile file = disk.create(temporary)) {
-      file.write(ByteBuffer.wrap(encode()), 0);
-      file.force();
-    }
-    disk.rename(temporary, directory.resolve(NAME));
+    disk.replace(directory.resolve(NAME), encode());
     disk.syncDirectory(directory);
   }
 }

@@ -76,6 +76,10 @@ final class LogMonitor {
     return confirmed;
   }
 
+  synchronized long writtenOrdinal() {
+    return writtenOrdinal;
+  }
+
   /** The failure that ended the log, or null. */
   synchronized Throwable failure() {
     return failure;

@@ -121,6 +121,11 @@ public final class LogReader {
             header.lostAt() > 0);
   }
 
+  /** The ordinal up to which damage costs the replica no votes. */
+  public long settled() throws IOException {
+    return LogSummary.read(disk, directory, limits).settled();
+  }
+
   /** The files of the segments, in order. */
   public List<Path> segments() throws IOException {
     List<Path> segments = new ArrayList<>();

@@ -116,11 +116,7 @@ final class LogReads {
           frames.at(segment.file(), segment.header().nonce(), position.offset());
       if (found == null) {
         throw new LogException(
-            "the record at byte "
-                + position.offset()
-                + " of "
-                + segment.path()
-                + " is damaged; stop the replica and run `lockstep log verify`");
+            "the record at byte " + position.offset() + " of " + segment.path() + " is damaged");
       }
       return decode(segment, found.frame(), found.payload(), frames);
     } finally {

@@ -30,6 +30,11 @@ final class LogRecovery {
   private final LogHeader found;
   private final boolean sameBoot;
 
+  /** Records up to this ordinal were synced, by the header or the summary. */
+  private final long synced;
+
+  private final OpenVotes votes = new OpenVotes();
+
   private final List<Segment> segments = new ArrayList<>();
   private final DecisionIndex index = new DecisionIndex();
   private final StandingRecords standing = new StandingRecords();
@@ -39,6 +44,7 @@ final class LogRecovery {
 
   private long firstSegment = 1;
   private long nextOrdinal = 1;
+  private long reading;
 
   /** Offset behind the last trusted frame of the last trusted segment. */
   private long end;
@@ -85,6 +91,14 @@ final class LogRecovery {
       }
     }
     sameBoot = found != null && found.bootId().equals(config.bootId());
+    synced =
+        found == null
+            ? 0
+            : Math.max(found.synced(), LogSummary.read(disk, directory, config.limits()).ordinal());
+  }
+
+  OpenVotes votes() {
+    return votes;
   }
 
   /** Segments in order, the last one to be appended to; may be empty. */
@@ -126,8 +140,13 @@ final class LogRecovery {
     return loss;
   }
 
-  /** Reads and repairs; the header that it returns, which says OPEN, is on the disk itself. */
-  LogHeader run() throws IOException {
+  /**
+   * Reads and repairs; the header that it returns, which says OPEN, is on the disk itself.
+   *
+   * @param cutsDamage if not, it throws {@link LogRepair.Needed} for a damaged log that has a
+   *     header
+   */
+  LogHeader run(boolean cutsDamage) throws IOException {
     List<Long> numbers = numbers();
     firstSegment = found != null ? found.firstSegment() : numbers.isEmpty() ? 1 : numbers.get(0);
     for (long number : numbers) {
@@ -137,8 +156,21 @@ final class LogRecovery {
       }
     }
     numbers.removeIf(number -> number < firstSegment);
+    boolean mayRepair = !cutsDamage && found != null && found.state() != LogHeader.State.CREATED;
     try {
-      scan(numbers);
+      try {
+        scan(numbers);
+      } catch (LogException e) {
+        throw e;
+      } catch (IOException e) {
+        throw mayRepair
+            ? new LogRepair.Needed(
+                found, Segment.name(reading) + " cannot be read (" + e.getMessage() + ")")
+            : e;
+      }
+      if (mayRepair && damage != null) {
+        throw new LogRepair.Needed(found, damage);
+      }
       loss = findLoss(!numbers.isEmpty());
       return repair(numbers);
     } catch (IOException | RuntimeException e) {
@@ -175,6 +207,7 @@ final class LogRecovery {
   private void scan(List<Long> numbers) throws IOException {
     for (int i = 0; i < numbers.size() && !stopped; i++) {
       long number = numbers.get(i);
+      reading = number;
       if (number != firstSegment + i) {
         damaged("segment " + Segment.name(firstSegment + i) + " is missing");
         return;
@@ -186,12 +219,12 @@ final class LogRecovery {
       }
       scan(segment, numbers.subList(i + 1, numbers.size()));
     }
-    if (found != null && nextOrdinal <= found.synced()) {
+    if (found != null && nextOrdinal <= synced) {
       damaged(
           "the log ends with record "
               + (nextOrdinal - 1)
               + " although record "
-              + found.synced()
+              + synced
               + " had been synced");
     }
   }
@@ -263,7 +296,7 @@ final class LogRecovery {
         || !isContinuedBy(segment.number() + 1, later)) {
       stopped = true;
       if (found == null
-          || nextOrdinal <= found.synced()
+          || nextOrdinal <= synced
           || (sameBoot
               ? !bad || !later.isEmpty() || !rest.isTorn()
               : rest.hasLater(nextOrdinal, nextOrdinal) || wasSynced(later))) {
@@ -313,6 +346,8 @@ final class LogRecovery {
   private void take(Segment segment, SegmentCursor cursor) throws LogException {
     Frame frame = cursor.frame();
     segment.sawInstance(frame.instance());
+    segment.onWritten(frame.ordinal());
+    votes.onFrame(frame.type(), frame.ordinal(), frame.instance());
     if (frame.isDecision()) {
       undecided.headMap(frame.instance(), true).clear();
       index.add(frame.instance(), segment.number(), frame.offset());
@@ -402,6 +437,10 @@ final class LogRecovery {
       // What was read may be in the page cache only; others will rely on it.
       force();
       header.write(disk, directory);
+    }
+    if (loss != null) {
+      disk.delete(directory.resolve(LogSummary.NAME)); // its ordinals may be used again
+      disk.syncDirectory(directory);
     }
     return header;
   }

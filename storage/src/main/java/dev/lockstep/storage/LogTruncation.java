@@ -16,7 +16,7 @@ final class LogTruncation {
   private final LogAppender appender;
   private final LogForce force;
   private final SegmentCloser closer;
-  private LogHeader header;
+  private volatile LogHeader header;
 
   LogTruncation(
       Disk disk,
@@ -70,8 +70,7 @@ final class LogTruncation {
     long first = dropped.get(dropped.size() - 1).number() + 1;
     long muted = appender.lastMuted();
     boolean recovered = muted >= header.lostAt() && muted <= synced;
-    header = header.withFirstSegment(first, synced, recovered ? 0 : header.lostAt());
-    header.write(disk, directory);
+    store(header.withFirstSegment(first, synced, recovered ? 0 : header.lostAt()));
     index.dropSegmentsBefore(first);
     for (Segment segment : dropped) {
       segments.remove(segment.number());
@@ -87,6 +86,37 @@ final class LogTruncation {
 
   /** Sets the mark of a clean shutdown. When the log's thread has ended. */
   void markClean() throws IOException {
-    header.withState(LogHeader.State.CLEAN, force.synced()).write(disk, directory);
+    store(header.withState(LogHeader.State.CLEAN, force.synced()));
+  }
+
+  /** Marks the votes as lost. Before the first append. */
+  void markLost() throws IOException {
+    store(
+        header.withFirstSegment(
+            header.firstSegment(), header.synced(), appender.lastOrdinal() + 1));
+  }
+
+  /** Makes the next start take a log that ends before this record for a damaged one. Any thread. */
+  synchronized void markConfirmed(long ordinal) throws IOException {
+    LogHeader there = LogHeader.read(disk, directory);
+    if (there != null && there.configuration().equals(header.configuration())) {
+      there
+          .withState(LogHeader.State.OPEN, Math.max(ordinal, there.synced()))
+          .write(disk, directory);
+    }
+  }
+
+  /** Writes the header again if it cannot be read, and returns whether it did. Any thread. */
+  synchronized boolean mendHeader() throws IOException {
+    boolean isDamaged = LogHeader.read(disk, directory) == null;
+    if (isDamaged) {
+      store(header);
+    }
+    return isDamaged;
+  }
+
+  private synchronized void store(LogHeader next) throws IOException {
+    header = next;
+    next.write(disk, directory);
   }
 }

@@ -144,6 +144,7 @@ public final class LogVerifier {
     views.extend(reader.certifiedViews());
     List<Long> checkpoints = checkpoints();
     covered = checkpoints.isEmpty() ? 0 : checkpoints.get(0);
+    long decided = LogSummary.read(Disk.SYSTEM, directory, limits).decided();
     reader.read(
         new LogReader.Visitor() {
           @Override
@@ -165,6 +166,9 @@ public final class LogVerifier {
         && found != null
         && found.firstSegment() > 1) {
       problem("there is no decision and no checkpoint, although older segments were dropped");
+    }
+    if (problems.isEmpty() && unchecked == 0 && Math.max(covered, lastDecision) < decided) {
+      problem("the log had reached instance " + decided + ", and its end is missing");
     }
     if (unlisted > 0) {
       problems.add("and " + unlisted + " more");

@@ -33,11 +33,16 @@ final class PieceCopy {
     this.progress = progress;
   }
 
-  /** Copies the newest checkpoint's pieces, and follows a running replica to its next ones. */
-  void run() throws IOException {
+  /** The checkpoints that the source has now, the best first. */
+  interface Candidates {
+    List<Long> list() throws IOException;
+  }
+
+  /** Copies the best checkpoint's pieces, and follows a running replica to its next ones. */
+  void run(Candidates candidates) throws IOException {
     long copied = 0;
     for (int round = 0; round < MAX_ROUNDS; round++) {
-      List<Long> instances = source.instances();
+      List<Long> instances = candidates.list();
       if (instances.isEmpty() || instances.get(0) == copied) {
         return;
       }

@@ -4,7 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.rolling.Pieces;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,11 @@ final class PieceFiles implements Pieces {
 
   /** The pieces of each checkpoint, by the path of its file. */
   private final Map<Path, List<Digest>> held = new HashMap<>();
+
+  /** Those that have failed a read. Their files stay, because an I/O error may pass. */
+  private final Set<Digest> bad = ConcurrentHashMap.newKeySet();
+
+  private volatile PieceSource source = PieceSource.NONE;
 
   /** Whether this process may change the folder. */
   private volatile boolean owned;
@@ -68,7 +74,7 @@ final class PieceFiles implements Pieces {
   }
 
   boolean has(Digest digest) {
-    return disk.exists(path(digest));
+    return !bad.contains(digest) && disk.exists(path(digest));
   }
 
   /** Which of these have a file. Their bytes are not read. */
@@ -83,21 +89,70 @@ final class PieceFiles implements Pieces {
   @Override
   public Digest put(byte[] piece) throws IOException {
     Digest digest = Digest.hash(piece);
-    retain(List.of(digest));
-    store(digest, piece);
+    synchronized (this) { // or a check would find a reference without its file
+      retain(List.of(digest));
+      store(digest, piece);
+    }
     return digest;
   }
 
   /** Stores a piece that is known to have this digest, without taking a reference. */
   synchronized void store(Digest digest, byte[] piece) throws IOException {
     if (!has(digest)) {
-      Path temporary = folder.resolve(name(digest) + CheckpointStore.TEMPORARY);
-      try (DiskFile file = disk.create(temporary)) {
-        file.write(ByteBuffer.wrap(piece), 0);
-        file.force();
+      if (bad.contains(digest)) {
+        disk.delete(path(digest));
       }
-      disk.rename(temporary, path(digest));
+      disk.replace(path(digest), piece);
+      bad.remove(digest);
     }
+  }
+
+  void repairFrom(PieceSource peers) {
+    source = peers;
+  }
+
+  /** Whether something refers to the piece, and there is no good file of it. */
+  synchronized boolean isLacking(Digest digest) {
+    return references.containsKey(digest) && !has(digest);
+  }
+
+  /** Without those that only a running transfer names, which may not have arrived. */
+  synchronized List<Digest> referenced() {
+    Map<Digest, Integer> counts = new HashMap<>(references);
+    held.forEach(
+        (path, digests) -> {
+          if (path.toString().endsWith(CheckpointStore.PART)) {
+            digests.forEach(digest -> counts.merge(digest, -1, Integer::sum));
+          }
+        });
+    counts.values().removeIf(count -> count <= 0);
+    return List.copyOf(counts.keySet());
+  }
+
+  /** Those that have failed a read and are still needed. */
+  List<Digest> lacking() {
+    return bad.stream().filter(this::isLacking).toList();
+  }
+
+  /** Stores a verified piece again, unless its last reference has gone. */
+  synchronized void putBack(Digest digest, byte[] piece) throws IOException {
+    if (isLacking(digest)) {
+      store(digest, piece);
+      sync();
+    }
+  }
+
+  /** As {@link #read}, but a piece that is needed is fetched from a peer. */
+  byte @Nullable [] readOrRepair(Digest digest) throws IOException {
+    byte[] piece = read(digest);
+    if (piece == null && isLacking(digest)) {
+      source.onDamage(path(digest), () -> isLacking(digest));
+      piece = source.fetch(digest);
+      if (piece != null) {
+        putBack(digest, piece);
+      }
+    }
+    return piece;
   }
 
   /** Makes the names of all stored pieces durable. */
@@ -107,7 +162,7 @@ final class PieceFiles implements Pieces {
 
   @Override
   public byte[] get(Digest digest) throws IOException {
-    byte[] piece = read(digest);
+    byte[] piece = readOrRepair(digest);
     if (piece == null) {
       throw new LogException(path(digest) + " is missing or damaged");
     }
@@ -115,26 +170,28 @@ final class PieceFiles implements Pieces {
   }
 
   /**
-   * Null if it is missing or damaged. A damaged file is set aside, so that a transfer fetches it.
+   * Null if it is missing, damaged or unreadable. It then counts as absent, so that a transfer
+   * fetches it.
    */
   byte @Nullable [] read(Digest digest) throws IOException {
-    try (DiskFile file = disk.openReadOnly(path(digest))) {
+    try (DiskFile file = new LenientFile(disk.openReadOnly(path(digest)))) {
       byte[] piece = new byte[(int) Math.min(file.size(), CheckpointManifest.PIECE_BYTES)];
       file.read(ByteBuffer.wrap(piece), 0);
       if (Digest.hash(piece).equals(digest)) {
+        bad.remove(digest);
         return piece;
-      } else if (owned) {
-        setAside(digest);
       }
-      return null;
-    } catch (NoSuchFileException missing) {
-      return null;
+    } catch (FileSystemException cannotBeOpened) {
+      // As good as damaged.
     }
+    onFailedRead(digest);
+    return null;
   }
 
-  private synchronized void setAside(Digest digest) throws IOException {
-    disk.rename(path(digest), folder.resolve(name(digest) + LogRecovery.DAMAGED));
-    hasLeftovers = true;
+  private synchronized void onFailedRead(Digest digest) {
+    if (owned && (references.containsKey(digest) || disk.exists(path(digest)))) {
+      bad.add(digest);
+    }
   }
 
   @Override
@@ -147,6 +204,7 @@ final class PieceFiles implements Pieces {
     for (Digest digest : digests) {
       if (isLastReference(digest)) {
         disk.delete(path(digest));
+        bad.remove(digest);
       }
     }
   }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
 
 /**
  * The vote file and decision log of one replica: an append-only sequence of records in segments of
@@ -44,7 +45,13 @@ public final class ReplicaLog implements Closeable {
   private final DirectoryLock directoryLock;
   private final DecisionIndex index;
   private final boolean fresh;
-  private final String loss;
+  private volatile String loss;
+  private final LogRepair repair;
+  private final LogUpkeep upkeep;
+
+  /** The last ordinal that may have been confirmed. */
+  private final LongSupplier confirmed;
+
   private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
   private final LogMonitor monitor;
   private final LogReads reads;
@@ -131,14 +138,42 @@ public final class ReplicaLog implements Closeable {
     return open(Disk.SYSTEM, directory, config, listener);
   }
 
+  /** The same, but a damaged log is repaired from the source instead of being cut at the damage. */
+  public static ReplicaLog open(
+      Path directory, LogConfig config, LogListener listener, DecisionSource sourceOrNull)
+      throws IOException {
+    return open(Disk.SYSTEM, directory, config, listener, sourceOrNull);
+  }
+
   static ReplicaLog open(Disk disk, Path directory, LogConfig config, LogListener listener)
+      throws IOException {
+    return open(disk, directory, config, listener, null);
+  }
+
+  static ReplicaLog open(
+      Disk disk,
+      Path directory,
+      LogConfig config,
+      LogListener listener,
+      DecisionSource sourceOrNull)
       throws IOException {
     createPrivate(directory);
     DirectoryLock held = DirectoryLock.take(directory);
     try {
+      LogRepair repair = new LogRepair(disk, directory, config);
+      repair.finish();
       LogRecovery recovery = new LogRecovery(disk, directory, config);
-      LogHeader header = recovery.run();
-      return new ReplicaLog(disk, directory, config, listener, held, recovery, header);
+      try {
+        return new ReplicaLog(
+            disk, directory, config, listener, held, recovery, recovery.run(sourceOrNull == null));
+      } catch (LogRepair.Needed damage) {
+        boolean isLost = repair.run(damage, sourceOrNull);
+        recovery = new LogRecovery(disk, directory, config);
+        ReplicaLog log =
+            new ReplicaLog(disk, directory, config, listener, held, recovery, recovery.run(true));
+        log.loss = isLost ? directory + ": " + damage.getMessage() : log.loss;
+        return log;
+      }
     } catch (IOException | RuntimeException e) {
       held.close();
       throw e;
@@ -184,6 +219,7 @@ public final class ReplicaLog implements Closeable {
             index,
             new AppenderHost(force),
             recovery.standing(),
+            recovery.votes(),
             last,
             recovery.end(),
             recovery.lastNumber(),
@@ -197,6 +233,9 @@ public final class ReplicaLog implements Closeable {
     truncation =
         new LogTruncation(
             disk, directory, segments, index, monitor, appender, force, closer, header);
+    repair = new LogRepair(disk, directory, config);
+    upkeep = new LogUpkeep(disk, directory, config, segments, appender, force, truncation);
+    confirmed = durable ? force::synced : monitor::writtenOrdinal;
     writer =
         durable
             ? new GroupCommit(monitor, appender, force, truncation)
@@ -245,6 +284,10 @@ public final class ReplicaLog implements Closeable {
     return loss;
   }
 
+  public LogUpkeep upkeep() {
+    return upkeep;
+  }
+
   /** All that was found. See {@link #start(long)}. */
   public StartState start() throws IOException {
     return start(0);
@@ -260,6 +303,7 @@ public final class ReplicaLog implements Closeable {
     if (started) {
       throw new IllegalStateException("the log was started already");
     }
+    checkDroppedVotes(covered);
     List<Record> records = fresh ? List.of() : reads.replay(covered);
     started = true;
     thread.start();
@@ -268,6 +312,19 @@ public final class ReplicaLog implements Closeable {
             ? StartState.Kind.LOST
             : fresh ? StartState.Kind.FRESH : StartState.Kind.INTACT,
         records);
+  }
+
+  /** Votes that a repair dropped count again if the replica starts below their decisions. */
+  private void checkDroppedVotes(long covered) throws IOException {
+    long dropped = repair.droppedVotes();
+    long reached = index.first() <= covered + 1 ? Math.max(covered, index.last()) : covered;
+    if (loss == null && reached < dropped) {
+      truncation.markLost();
+      loss = "its log was damaged, and instance " + (reached + 1) + " could not be repaired";
+    }
+    if (loss != null || index.first() > dropped) {
+      repair.forgetDroppedVotes();
+    }
   }
 
   /**
@@ -302,6 +359,13 @@ public final class ReplicaLog implements Closeable {
 
   private void fail(Throwable cause) {
     if (monitor.fail(cause)) {
+      if (cause instanceof SegmentPresence.Gone) {
+        try {
+          truncation.markConfirmed(confirmed.getAsLong());
+        } catch (IOException e) {
+          cause.addSuppressed(e);
+        }
+      }
       listener.onFailure(cause);
     }
   }
@@ -362,8 +426,10 @@ public final class ReplicaLog implements Closeable {
       }
       if (failure() == null) {
         truncation.markClean();
+        upkeep.summarize();
       }
     } finally {
+      upkeep.close();
       for (Segment segment : segments.values()) {
         segment.release();
       }

@@ -17,6 +17,9 @@ final class Segment {
   /** Highest instance of any record in it; written by whoever appends. */
   private volatile long highestInstance;
 
+  /** Of the last record that is in the file. */
+  private volatile long lastOrdinal;
+
   Segment(DiskFile file, SegmentHeader header, Path path, Object identity) {
     this.file = file;
     this.header = header;
@@ -55,6 +58,14 @@ final class Segment {
   /** Names the file itself; another one under the same path has another identity. */
   Object identity() {
     return identity;
+  }
+
+  long lastOrdinal() {
+    return lastOrdinal;
+  }
+
+  void onWritten(long ordinal) {
+    lastOrdinal = ordinal;
   }
 
   long highestInstance() {

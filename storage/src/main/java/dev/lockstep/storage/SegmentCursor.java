@@ -89,18 +89,32 @@ final class SegmentCursor {
    * written when records up to {@code synced} at least were on the disk itself.
    */
   boolean hasLater(long ordinal, long synced) throws IOException {
-    for (long at = position; at + Frame.HEADER_BYTES <= size; at += BLOCK) {
+    return find(position, ordinal, synced) != null;
+  }
+
+  /**
+   * Moves past damage to the next valid header, which is then the {@link #frame}. Returns false,
+   * and stays, if there is none.
+   */
+  boolean skipDamage() throws IOException {
+    frame = find(position + 1, 1, Long.MIN_VALUE);
+    position = frame == null ? position : frame.offset();
+    return frame != null;
+  }
+
+  private Frame find(long from, long ordinal, long synced) throws IOException {
+    for (long at = from; at + Frame.HEADER_BYTES <= size; at += BLOCK) {
       byte[] piece = bytes(at, (int) Math.min(BLOCK + Frame.HEADER_BYTES - 1L, size - at));
       for (int i = 0; i + Frame.HEADER_BYTES <= piece.length; i++) {
         if (piece[i + Frame.HEADER_END_OFFSET] == Frame.HEADER_END) {
           Frame found = Frame.parse(piece, i, at + i, nonce);
           if (found != null && found.ordinal() >= ordinal && found.synced() >= synced) {
-            return true;
+            return found;
           }
         }
       }
     }
-    return false;
+    return null;
   }
 
   private boolean isZeroFrom(long from) throws IOException {

@@ -74,4 +74,14 @@ record SegmentHeader(
   static Digest getDigest(ByteBuffer in) {
     return new Digest(in.getLong(), in.getLong(), in.getLong(), in.getLong());
   }
+
+  /**
+   * The bytes in the nonce's place, also of a damaged header. Each frame shows whether they are
+   * right.
+   */
+  static long nonceOf(DiskFile file) throws IOException {
+    ByteBuffer in = ByteBuffer.allocate(Long.BYTES);
+    file.read(in, CRC_COVERS - Long.BYTES);
+    return in.getLong(0);
+  }
 }

@@ -15,8 +15,12 @@ final class StandingRecords {
   private final TreeMap<Integer, Record.Incarnation> incarnations = new TreeMap<>();
   private final TreeMap<Integer, Record.Certified> views = new TreeMap<>();
 
+  /** Null after a change. */
+  private List<Record> listed;
+
   /** Takes in a record; one that belongs to an instance is left out. */
   void add(Record record) {
+    listed = record.alwaysSynced() ? null : listed;
     if (record instanceof Record.Promised newer) {
       if (promised == null || newer.regency() > promised.regency()) {
         promised = newer;
@@ -44,6 +48,13 @@ final class StandingRecords {
   }
 
   List<Record> records() {
+    if (listed == null) {
+      listed = List.copyOf(list());
+    }
+    return listed;
+  }
+
+  private List<Record> list() {
     List<Record> all = new ArrayList<>(views.values());
     all.addAll(incarnations.values());
     if (muted != null) {

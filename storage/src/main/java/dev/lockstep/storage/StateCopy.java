@@ -65,6 +65,7 @@ public final class StateCopy {
   private Progress progress = (done, reused, total) -> {};
   private PieceFiles earlierOrNull;
   private long until = Long.MAX_VALUE;
+  private long preferred;
   private final Path source;
   private final Digest cluster;
   private final Digest configuration;
@@ -104,6 +105,18 @@ public final class StateCopy {
   public StateCopy reusing(Path earlier) {
     earlierOrNull = new PieceFiles(Disk.SYSTEM, earlier);
     return this;
+  }
+
+  /** Takes this checkpoint instead of the newest, while the source has it. */
+  public StateCopy preferring(long checkpoint) {
+    preferred = checkpoint;
+    return this;
+  }
+
+  private List<Long> candidates(CheckpointStore store) throws IOException {
+    return store.instances().stream()
+        .sorted(Comparator.comparing(each -> each != preferred))
+        .toList();
   }
 
   /** Leaves out the decisions after this instance, which must not be before the checkpoint. */
@@ -230,7 +243,7 @@ public final class StateCopy {
     CheckpointStore from = new CheckpointStore(Disk.SYSTEM, source, cluster);
     CheckpointStore to = CheckpointStore.open(target, cluster);
     // First, because it takes long and a running replica truncates its log meanwhile.
-    new PieceCopy(from, to, earlierOrNull, progress).run();
+    new PieceCopy(from, to, earlierOrNull, progress).run(() -> candidates(from));
     LogReader reader = new LogReader(source, limits);
     views.extend(reader.certifiedViews());
     views.chain().forEach(view -> log.append(new Record.Certified(view)));
@@ -246,6 +259,8 @@ public final class StateCopy {
       }
     }
     log.next = checkpoint + 1;
+    // An end that was cut off or zeroed looks like the end of the log.
+    log.highest = LogSummary.read(Disk.SYSTEM, source, limits).decided();
     reader.read(log);
     if (log.problem != null) {
       log.problem = null;
@@ -309,7 +324,7 @@ public final class StateCopy {
   }
 
   private CheckpointReader newest(CheckpointStore store, CheckpointStore to) throws IOException {
-    for (long instance : store.instances()) {
+    for (long instance : candidates(store)) {
       CheckpointReader reader = store.open(instance);
       if (reader != null) {
         if ((reader.isShared() ? to.hasPiecesOf(reader) : CheckpointStore.isWhole(reader))
@@ -385,6 +400,15 @@ public final class StateCopy {
         return;
       }
       long instance = decided.batch().instance();
+      if (!decided.certificate().digest().equals(decided.batch().digest())) {
+        onProblem(
+            "the decision at byte "
+                + entry.offset()
+                + " of "
+                + Segment.name(entry.segment())
+                + " does not fit its certificate");
+        return;
+      }
       highest = Math.max(highest, instance);
       problem = instance <= next ? null : problem;
       if (instance == next) {

@@ -77,6 +77,7 @@ class GoldenFilesTest {
             new DecisionIndex(),
             new FixedHost(),
             standing(),
+            new OpenVotes(),
             null,
             0,
             6,

@@ -134,7 +134,7 @@ class SharedPiecesTest {
   }
 
   @Test
-  void aDamagedPieceIsSetAsideAndTheOthersAreReused() throws IOException {
+  void aDamagedPieceCountsAsMissingAndTheOthersAreReused() throws IOException {
     try (CheckpointReceiver first = receive(10, 1, 2)) {
       first.put(0, whole(1));
       first.put(1, whole(2));
@@ -142,7 +142,6 @@ class SharedPiecesTest {
     }
     disk.put(store.files().path(Digest.hash(whole(1))), whole(3));
     assertThatThrownBy(() -> store.openNewest().piece(0)).hasMessageContaining("damaged");
-    start();
     assertThat(store.openNewest()).isNull();
     assertThat(receive(20, 1, 2).present().stream()).containsExactly(1);
   }

@@ -1,5 +1,6 @@
 package dev.lockstep.storage.rolling;
 
+import dev.lockstep.storage.Scrub;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
@@ -57,6 +58,19 @@ public interface Index extends Closeable {
 
   /** Deletes the images of these instances. */
   default void dropImages(LongPredicate instances) throws IOException {}
+
+  /**
+   * Reads its files once, and drops images that are damaged. Any thread.
+   *
+   * @throws DamagedIndexException if its entries are
+   */
+  default void check(Scrub scrub) throws IOException {}
+
+  /**
+   * Gives back the space of deleted entries, which may take as long as writing all others. Any
+   * thread.
+   */
+  default void compact() throws IOException {}
 
   /** The size of its files, without those that only images have. Any thread. */
   default long diskBytes() {

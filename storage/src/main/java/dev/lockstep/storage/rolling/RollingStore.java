@@ -62,6 +62,7 @@ public final class RollingStore implements SortedStore {
   private int recentLength;
 
   private int scans;
+  private boolean isWriting;
   private long checksum = Checksums.START;
   private final AtomicLong size = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
@@ -109,14 +110,16 @@ public final class RollingStore implements SortedStore {
     } catch (IOException e) {
       throw writer.fail(e);
     }
-    recentKey = key.clone();
+    recentKey = null;
     recentLength = Change.lengthOf(value);
+    recentKey = key.clone();
     return value == null ? null : value.clone();
   }
 
   @Override
   public int length(byte[] key) {
     if (!Arrays.equals(recentKey, key)) {
+      recentKey = null;
       Change found = onHeap(key);
       try {
         recentLength =
@@ -164,6 +167,9 @@ public final class RollingStore implements SortedStore {
     }
     byte[] key = change.key();
     int oldLength = length(key);
+    StackRoom.require();
+    requireWhole();
+    isWriting = true;
     recentLength = Change.lengthOf(change.value());
     count(key, oldLength, -1);
     count(key, recentLength, 1);
@@ -178,10 +184,18 @@ public final class RollingStore implements SortedStore {
       open = new Changes();
     }
     settle();
+    isWriting = false;
+  }
+
+  private void requireWhole() {
+    if (isWriting) {
+      throw writer.fail(new IllegalStateException("an error interrupted a write"));
+    }
   }
 
   /** The checksum of the writes since the last call, without those that were reverted. */
   public long takeChecksum() {
+    requireWhole();
     long taken = checksum;
     checksum = Checksums.START;
     return taken;
@@ -256,6 +270,7 @@ public final class RollingStore implements SortedStore {
 
   @Override
   public <T extends @Nullable Object> T atomically(Supplier<T> action) {
+    StackRoom.require();
     try (Mark before = mark()) {
       try {
         return action.get();
@@ -291,6 +306,8 @@ public final class RollingStore implements SortedStore {
 
     /** Undoes all later writes. Marks that were made after those writes must be closed. */
     public void revert() {
+      requireWhole();
+      isWriting = true;
       while (undo.size() > offset()) {
         Undo step = undo.remove(undo.size() - 1);
         if (step instanceof Written written) {
@@ -304,6 +321,7 @@ public final class RollingStore implements SortedStore {
       bytes.set(markedBytes);
       checksum = markedChecksum;
       recentKey = null;
+      isWriting = false;
     }
 
     /**

@@ -2,12 +2,14 @@ package dev.lockstep.storage.rolling;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.storage.Scrub;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SegmentQueue {
   private final Index index;
+  private final RebuildingIndex guarded;
   private final Pieces pieces;
   private final int pieceBytes;
   private final Progress progress;
@@ -38,10 +41,21 @@ public final class SegmentQueue {
     this.pieces = pieces;
     this.pieceBytes = pieceBytes;
     this.progress = progress;
+    guarded = new RebuildingIndex(index, () -> apply(segments));
   }
 
   Index index() {
-    return index;
+    return index instanceof HeapIndex ? index : guarded;
+  }
+
+  /** The listener hears why the index is rebuilt, on the thread that has found the damage. */
+  public void onDamagedIndex(Consumer<String> listener) {
+    guarded.onDamage(listener);
+  }
+
+  /** Reads the index once, and rebuilds it if it is damaged. Any thread. */
+  public void checkIndex(Scrub scrub) throws IOException {
+    guarded.check(scrub);
   }
 
   Pieces source() {
@@ -70,8 +84,7 @@ public final class SegmentQueue {
   void append(Changes changes) throws IOException {
     List<Segment> all = new ArrayList<>(segments);
     byte[] from = all.isEmpty() ? Segment.START : all.get(all.size() - 1).next();
-    Segment written = Segment.write(changes, from, index, pieces, pieceBytes);
-    index.write(changes.byKey.values());
+    Segment written = Segment.write(changes, from, index(), pieces, pieceBytes);
     writtenBytes.addAndGet((long) written.pieces.size() * pieceBytes);
     all.add(written);
     int dropped = 0;
@@ -79,13 +92,15 @@ public final class SegmentQueue {
       dropped++;
     }
     segments = List.copyOf(all.subList(dropped, all.size()));
+    // Only now, so that a rebuild after this write has the changes too.
+    index().write(changes.byKey.values());
     pieces.release(piecesOf(all.subList(0, dropped)));
   }
 
   /** Saves the index, so that a start from the checkpoint at this instance need not rebuild it. */
   void saveImage(long instance) throws IOException {
     if (!segments.isEmpty()) {
-      index.saveImage(instance, label(segments));
+      guarded.saveImage(instance, label(segments));
     }
   }
 
@@ -97,17 +112,25 @@ public final class SegmentQueue {
 
   /** Takes these segments, which cover all keys. After an exception it must be cleared. */
   void restore(List<Segment> wanted, long instance) throws IOException {
-    List<Segment> missing = wanted.subList(resume(label(wanted)), wanted.size());
+    guarded.replace(
+        () -> restore(wanted, resume(label(wanted)), instance), () -> restore(wanted, 0, instance));
+  }
+
+  private void restore(List<Segment> wanted, int present, long instance) throws IOException {
+    apply(wanted.subList(present, wanted.size()));
+    replace(wanted);
+    if (present < wanted.size()) {
+      index.saveImage(instance, label(wanted));
+    }
+  }
+
+  private void apply(List<Segment> missing) throws IOException {
     long total = piecesOf(missing).size();
     long done = 0;
     for (Segment segment : missing) {
       segment.applyTo(index, pieces, pieceBytes);
       done += segment.pieces.size();
       progress.onApplied(done, total);
-    }
-    replace(wanted);
-    if (!missing.isEmpty()) {
-      saveImage(instance);
     }
   }
 
@@ -147,8 +170,8 @@ public final class SegmentQueue {
   }
 
   void clear() throws IOException {
-    index.clear();
     replace(List.of());
+    guarded.clear();
   }
 
   private void replace(List<Segment> next) throws IOException {
