@@ -161,3 +161,27 @@ tests:
           - exp_labels: {job: lockstep, instance: a, severity: critical}
             exp_annotations:
               summary: "A command does not end on a; lockstep status names it."
+  - name: LockstepStorageDamaged
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_storage_damage_total{job="lockstep", instance="a"}', values: 1x20}
+      - {series: 'lockstep_storage_damage_total{job="lockstep", instance="b"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepStorageDamaged
+        exp_alerts:
+          - exp_labels: {job: lockstep, instance: a, severity: warning}
+            exp_annotations:
+              summary: "Replica a has found damaged files; its log names them."
+  - name: LockstepStorageUnrepaired
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_storage_damaged_files{job="lockstep", instance="a"}', values: 1x20}
+      - {series: 'lockstep_storage_damaged_files{job="lockstep", instance="b"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepStorageUnrepaired
+        exp_alerts:
+          - exp_labels: {job: lockstep, instance: a, severity: critical}
+            exp_annotations:
+              summary: "Replica a cannot repair a file; lockstep status names it."

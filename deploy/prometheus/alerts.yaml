@@ -56,6 +56,22 @@ groups:
           severity: warning
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from the others, so it counts as faulty."
+      - alert: LockstepStorageDamaged
+        # The second part covers damage that was counted before a first scrape.
+        expr: >-
+          increase(lockstep_storage_damage_total[1d]) > 0
+          or (lockstep_storage_damage_total > 0 unless lockstep_storage_damage_total offset 1d)
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replica {{ $labels.instance }} has found damaged files; its log names them."
+      - alert: LockstepStorageUnrepaired
+        expr: lockstep_storage_damaged_files > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Replica {{ $labels.instance }} cannot repair a file; lockstep status names it."
       - alert: LockstepDiskLow
         expr: lockstep_disk_free_bytes < 1024 * 1024 * 1024
         for: 5m

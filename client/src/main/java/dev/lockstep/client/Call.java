@@ -126,10 +126,7 @@ final class Call extends Invocation {
 
   private InvocationException failure() {
     boolean late = System.nanoTime() / 1000 >= deadlineMicros();
-    String why =
-        late
-            ? session.proxy().certificateEnd.explain("no quorum of replicas answered in time")
-            : causeOrNull;
+    String why = late ? session.proxy().explainTimeout() : causeOrNull;
     return switch (status) {
       case MAY_EXECUTE ->
           failure(late, Outcome.MAY_EXECUTE, why, "the operation may still be executed");

@@ -55,6 +55,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
   static final long SHARED_HANDLE = 0;
 
   private final EventLoop loop;
+  final FullDisks fullDisks = new FullDisks();
   private final InstantSource wallClock;
   private final CodecLimits limits;
   private final IntConsumer onDone;
@@ -291,6 +292,7 @@ final class ProxyLoop implements ClientActions, LinkHandler {
           () -> {
             enter();
             exceptions.onMessage(replica, toClient);
+            fullDisks.onMessage(replica, toClient);
             client.onReply(replica, toClient);
             if (toClient instanceof Message.Views) {
               callbacks.add(() -> group.answered(replica));

@@ -72,7 +72,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   private final ProxyLoop proxyLoop;
   private final DirectCalls direct;
-  final CertificateEnd certificateEnd;
+  private final CertificateEnd certificateEnd;
   private final Future<?> reminder;
   private final ClusterConfig cluster;
   private final Map<Integer, Long> silentSince = new HashMap<>();
@@ -473,5 +473,10 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     if (!proxyLoop.loop().inEventLoop()) {
       over.join();
     }
+  }
+
+  String explainTimeout() {
+    return certificateEnd.explain(
+        proxyLoop.fullDisks.explain("no quorum of replicas answered in time"));
   }
 }

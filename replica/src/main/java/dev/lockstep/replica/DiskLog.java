@@ -5,10 +5,12 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.EffectFiles;
 import dev.lockstep.storage.LogConfig;
 import dev.lockstep.storage.LogListener;
 import dev.lockstep.storage.LogMode;
+import dev.lockstep.storage.LogUpkeep;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +27,12 @@ final class DiskLog implements VoteLog {
   private final EffectFiles effects;
 
   DiskLog(
-      int self, Path directory, Durability durability, ClusterConfig cluster, LogListener listener)
+      int self,
+      Path directory,
+      Durability durability,
+      ClusterConfig cluster,
+      LogListener listener,
+      DecisionSource repairsOrNull)
       throws IOException {
     this.self = self;
     effects = EffectFiles.open(directory);
@@ -44,7 +51,17 @@ final class DiskLog implements VoteLog {
                 self,
                 mode,
                 cluster.view().codecLimits()),
-            listener);
+            listener,
+            repairsOrNull);
+  }
+
+  LogUpkeep upkeep() {
+    return log.upkeep();
+  }
+
+  /** The largest number if it holds no decision. */
+  long firstDecision() {
+    return log.lastDecision() < log.firstDecision() ? Long.MAX_VALUE : log.firstDecision();
   }
 
   /** The digests of the instances in this log. They are truncated and closed with it. */
@@ -54,6 +71,7 @@ final class DiskLog implements VoteLog {
 
   @Override
   public StartState start(Checkpoint checkpoint) throws IOException {
+    StartState found = log.start(readableUpTo(checkpoint == null ? 0 : checkpoint.instance()));
     if (log.loss() != null) {
       LOG.warn(
           "replica {}: its votes are lost ({}); it recovers from the other replicas"
@@ -61,7 +79,6 @@ final class DiskLog implements VoteLog {
           self,
           log.loss());
     }
-    StartState found = log.start(readableUpTo(checkpoint == null ? 0 : checkpoint.instance()));
     return new StartState(found.kind(), found.records(), checkpoint);
   }
 

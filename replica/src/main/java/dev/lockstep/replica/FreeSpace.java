@@ -1,6 +1,14 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.DiskReserve;
+import dev.lockstep.config.ReplicaSettings;
+import dev.lockstep.protocol.message.Bundle;
+import dev.lockstep.protocol.message.Request;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -8,10 +16,14 @@ import org.slf4j.LoggerFactory;
  * The room that is left where a replica keeps its data. A disk that is full ends the log, and so
  * the replica; of a group on equal machines all would end in the same minutes. So below a mark new
  * requests of clients are answered BUSY, long before, while what others order is still stored.
+ * Deletions and reads may use most of the reserve, because they are the way out.
  */
 final class FreeSpace {
   /** A few segments of the log, and what is written beside them. */
   static final long LOW_BYTES = 512L << 20;
+
+  /** What even deletions leave free, for the checkpoints that give the space back. */
+  static final long FLOOR_BYTES = 128L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
 
@@ -22,21 +34,45 @@ final class FreeSpace {
 
   private final int self;
   private final Measure measure;
+  private final DiskReserve reserve;
   private volatile long bytes = Long.MAX_VALUE;
   private volatile boolean low;
 
-  FreeSpace(int self, Measure measure) {
+  FreeSpace(int self, Measure measure, DiskReserve reserve) {
+    this.reserve = reserve;
     this.self = self;
     this.measure = measure;
   }
 
-  /** Of a replica that keeps nothing. */
-  static FreeSpace unlimited() {
-    return new FreeSpace(0, () -> Long.MAX_VALUE);
+  static FreeSpace of(ReplicaSettings settings, Object service) {
+    Optional<Path> data = settings.data();
+    return new FreeSpace(
+        settings.id(),
+        () -> data.isEmpty() ? Long.MAX_VALUE : Files.getFileStore(data.get()).getUsableSpace(),
+        service instanceof DiskReserve own ? own : command -> false);
   }
 
-  /** Looks how much there is. Takes as long as the file system; one thread at a time. */
-  void look() {
+  /** Whether there is no room for this request. Any thread. */
+  boolean refuses(Request request) {
+    if (!low || !RequestIntake.isMore(request)) {
+      return false;
+    }
+    try {
+      return bytes < FLOOR_BYTES
+          || (request.kind() == Request.Kind.ORDERED
+              && !Arrays.stream(Bundle.commands(request)).allMatch(reserve::mayUseReserve));
+    } catch (RuntimeException | StackOverflowError ofTheService) {
+      return true;
+    }
+  }
+
+  /** Whether the replica itself can write this much more. */
+  boolean hasRoomFor(long more) {
+    return bytes - more > FLOOR_BYTES / 4;
+  }
+
+  /** Looks how much there is. Takes as long as the file system. */
+  synchronized void look() {
     try {
       bytes = measure.bytes();
     } catch (IOException e) {
@@ -46,11 +82,10 @@ final class FreeSpace {
     if (!low && bytes < LOW_BYTES) {
       low = true;
       LOG.error(
-          "replica {}: only {} MiB are left on its disk: requests are answered with"
-              + " BUSY; free some space",
+          "replica {}: only {} MiB are left on its disk: it takes only reads and deletions; delete data, or free some space",
           self,
           bytes >> 20);
-    } else if (low && bytes >= 2 * LOW_BYTES) {
+    } else if (low && bytes >= LOW_BYTES + FLOOR_BYTES) {
       low = false;
       LOG.info("replica {}: its disk has enough free space again", self);
     }

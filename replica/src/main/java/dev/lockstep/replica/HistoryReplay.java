@@ -10,7 +10,10 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.CertifiedView;
+import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.EffectFiles;
 import dev.lockstep.storage.EffectRecord;
 import dev.lockstep.storage.LogException;
@@ -151,15 +154,34 @@ public final class HistoryReplay {
     if (before != null
         && (before.keepsStateInFields()
             || countRecords(copy, start, executed) < executed - start)) {
-      before.run(executed, false, progress);
+      before.run(executed, OfflineReplica.Ending.NOTHING, progress);
       Path fresh = scratch.resolve("second"); // without that code's files, index and stuck thread
       copy(copy, fresh);
       copy = fresh;
     }
     long compared = countRecords(copy, start, last);
     OfflineReplica replica = offline(service, copy);
-    replica.run(last, true, progress);
+    replica.run(last, OfflineReplica.Ending.MIGRATION, progress);
     return new Result(start, last, compared, replica.refusal(), replica.warning());
+  }
+
+  /**
+   * Executes the history up to an instance after its checkpoint, and returns the hash of a
+   * checkpoint there. The other arguments are those of {@link #run}.
+   */
+  public Digest stateHash(
+      long instance, Function<ServiceHost, ? extends Executable> service, Path scratch)
+      throws IOException, InterruptedException {
+    Path copy = scratch.resolve("first");
+    copy(data, copy);
+    OfflineReplica replica = offline(service, copy);
+    replica.run(instance, OfflineReplica.Ending.CHECKPOINT, progress);
+    if (replica.refusal().isPresent()) {
+      throw new IOException(data + " cannot be replayed: " + replica.refusal().get());
+    }
+    try (CheckpointReader taken = CheckpointStore.readNewest(copy, cluster.clusterDigest())) {
+      return taken.manifest().stateHash();
+    }
   }
 
   private StateCopy.Result copy(Path from, Path to) throws IOException {

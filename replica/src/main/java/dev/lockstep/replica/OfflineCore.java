@@ -4,6 +4,7 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.ReplicaSigner;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.port.StartState;
@@ -70,5 +71,9 @@ final class OfflineCore {
 
   View view() {
     return core.view();
+  }
+
+  Bytes checkpointHead() {
+    return core.inspect().checkpointHead();
   }
 }

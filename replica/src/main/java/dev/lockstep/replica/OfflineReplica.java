@@ -7,6 +7,7 @@ import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CommandMarker;
@@ -30,6 +31,14 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class OfflineReplica {
+  /** What follows the last instance. */
+  enum Ending {
+    NOTHING,
+    /** The state is taken to the code's newest version. */
+    MIGRATION,
+    CHECKPOINT
+  }
+
   private final ServiceReplica.Builder given;
   private final int self;
   private final CommandMarker marker = CommandMarker.inMemory();
@@ -55,14 +64,10 @@ final class OfflineReplica {
     return warning;
   }
 
-  /**
-   * Executes up to an instance, and records the digests that the copy lacks. Once.
-   *
-   * @param migrates whether the state is then taken to the code's newest version
-   */
-  void run(long last, boolean migrates, LongConsumer progress)
+  /** Executes up to an instance, and records the digests that the copy lacks. Once. */
+  void run(long last, Ending ending, LongConsumer progress)
       throws IOException, InterruptedException {
-    try (DiskLog log = (DiskLog) ReplicaStorage.log(given, ticket -> {}, failure::complete)) {
+    try (DiskLog log = (DiskLog) ReplicaStorage.log(given, null, ticket -> {}, failure::complete)) {
       EffectCheck check =
           new EffectCheck(
               self, log.effects(), given.service, given.cluster.mode(), null, failure::complete);
@@ -115,7 +120,15 @@ final class OfflineReplica {
           await(part.size(), core::onExecuted, watch);
           next += part.size();
         }
-        if (migrates && versions.range().newest() > 1 && !failure.isDone()) {
+        if (ending == Ending.CHECKPOINT && !failure.isDone()) {
+          take(
+              new OwnCheckpoint(
+                  self, last, checkpoints, segments, new ReadBack(null), failure::complete),
+              executor,
+              core);
+        } else if (ending == Ending.MIGRATION
+            && versions.range().newest() > 1
+            && !failure.isDone()) {
           View switched = core.view().raisedTo(Extensions.ofService(versions.range().newest()));
           executor.hand(
               List.of(
@@ -133,6 +146,17 @@ final class OfflineReplica {
         }
       }
     }
+  }
+
+  private void take(OwnCheckpoint checkpoint, ServiceExecutor executor, OfflineCore core)
+      throws InterruptedException {
+    executor.hand(List.of(new ServiceExecutor.Fix(checkpoint)));
+    while (!checkpoint.hasClosedSnapshot() && !failure.isDone()) {
+      Thread.sleep(CommandWatch.LOOK_MILLIS);
+    }
+    CompletableFuture<CheckpointManifest> written = new CompletableFuture<>();
+    checkpoint.complete(core::checkpointHead, false, written::complete);
+    CompletableFuture.anyOf(written, failure).join();
   }
 
   private @Nullable Checkpoint restore(CheckpointStore checkpoints, ServiceExecutor executor)

@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import dev.lockstep.network.LinkHandler;
 import dev.lockstep.network.wire.DirectQuery;
+import dev.lockstep.network.wire.FullDisk;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
@@ -11,7 +12,6 @@ import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.port.Monitor;
@@ -355,11 +355,10 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
             if (LeasedReply.isAsked(incoming.request().replier())) {
               readClocks();
             }
-            if (space.isLow() && RequestIntake.isMore(incoming.request().request())) {
+            if (space.refuses(incoming.request().request())) {
               counters.refusedForSpace();
               ports.reply(
-                  incoming.client(),
-                  RequestIntake.refusal(view(), incoming.request().request(), Outcome.BUSY));
+                  incoming.client(), FullDisk.reply(view().id(), incoming.request().request()));
             } else {
               core.onClientRequest(incoming.client(), incoming.request());
             }

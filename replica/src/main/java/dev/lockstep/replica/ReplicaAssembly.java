@@ -20,7 +20,6 @@ import dev.lockstep.storage.CheckpointStore;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +50,7 @@ final class ReplicaAssembly {
   private final ProtocolLoop protocol;
   private final ReplicaMetrics metrics;
   private final StatusReport status;
+  private final StorageCare care;
   private final VoteLog log;
   private final CheckpointStore store;
 
@@ -103,18 +103,18 @@ final class ReplicaAssembly {
     failStop = new FailStop(self, this::silence);
     threads = new ReplicaThreads(self, failStop);
     EventLoop loop = threads.protocolLoop();
-    space =
-        settings
-            .data()
-            .map(data -> new FreeSpace(self, () -> Files.getFileStore(data).getUsableSpace()))
-            .orElseGet(FreeSpace::unlimited);
+    space = FreeSpace.of(settings, given.service);
     protocol = new ProtocolLoop(self, loop, view, counters, failStop, space, given.clock);
     metrics = new ReplicaMetrics(counters, networkCounters, protocol, space);
 
+    care = new StorageCare(given, threads, protocol, space, counters, metrics.registry());
     try {
       log =
           ReplicaStorage.log(
-              given, ticket -> loop.execute(() -> protocol.onPersisted(ticket)), failStop::stop);
+              given,
+              care.decisions(),
+              ticket -> loop.execute(() -> protocol.onPersisted(ticket)),
+              failStop::stop);
       store = ReplicaStorage.checkpoints(cluster, settings);
       stored = ReplicaStorage.state(given, store);
       checkpoints =
@@ -177,7 +177,7 @@ final class ReplicaAssembly {
               threads.strangerLoops(),
               () -> protocol.view().id(),
               networkCounters);
-      peers = network.peers(loop, protocol);
+      peers = care.links(network);
       contacts =
           new GroupContacts(
               self,
@@ -232,6 +232,7 @@ final class ReplicaAssembly {
   /** The parts cannot be made: those that are there end. */
   private void abandon() {
     failStop.closed();
+    ending("repairs", care::end);
     if (signatures != null) {
       ending("signatures", signatures::end);
     }
@@ -255,7 +256,7 @@ final class ReplicaAssembly {
       serviceWatch.begin(threads.strangerLoops());
       StartState state =
           GroupContacts.trusting(
-              log.start(StartCheckpoint.restore(self, store, executor::restore)), given.views);
+              log.start(care.restore(log, store, stored, executor::restore)), given.views);
       started = state.kind();
       contacts.keep(state.records());
       Actions actions = given.interceptor.apply(ports);
@@ -284,6 +285,7 @@ final class ReplicaAssembly {
       ReplicaWatch watch = new ReplicaWatch(given, stored, space, status, metrics.registry());
       watch.begin(protocol.loop(), threads.reader());
       metrics.watch(clients.certificates());
+      care.begin(status, verifier);
       peerAddress = peers.start().join();
       protocol.loop().execute(contacts::connect);
       protocol.loop().scheduleWithFixedDelay(() -> followViews(core), 1, 1, TimeUnit.SECONDS);
@@ -325,6 +327,7 @@ final class ReplicaAssembly {
   private List<String> warnings(Executable service, ReplicaWatch watch) {
     List<String> all = new ArrayList<>(clients.certificates().warnings());
     all.addAll(watch.warnings());
+    care.warning().ifPresent(all::add);
     all.addAll(serviceWatch.warnings());
     if (service instanceof ServiceWarnings own) {
       all.addAll(own.warnings());
@@ -431,6 +434,7 @@ final class ReplicaAssembly {
     }
     ending("clients' connections", clients::close);
     ending("connections", peers::close);
+    ending("repairs", care::end);
     // What the protocol loop has begun is finished then.
     ending(
         "protocol loop",

@@ -5,6 +5,7 @@ import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.DecisionSource;
 import dev.lockstep.storage.DivergedData;
 import dev.lockstep.storage.LogListener;
 import java.io.IOException;
@@ -30,7 +31,11 @@ final class ReplicaStorage {
     }
   }
 
-  static VoteLog log(ServiceReplica.Builder given, LongConsumer onDurable, Consumer<String> onFatal)
+  static VoteLog log(
+      ServiceReplica.Builder given,
+      @Nullable DecisionSource repairs,
+      LongConsumer onDurable,
+      Consumer<String> onFatal)
       throws IOException {
     ReplicaSettings settings = given.settings;
     if (settings.data().isEmpty()) {
@@ -50,7 +55,12 @@ final class ReplicaStorage {
           }
         };
     return new DiskLog(
-        settings.id(), settings.data().get(), settings.durability(), given.cluster, listener);
+        settings.id(),
+        settings.data().get(),
+        settings.durability(),
+        given.cluster,
+        listener,
+        repairs);
   }
 
   static CheckpointStore checkpoints(ClusterConfig cluster, ReplicaSettings settings)

@@ -5,6 +5,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointRepair;
 import dev.lockstep.storage.CheckpointStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,11 +61,22 @@ final class StartCheckpoint {
    */
   static Checkpoint restore(int self, CheckpointStore store, Restoring service)
       throws IOException, InterruptedException {
+    return restore(self, store, null, 0, service);
+  }
+
+  /** The same, but damaged checkpoints are repaired if that can be done. */
+  static Checkpoint restore(
+      int self,
+      CheckpointStore store,
+      CheckpointRepair repairOrNull,
+      long firstDecision,
+      Restoring service)
+      throws IOException, InterruptedException {
     long since = System.nanoTime();
     IOException refused = null;
     long below = Long.MAX_VALUE;
     while (true) {
-      try (CheckpointReader next = store.openNewest(below)) {
+      try (CheckpointReader next = store.openNewest(below, repairOrNull, firstDecision)) {
         if (next == null && refused != null) {
           throw refused;
         } else if (next == null) {
@@ -86,7 +98,7 @@ final class StartCheckpoint {
           if (next.isShared() && !store.hasPiecesOf(next)) {
             LOG.error(
                 "replica {}: a piece of the checkpoint at instance {} is damaged", self, below);
-            below++; // the next round sets it aside
+            below++; // the next round repairs it or sets it aside
           } else {
             LOG.error("replica {}: {}", self, e.getMessage());
             refused = refused == null ? e : refused;

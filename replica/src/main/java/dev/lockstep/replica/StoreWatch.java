@@ -2,29 +2,22 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.StateSize;
 import dev.lockstep.protocol.bytes.CodecLimits;
-import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.storage.rolling.SegmentQueue;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the figures of a service's store, checks its pieces, and warns of a small disk. */
+/** Publishes the figures of a service's store, and warns of a small disk. */
 @NullMarked
 final class StoreWatch {
   private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
-
-  /** A start reads few pieces, so nothing else would notice that an old one has decayed. */
-  private static final int PIECES_PER_LOOK = 4;
 
   /** What a byte of state takes on disk, in segments and in the index. */
   private static final int DISK_PER_BYTE = 3;
@@ -37,8 +30,6 @@ final class StoreWatch {
   private final StoredState state;
   private final @Nullable StateSize sized;
   private final LongSupplier freeBytes;
-  private final Set<Digest> damaged = new HashSet<>();
-  private int nextPiece;
   private volatile List<String> warnings = List.of();
 
   StoreWatch(int self, StoredState state, @Nullable StateSize sized, LongSupplier freeBytes) {
@@ -79,14 +70,9 @@ final class StoreWatch {
 
   /** One thread at a time. */
   void look() {
-    checkPieces();
     long size = sized == null ? state.store().bytes() : sized.stateBytes();
     long quota = sized == null ? 0 : sized.quotaBytes().orElse(0);
-    List<String> now = new ArrayList<>(spaceWarnings(size, quota, freeBytes.getAsLong()));
-    if (!damaged.isEmpty()) {
-      now.add(
-          "a piece of its checkpoints is damaged; restart it while the others are healthy, and it fetches the piece");
-    }
+    List<String> now = spaceWarnings(size, quota, freeBytes.getAsLong());
     if (now.size() > warnings.size()) {
       now.forEach(line -> LOG.warn("replica {}: {}", self, line));
     }
@@ -110,22 +96,5 @@ final class StoreWatch {
               .formatted(MAX_STATE_BYTES >> 30));
     }
     return all;
-  }
-
-  private void checkPieces() {
-    List<Digest> pieces = state.queue().pieces();
-    for (int i = 0; i < Math.min(PIECES_PER_LOOK, pieces.size()); i++) {
-      nextPiece = (nextPiece + 1) % pieces.size();
-      try {
-        state.pieces().get(pieces.get(nextPiece));
-        damaged.remove(pieces.get(nextPiece));
-      } catch (IOException e) {
-        damaged.add(pieces.get(nextPiece));
-      }
-    }
-    if (!damaged.isEmpty()) {
-      // A piece is also missing when its segment was dropped meanwhile.
-      damaged.retainAll(new HashSet<>(state.queue().pieces()));
-    }
   }
 }

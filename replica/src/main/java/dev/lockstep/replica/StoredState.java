@@ -44,7 +44,6 @@ final class StoredState implements Recoverable {
   private final RollingStore store;
   private final boolean onDisk;
   private final Index index;
-  private final Pieces pieces;
   private final SegmentQueue queue;
   private long toldAt;
 
@@ -56,7 +55,7 @@ final class StoredState implements Recoverable {
     this.service = service;
     store = host.store();
     onDisk = host.isStoreOnDisk();
-    pieces = checkpoints.share();
+    Pieces pieces = checkpoints.share();
     Path folder = onDisk ? settings.data().orElseGet(host::directory).resolve("index") : null;
     index =
         folder == null
@@ -80,10 +79,6 @@ final class StoredState implements Recoverable {
 
   Index index() {
     return index;
-  }
-
-  Pieces pieces() {
-    return pieces;
   }
 
   SegmentQueue queue() {

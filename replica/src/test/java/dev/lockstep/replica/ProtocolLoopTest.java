@@ -150,7 +150,7 @@ class ProtocolLoopTest {
   private final TestLoop turns = new TestLoop();
   private final EventLoopGroup strangers = Transports.loops(1, "strangers");
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
-  private final FreeSpace space = new FreeSpace(0, freeBytes::get);
+  private final FreeSpace space = new FreeSpace(0, freeBytes::get, command -> false);
   private final FailStop failStop = new FailStop(0, () -> {});
   private final ReplicaCounters counters = new ReplicaCounters(0);
   private final ClientRoutes routes = new ClientRoutes();
@@ -399,14 +399,14 @@ class ProtocolLoopTest {
   @Test
   void clientsAreToldBusyBeforeTheDiskIsFull() {
     start();
-    freeBytes.set(FreeSpace.LOW_BYTES - 1);
+    freeBytes.set(FreeSpace.FLOOR_BYTES - 1);
     space.look();
     protocol.onRequests(List.of(open(1)));
     turns.run();
     assertThat(log.tickets).isEmpty();
     freeBytes.set(FreeSpace.LOW_BYTES + 1);
     space.look();
-    assertThat(space.isLow()).as("until there is twice as much").isTrue();
+    assertThat(space.isLow()).as("until there is clearly more").isTrue();
     freeBytes.set(2 * FreeSpace.LOW_BYTES);
     space.look();
     protocol.onRequests(List.of(open(1)));

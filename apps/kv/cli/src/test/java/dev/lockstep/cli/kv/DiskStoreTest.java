@@ -142,7 +142,7 @@ class DiskStoreTest {
       Files.write(piece, new byte[1 << 20]);
     }
     group.ok("up @g --timeout 200");
-    TestGroup.await("a second transfer", () -> logged("state transfer complete") == 2);
+    assertThat(logged("repairing it")).isPositive();
 
     group.ok("down @g --replica 0");
     write(650, 60);

@@ -1,0 +1,36 @@
+package dev.lockstep.client;
+
+import dev.lockstep.network.wire.FullDisk;
+import dev.lockstep.protocol.message.Message;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The replicas that have recently turned a client's requests away for lack of space. Thread-safe.
+ */
+@NullMarked
+final class FullDisks {
+  /** Longer than the pause between two transmissions of a request. */
+  private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Map<Integer, Long> saidAt = new ConcurrentSkipListMap<>();
+
+  void onMessage(int replica, Message message) {
+    if (FullDisk.isSaid(message)) {
+      saidAt.put(replica, System.nanoTime());
+    }
+  }
+
+  /** Adds them to the reason for a timeout. One faulty replica can say it, so the reason stays. */
+  String explain(String reason) {
+    saidAt.values().removeIf(time -> System.nanoTime() - time > RECENT_NANOS);
+    return saidAt.isEmpty()
+        ? reason
+        : reason
+            + ": the disk is full on replicas "
+            + saidAt.keySet()
+            + ", so delete data or add space";
+  }
+}
