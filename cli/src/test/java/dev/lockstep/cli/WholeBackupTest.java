@@ -46,7 +46,7 @@ class WholeBackupTest extends GroupTest {
     assertThat(Shop.highest(group)).isEqualTo(105);
   }
 
-  private static void flip(Path file, long at) throws IOException {
+  static void flip(Path file, long at) throws IOException {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       bytes.seek(at);
       int old = bytes.read();

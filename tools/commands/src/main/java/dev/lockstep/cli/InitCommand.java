@@ -113,7 +113,7 @@ public class InitCommand implements Callable<Integer> {
       names = "--disk",
       paramLabel = "SIZE",
       description =
-          "With --store disk: the disk space of the smallest replica, like 500GiB. The first state quota is an eighth of it (default: the free space here, divided among the replicas).")
+          "With --store disk: the disk space of the smallest replica, like 500GiB. The first state quota is an eighth of it, or less below 8GiB (default: the free space here, divided among the replicas).")
   private String disk;
 
   @Option(

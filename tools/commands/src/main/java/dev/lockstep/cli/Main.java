@@ -227,7 +227,7 @@ public final class Main implements Runnable {
       return BAD_INPUT;
     }
     if (e instanceof InvocationTimeoutException) {
-      report(command, e.getMessage() + ". Are enough replicas running? See 'lockstep status'.");
+      report(command, e.getMessage() + ". See 'lockstep status'.");
       return FAILED;
     }
     if (e instanceof CommandFailure

@@ -5,17 +5,24 @@ import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ViewProofs;
+import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.view.Domains;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.LogVerifier;
 import dev.lockstep.storage.rolling.RollingContent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -95,6 +102,10 @@ public record Backup(
     if (!report.isInOrder()) {
       throw new IOException(path + " failed verification: " + report.summary());
     }
+    if (report.checkpoints().size() > 1) {
+      throw new IOException(
+          path + " holds several checkpoints, so it is not as 'lockstep backup' wrote it");
+    }
     long checkpoint = report.checkpoints().stream().mapToLong(Long::longValue).max().orElse(0);
     long instance = Math.max(checkpoint, report.lastDecision());
     if (manifest.isPresent() && manifest.get().instance() != instance) {
@@ -129,6 +140,42 @@ public record Backup(
               .formatted(last, path, first, instance));
     }
     return new Backup(path, cluster, views, last, checkpoint, manifest);
+  }
+
+  /**
+   * The group's own time of this state. Unlike the time in the manifest, no single replica can
+   * choose it.
+   */
+  Instant orderedTime() throws IOException {
+    AtomicLong micros = new AtomicLong();
+    try (CheckpointReader newest =
+        CheckpointStore.readNewest(path.resolve(STATE), cluster.clusterDigest())) {
+      micros.set(newest == null ? 0 : CheckpointHead.timeMicros(newest.manifest().head()));
+    } catch (DecodeException e) {
+      throw new IOException("the checkpoint in " + path + " cannot be read", e);
+    }
+    log()
+        .read(
+            new LogReader.Visitor() {
+              @Override
+              public void onEntry(LogReader.Entry entry) {
+                if (entry.record() instanceof Record.Decided decided
+                    && decided.batch().instance() <= instance
+                    && decided.batch().header().view() <= views.newest().id()) {
+                  micros.accumulateAndGet(decided.batch().header().timestampMicros(), Math::max);
+                }
+              }
+
+              @Override
+              public void onProblem(String problem) throws IOException {
+                throw BackupManifest.incomplete(path, problem);
+              }
+            });
+    return Instant.ofEpochSecond(TimeUnit.MICROSECONDS.toSeconds(micros.get()));
+  }
+
+  LogReader log() {
+    return new LogReader(path.resolve(STATE), cluster.view().codecLimits());
   }
 
   /** Whether the folder looks like a backup, and not like a replica's. */

@@ -303,8 +303,10 @@ public final class LogCommand implements Callable<Integer> {
 
   private int verifyBackup() {
     Backup backup;
+    Provenance provenance;
     try {
       backup = Backup.open(folder);
+      provenance = Provenance.of(folder, backup.views());
     } catch (IOException e) {
       throw new CommandFailure(e.getMessage());
     }
@@ -317,9 +319,14 @@ public final class LogCommand implements Callable<Integer> {
               "lastDecision",
               backup.instance(),
               "knownComplete",
-              backup.manifest().isPresent()));
+              backup.manifest().isPresent(),
+              "vouched",
+              provenance.isVouched(),
+              "vouchedBy",
+              provenance.members()));
     } else {
       out.println(backup.describe());
+      out.println(provenance.sentence());
     }
     out.flush();
     return 0;

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.backup;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.LocalReplica;
@@ -12,6 +13,7 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.view.RulesVersion;
@@ -44,8 +46,7 @@ import picocli.CommandLine.Spec;
           + " lost at most f disks needs no restore, only a restart.",
       "The restore adds a new generation to cluster.yaml, in which the discarded"
           + " history's signatures are invalid. Copy the new file to every machine and"
-          + " client, and restore there with the --join option that this command prints. The backup's certificates are verified, but its checkpoint"
-          + " cannot be, so use a backup from a replica that you trust.",
+          + " client, and restore there with the --join option that this command prints. The backup's certificates and vouchers are verified with the keys in DIR.",
       "The group continues with the members, managers, limits and revocations of the newest view in"
           + " DIR/views, also when the backup is older than that view.",
       "Data folders must be new or absent: move old ones away first, and keep them."
@@ -77,6 +78,13 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "Also discard the backup's decisions after this instance, to get rid of a command that never ends. Give it on every machine.")
   private Long until;
+
+  @Option(
+      names = "--compare-with",
+      paramLabel = "BACKUP",
+      description =
+          "For a backup without vouchers: check that this backup of another replica holds the same state. Give f of them.")
+  private List<Path> others = new ArrayList<>();
 
   @Mixin private RestoreOptions changes;
 
@@ -136,7 +144,9 @@ public final class RestoreCommand implements Callable<Integer> {
     if (joinCode == null && plan.group().rulesVersion() == RulesVersion.FIRST) {
       warnOrRefuse(out, extension);
     }
+    Provenance provenance = provenance(kept, target, out);
     out.println(saved.describe());
+    sayOrigin(out, kept, provenance);
     Divergence found = DivergenceMarks.read(backup.resolve(Backup.STATE));
     if (found.isFound()) {
       out.printf(
@@ -183,14 +193,46 @@ public final class RestoreCommand implements Callable<Integer> {
       if (target.view().rulesVersion() > RulesVersion.FIRST) {
         ReleaseMark.addTo(replica.path());
       }
-      restore(out, replica, kept.instance());
+      restore(out, replica, kept);
     }
     for (ReplicaDirectory replica : here) {
       plan.finish(replica.path());
     }
+    if (provenance.isVouched()) {
+      VouchedRestore.record(target);
+    }
     sayWhatIsLeft(out, plan, target);
     out.flush();
     return 0;
+  }
+
+  private Provenance provenance(Backup kept, ClusterDirectory target, PrintWriter out)
+      throws IOException {
+    Provenance own = Provenance.of(kept, target);
+    try {
+      Provenance compared =
+          others.isEmpty() ? own : new BackupComparison(kept, directory, out).with(others);
+      return own.isVouched() ? own : compared;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the comparison was interrupted", e);
+    }
+  }
+
+  private void sayOrigin(PrintWriter out, Backup kept, Provenance provenance) throws IOException {
+    out.println(
+        provenance.sentence()
+            + (provenance.isVouched()
+                ? ""
+                : " --compare-with checks it against the backups of other replicas."));
+    out.printf("By the group's clock, the state is that of %s.%n", kept.orderedTime());
+    ServiceRecord.read(backup.resolve(Backup.STATE))
+        .filter(named -> !named.classpath().isEmpty())
+        .ifPresent(
+            named ->
+                out.printf(
+                    "Its replica alone says that the code is %s in %s; 'up' runs that unless you name other code.%n",
+                    TextNode.valueOf(named.service()), TextNode.valueOf(named.classpath())));
   }
 
   private void warnOrRefuse(PrintWriter out, GroupExtension extension) throws IOException {
@@ -245,7 +287,7 @@ public final class RestoreCommand implements Callable<Integer> {
         .orElseThrow(() -> new IOException(replica.path() + " keeps nothing on disk"));
   }
 
-  private void restore(PrintWriter out, ReplicaDirectory replica, long last) throws IOException {
+  private void restore(PrintWriter out, ReplicaDirectory replica, Backup kept) throws IOException {
     Path data = data(replica);
     if (!Files.exists(data)) {
       ClusterDirectory.createPrivate(data);
@@ -257,10 +299,20 @@ public final class RestoreCommand implements Callable<Integer> {
                 replica.cluster().storageDigest(),
                 LogCommand.views(replica))
             .reporting(new CopyProgress(spec.commandLine().getErr()))
-            .until(last)
+            .until(kept.instance())
             .to(data, id);
+    if (made.checkpoint() != kept.checkpoint() || made.lastDecision() != kept.instance()) {
+      throw new IOException(
+          "the keys in "
+              + directory
+              + " do not confirm all of "
+              + backup
+              + "; move "
+              + data
+              + " away, and restore another backup");
+    }
     Backup.copyServiceFiles(backup, replica.cluster(), backup, data);
-    BackupCommand.print(out, false, made, "Restored replica " + id);
+    BackupCommand.print(out, made, "Restored replica " + id);
   }
 
   private static String describe(ViewChange view) {

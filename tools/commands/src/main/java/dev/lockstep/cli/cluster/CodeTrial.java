@@ -6,6 +6,7 @@ import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.backup.FolderTrees;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.replica.HistoryReplay;
 import dev.lockstep.report.ProgressLines;
 import dev.lockstep.storage.StateCopy;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Runs a {@link HistoryReplay} for a command, in a temporary folder. */
 @NullMarked
-final class CodeTrial {
+public final class CodeTrial {
   /** With less free space, a replica on the same disk would refuse requests. */
   private static final long RESERVE_BYTES = 512L << 20;
 
@@ -76,6 +77,39 @@ final class CodeTrial {
       Path work,
       PrintWriter out)
       throws IOException, InterruptedException {
+    GroupExtension extension = Applications.extension(history.cluster());
+    earlier.ifPresent(code -> history.earlierCode(host -> extension.wrap(host, code.create(host))));
+    return inScratch(
+        history,
+        work,
+        out,
+        scratch -> history.run(host -> extension.wrap(host, chosen.create(host)), scratch));
+  }
+
+  /**
+   * The hash of the state to which a history leads after an instance. The copy is made below {@code
+   * work}.
+   */
+  public static Digest stateHash(
+      HistoryReplay history, long instance, ChosenService chosen, Path work, PrintWriter out)
+      throws IOException, InterruptedException {
+    GroupExtension extension = Applications.extension(history.cluster());
+    return inScratch(
+        history,
+        work,
+        out,
+        scratch ->
+            history.stateHash(
+                instance, host -> extension.wrap(host, chosen.create(host)), scratch));
+  }
+
+  private interface ScratchUse<T> {
+    T in(Path scratch) throws IOException, InterruptedException;
+  }
+
+  private static <T> T inScratch(
+      HistoryReplay history, Path work, PrintWriter out, ScratchUse<T> use)
+      throws IOException, InterruptedException {
     long needed = FolderTrees.bytes(history.data()) + RESERVE_BYTES;
     long free = Files.getFileStore(work).getUsableSpace();
     if (free < needed) {
@@ -83,8 +117,6 @@ final class CodeTrial {
           "a replay needs %d MiB in %s, and %d MiB are free; 'lockstep replay --work' takes another folder"
               .formatted(needed >> 20, work, free >> 20));
     }
-    GroupExtension extension = Applications.extension(history.cluster());
-    earlier.ifPresent(code -> history.earlierCode(host -> extension.wrap(host, code.create(host))));
     ProgressLines lines = new ProgressLines(out, Duration.ofSeconds(5));
     history.reporting(instance -> lines.offer(() -> "replaying instance " + instance));
     ClassLoader own = Thread.currentThread().getContextClassLoader();
@@ -93,7 +125,7 @@ final class CodeTrial {
     try (cleanup) {
       out.println("Replaying a copy of " + history.data() + " in " + scratch);
       out.flush();
-      return history.run(host -> extension.wrap(host, chosen.create(host)), scratch);
+      return use.in(scratch);
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);
     } finally {

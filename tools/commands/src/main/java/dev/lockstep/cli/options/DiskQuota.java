@@ -14,6 +14,13 @@ public final class DiskQuota {
   /** Room for the segments and the index, for both again during a transfer, and for the log. */
   private static final int DISK_PER_QUOTA = 8;
 
+  /** The same without the log. */
+  private static final int DISK_PER_BYTE = 6;
+
+  /** The log, the segments of the older checkpoint and the reserve take this much of any disk. */
+  private static final long FIXED_BYTES = 2L << 30;
+
+  private static final long MIN_QUOTA_BYTES = 32L << 20;
   private static final long MIN_DISK_BYTES = 1L << 30;
 
   /** A manifest names at most twice as much. */
@@ -39,7 +46,8 @@ public final class DiskQuota {
               + Text.printable(String.valueOf(disk))
               + "' but must be a size like 500GiB, at least 1GiB");
     }
-    return Math.min(MAX_QUOTA_BYTES, bytes / DISK_PER_QUOTA >> 20 << 20);
+    long onSmallDisk = Math.max(MIN_QUOTA_BYTES, (bytes - FIXED_BYTES) / DISK_PER_BYTE);
+    return Math.min(MAX_QUOTA_BYTES, Math.min(onSmallDisk, bytes / DISK_PER_QUOTA) >> 20 << 20);
   }
 
   private static long freeBytes(Path folder) throws IOException {

@@ -50,7 +50,8 @@ public final class Resumption {
     return Remote.command(Operation.FORMAT, Operation.RESUME).text("").bytes(generation);
   }
 
-  byte[] generation() {
+  /** The name of the restored group. */
+  public byte[] generation() {
     return generation.clone();
   }
 }
