@@ -41,6 +41,9 @@ public sealed interface Sighting {
   record Truncated(int replica, int records, long checkpoint, long firstDecision)
       implements Sighting {}
 
+  /** The repair of a correct replica's log has dropped so many votes. */
+  record Repaired(int replica, int records) implements Sighting {}
+
   /** A correct replica hands a message to its channel (it may still be lost). */
   record Sent(int from, int to, Message.ReplicaMessage message) implements Sighting {}
 

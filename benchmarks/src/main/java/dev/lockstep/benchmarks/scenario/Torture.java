@@ -43,7 +43,9 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
     /** One replica lies while the others come back: always the same, since it counts as faulty. */
     WITH_LIAR,
     /** The service keeps its state in a store on disk. */
-    STORE_ON_DISK
+    STORE_ON_DISK,
+    /** Data decays on all replicas: in turn while they run, after a kill and after a clean stop. */
+    DECAY
   }
 
   private static final List<String> LIES = List.of("equivocate", "double-vote", "false-replies");
@@ -53,6 +55,7 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
   private static final int LEAST_MILLIS = 300;
   private static final int MOST_MILLIS = 2500;
   private static final int FLIPPED_MOST = 8;
+  private static final int SCRUB_SPEED = 40;
 
   /** So short that most kills find some replica in a checkpoint. */
   private static final int STORE_CHECKPOINT_PERIOD = 40;
@@ -81,6 +84,7 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
             .durability(Durability.DURABLE)
             .javaOptions(
                 "-Dlockstep.lose-unsynced=" + forms.contains(Form.LOSE_UNSYNCED),
+                "-Dlockstep.scrub-speed=" + (forms.contains(Form.DECAY) ? SCRUB_SPEED : 1),
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 // They live for seconds: what the second compiler makes of them comes too late.
@@ -123,8 +127,16 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
       throws IOException, InterruptedException {
     try (MapWorkload running = load.start()) {
       TimeUnit.MILLISECONDS.sleep(random.nextInt(LEAST_MILLIS, MOST_MILLIS));
-      cluster.killAll();
-      String damage = damage(cluster, random);
+      String damage;
+      try {
+        damage =
+            forms.contains(Form.DECAY)
+                ? stopAndDecay(number, cluster, random)
+                : killAndDamage(cluster, random);
+      } catch (IOException e) {
+        return new Round(
+            number, 0, 0, 0, "incomplete", Optional.of(String.valueOf(e.getMessage())));
+      }
       long started = System.nanoTime();
       int liar = forms.contains(Form.WITH_LIAR) ? Math.floorMod(seed, cluster.size()) : -1;
       List<Integer> correct = new ArrayList<>();
@@ -147,6 +159,9 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
         back = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
         for (int id : correct) {
           cluster.awaitCaughtUp(id, PATIENCE);
+        }
+        if (forms.contains(Form.DECAY)) {
+          DiskDecay.awaitRepairs(cluster, PATIENCE);
         }
       } catch (IOException e) {
         problem = Optional.of(String.valueOf(e.getMessage()));
@@ -174,7 +189,23 @@ public record Torture(Path folder, int rounds, Set<Form> forms, long seed) {
     return ids;
   }
 
-  private String damage(ProcessCluster cluster, SplittableRandom random) throws IOException {
+  private static String stopAndDecay(int round, ProcessCluster cluster, SplittableRandom random)
+      throws IOException, InterruptedException {
+    DiskDecay decay = new DiskDecay(cluster, random);
+    if (round % 3 == 2) {
+      String done = decay.strike(true);
+      DiskDecay.awaitRepairs(cluster, PATIENCE);
+      cluster.killAll();
+      return done;
+    } else if (round % 3 == 1) {
+      shuffled(cluster.size(), random).forEach(cluster::stop);
+    }
+    cluster.killAll();
+    return decay.strike(false);
+  }
+
+  private String killAndDamage(ProcessCluster cluster, SplittableRandom random) throws IOException {
+    cluster.killAll();
     boolean wipeOne = forms.contains(Form.WIPE_ONE);
     boolean flipBytes = forms.contains(Form.FLIP_BYTES);
     if (!wipeOne && !flipBytes) {

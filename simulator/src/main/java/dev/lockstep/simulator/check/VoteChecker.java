@@ -60,6 +60,8 @@ public final class VoteChecker implements Observer {
       of(seen.replica()).delivered = seen.instance();
     } else if (sighting instanceof Truncated seen) {
       of(seen.replica()).confirmed -= seen.records();
+    } else if (sighting instanceof Sighting.Repaired repaired) {
+      of(repaired.replica()).confirmed -= repaired.records();
     } else if (sighting instanceof Sent seen) {
       sent(seen.from(), seen.message());
     } else if (sighting instanceof Received seen) {

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.rules.RepairRule;
 import java.util.List;
 
 /**
@@ -34,6 +35,16 @@ public interface Flaw {
   /** Whether a checkpoint of others counts as published only once that is on the disk itself. */
   default boolean waitsForPublishing() {
     return true;
+  }
+
+  /** What is accepted from a peer in place of damaged data. */
+  default RepairRule repairs() {
+    return RepairRule.STANDARD;
+  }
+
+  /** Up to which instance a repaired log has no votes, given its last decision. */
+  default long dropsVotesUpTo(long decided) {
+    return decided;
   }
 
   /** Below which instance the log is really cut. */

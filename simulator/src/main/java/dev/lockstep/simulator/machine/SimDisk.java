@@ -299,7 +299,7 @@ public final class SimDisk {
   }
 
   /** The instance to which the record belongs, or 0. */
-  private static long instance(Record record) {
+  static long instance(Record record) {
     if (record instanceof Record.Wrote wrote) {
       return wrote.instance();
     } else if (record instanceof Record.Locked locked) {
@@ -435,6 +435,11 @@ public final class SimDisk {
     firstKept = 0;
     reindex();
     synced = records.size();
+  }
+
+  /** Puts a peer's decision in the place of the stored one. */
+  void replace(long instance, Record.Decided decided) {
+    records.set(decisions.get(instance), decided);
   }
 
   /** Drops what is not synced; for scripts with a power cut that spares nothing. */

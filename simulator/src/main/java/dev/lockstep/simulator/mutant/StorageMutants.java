@@ -7,12 +7,16 @@ import static dev.lockstep.simulator.mutant.Mutants.BFT;
 import static dev.lockstep.simulator.mutant.Mutants.FULL;
 import static dev.lockstep.simulator.mutant.Mutants.breaks;
 
+import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.record.Record;
+import dev.lockstep.protocol.rules.RepairRule;
 import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.machine.Flaw;
 import dev.lockstep.simulator.plan.Restrictions;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Mutants of what a replica must remember when it starts again. */
 final class StorageMutants {
@@ -61,6 +65,39 @@ final class StorageMutants {
             .at(confirmingEarly(record -> record instanceof Record.Wrote))
             .huntedIn(ANY.withMode(View.Mode.CRASH)),
 
+        // Repairs.
+        breaks(
+                "repair-drops-open-votes",
+                "a repaired log lacks the votes on undecided instances too")
+            .at(
+                new Flaw() {
+                  @Override
+                  public long dropsVotesUpTo(long decided) {
+                    return Long.MAX_VALUE;
+                  }
+                })
+            .huntedIn(ANY.withFault("decay")),
+        breaks("repair-without-certificate", "a peer's word replaces a damaged decision")
+            .at(
+                repairing(
+                    new RepairRule() {
+                      @Override
+                      public boolean isDecision(
+                          long instance, Record.Decided offered, Predicate<Certificate> isValid) {
+                        return STANDARD.isDecision(instance, offered, any -> true);
+                      }
+                    }))
+            .huntedIn(BFT.withFault("decay")),
+        breaks("repair-without-digest", "a peer's word replaces a damaged piece")
+            .at(
+                repairing(
+                    new RepairRule() {
+                      @Override
+                      public boolean isPiece(Digest named, byte[] offered) {
+                        return true;
+                      }
+                    }))
+            .huntedIn(ANY.withStore().withFault("decay")),
         // The log.
         breaks("confirmed-in-the-queue", "records count that the log's thread has not written yet")
             .at(confirmingEarly(record -> true))
@@ -74,5 +111,14 @@ final class StorageMutants {
                   }
                 })
             .huntedIn(FULL.withFault("blackout")));
+  }
+
+  private static Flaw repairing(RepairRule rule) {
+    return new Flaw() {
+      @Override
+      public RepairRule repairs() {
+        return rule;
+      }
+    };
   }
 }

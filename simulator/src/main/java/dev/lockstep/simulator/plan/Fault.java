@@ -87,7 +87,9 @@ public enum Fault {
    */
   STRANDED("stranded"),
   /** The leader is cut off while it holds a lease, and clients go on reading from it. */
-  STALE_LEADER("stale-leader");
+  STALE_LEADER("stale-leader"),
+  /** Old records and pieces decay on all replicas, so that one good copy of each is left. */
+  DECAY("decay");
 
   private final String label;
 

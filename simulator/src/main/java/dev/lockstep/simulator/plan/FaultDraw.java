@@ -50,6 +50,9 @@ final class FaultDraw {
     if (fault == Fault.STALE_LEADER) {
       return restrictions.leases() ? 75 : 0;
     }
+    if (fault == Fault.DECAY) {
+      return restrictions.store() ? 35 : 0;
+    }
     if (fault == Fault.STRANDED) {
       return restrictions.adversary() == null && !restrictions.changes() ? 3 : 0;
     }
@@ -175,7 +178,7 @@ final class FaultDraw {
         amount = between(dice, 1, 60);
       }
       case BLACKOUT -> targets = correct;
-      case DISK_FULL ->
+      case DISK_FULL, DECAY ->
           targets = dice.nextInt(2) == 0 ? one(dice, correct) : subset(dice, everybody) & correct;
       case DISK_LOSS, BIT_ROT, CHECKPOINT_ROT -> targets = one(dice, correct);
       case PAUSE -> targets = dice.nextInt(2) == 0 ? one(dice, correct) : targets & correct;

@@ -16,6 +16,7 @@ import dev.lockstep.simulator.check.Surroundings;
 import dev.lockstep.simulator.client.ByzantineClient;
 import dev.lockstep.simulator.client.ClientNode;
 import dev.lockstep.simulator.machine.Cluster;
+import dev.lockstep.simulator.machine.Decay;
 import dev.lockstep.simulator.machine.EventQueue;
 import dev.lockstep.simulator.machine.ReplicaNode;
 import dev.lockstep.simulator.machine.SimNetwork;
@@ -342,6 +343,9 @@ public final class Simulation {
           }
         }
         case DISK_FULL -> forTargets(event, node -> node.machine().fillDisk(event.until()));
+        case DECAY ->
+            new Decay(cluster, RunConfigDraw.stream(config.seed(), "decay " + event.id()))
+                .strike(event);
         case BIT_ROT -> forTargets(event, this::rot);
         case CHECKPOINT_ROT -> forTargets(event, node -> node.rotCheckpoint(event.until()));
         case CLOCK -> forTargets(event, this::setClock);
@@ -399,6 +403,7 @@ public final class Simulation {
             PERSISTENCE_CRASH,
             DISK_FULL,
             BIT_ROT,
+            DECAY,
             CHECKPOINT_ROT,
             TRANSFER_CRASH,
             GONE ->

@@ -59,6 +59,12 @@ final class TortureCommand implements Callable<Integer> {
   private boolean flipBytes;
 
   @Option(
+      names = "--decay",
+      description =
+          "Damage, delete and make unreadable different data on all replicas, running or stopped. One good copy of each part is left.")
+  private boolean decay;
+
+  @Option(
       names = "--lose-unsynced",
       description = "Discard unsynced writes, as a power failure would. SIGKILL alone keeps them.")
   private boolean loseUnsynced;
@@ -101,6 +107,11 @@ final class TortureCommand implements Callable<Integer> {
           "--with-liar cannot be combined with --wipe-one or --flip-bytes: only one"
               + " of four replicas may be faulty");
     }
+    if (decay && (withLiar || wipeOne || flipBytes)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--decay cannot be combined with --with-liar, --wipe-one or --flip-bytes, which could take the last good copy");
+    }
     if (store == StoreKind.DISK) {
       DiskIndexes.find().requireUsable();
     }
@@ -130,6 +141,8 @@ final class TortureCommand implements Callable<Integer> {
   private Set<Torture.Form> forms() {
     Set<Torture.Form> forms = EnumSet.noneOf(Torture.Form.class);
     Map.of(
+            Torture.Form.DECAY,
+            decay,
             Torture.Form.WIPE_ONE,
             wipeOne,
             Torture.Form.FLIP_BYTES,

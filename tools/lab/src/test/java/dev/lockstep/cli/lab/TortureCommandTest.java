@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class TortureCommandTest {
-  private static void survives(String... options) throws Exception {
+  static void survives(String... options) throws Exception {
     StringWriter out = new StringWriter();
     int code = Main.commandLine().setOut(new PrintWriter(out, true)).execute(options);
     assertThat(code).as(out.toString()).isZero();
