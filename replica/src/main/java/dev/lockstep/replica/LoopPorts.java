@@ -206,12 +206,7 @@ final class LoopPorts implements Actions {
 
   @Override
   public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
-    if (protocol.isReplaying()) {
-      // A later instance may still show that this code has changed the state.
-      answers.add(core -> checkpoints.complete(instance, head, provisional));
-    } else {
-      checkpoints.complete(instance, head, provisional);
-    }
+    checkpoints.complete(instance, head, provisional);
   }
 
   @Override

@@ -150,10 +150,6 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     return direct.offer(client, query);
   }
 
-  boolean isReplaying() {
-    return replayed != null;
-  }
-
   EventLoop loop() {
     return loop;
   }
