@@ -1,5 +1,6 @@
 package dev.lockstep.services.command;
 
+import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
 
@@ -7,7 +8,7 @@ import dev.lockstep.api.Service;
  * The frame of a service whose commands are encoded as this package says: whatever the bytes of a
  * command are, it answers a reply and does not throw.
  */
-public abstract class CommandService implements Service {
+public abstract class CommandService implements Service, DiskReserve {
   /** The most bytes that a service puts into a reply. */
   public static final int REPLY_BYTES_MAX = 1 << 20;
 
@@ -37,6 +38,27 @@ public abstract class CommandService implements Service {
    */
   protected abstract void execute(
       int operation, ByteReader command, boolean ordered, ByteWriter reply) throws RefusedException;
+
+  /**
+   * Whether a replica with a nearly full disk still takes an operation; by default it does not. The
+   * rules of {@link DiskReserve#mayUseReserve} apply.
+   *
+   * @param fields what follows the operation byte
+   * @throws RefusedException if they are malformed, which counts as false
+   */
+  protected boolean mayUseReserve(int operation, ByteReader fields) throws RefusedException {
+    return false;
+  }
+
+  @Override
+  public boolean mayUseReserve(byte[] command) {
+    try {
+      ByteReader in = new ByteReader(command);
+      return in.u8() == format && mayUseReserve(in.u8(), in);
+    } catch (RefusedException malformed) {
+      return false;
+    }
+  }
 
   /** Refuses an operation that the service does not know. */
   protected static RefusedException unknownOperation(int operation) {

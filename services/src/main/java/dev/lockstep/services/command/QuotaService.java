@@ -67,6 +67,12 @@ public abstract class QuotaService extends CommandService implements StateSize, 
     return operation == GET_QUOTA || operation == SET_QUOTA;
   }
 
+  /** True for reading and setting the quota. */
+  @Override
+  protected boolean mayUseReserve(int operation, ByteReader fields) throws RefusedException {
+    return isQuotaOperation(operation);
+  }
+
   /** What the managers sign. */
   static byte[] statement(int format, long serial, long quota) {
     return new ByteWriter().u8(format).u8(SET_QUOTA).i64(serial).i64(quota).toByteArray();

@@ -41,6 +41,11 @@ public final class CounterService extends CommandService {
   }
 
   @Override
+  protected boolean mayUseReserve(int operation, ByteReader fields) {
+    return operation == CounterOperation.GET.ordinal();
+  }
+
+  @Override
   public boolean isQuick() {
     return true;
   }

@@ -94,6 +94,29 @@ public final class KeyValueService extends QuotaService {
     }
   }
 
+  @Override
+  protected boolean mayUseReserve(int operation, ByteReader fields) throws RefusedException {
+    if (operation >= OPERATIONS.length) {
+      return super.mayUseReserve(operation, fields);
+    }
+    return switch (OPERATIONS[operation]) {
+      case GET, DELETE, RANGE, COUNT -> true;
+      case PUT -> false;
+      case COMPARE_AND_SET -> isCompareAndDelete(fields);
+    };
+  }
+
+  private static boolean isCompareAndDelete(ByteReader fields) throws RefusedException {
+    fields.bytes(KEY_BYTES_MAX);
+    Expectation.Kind kind = fields.constant(KINDS);
+    if (kind == Expectation.Kind.VALUE) {
+      fields.bytes(VALUE_BYTES_MAX);
+    } else if (kind == Expectation.Kind.VERSION) {
+      fields.i64();
+    }
+    return !fields.flag();
+  }
+
   private void get(ByteReader command, ByteWriter reply) throws RefusedException {
     byte[] key = command.bytes(KEY_BYTES_MAX);
     command.end();

@@ -89,6 +89,18 @@ public final class MapListService extends QuotaService {
     }
   }
 
+  @Override
+  protected boolean mayUseReserve(int operation, ByteReader fields) throws RefusedException {
+    if (operation >= OPERATIONS.length) {
+      return super.mayUseReserve(operation, fields);
+    }
+    return switch (OPERATIONS[operation]) {
+      case SIZE, CONTAINS, GET, NAMES, SIZE_OF, GET_ENTRY, ENTRIES -> true;
+      case REMOVE, DELETE, CLEAR, REMOVE_ENTRY -> true;
+      case PUT, PUT_IF_ABSENT, SET, PUT_ENTRY, SET_ENTRY -> false;
+    };
+  }
+
   private void change(MapOperation operation, ByteReader command, ByteWriter reply)
       throws RefusedException {
     switch (operation) {
