@@ -63,6 +63,18 @@ public final class ContractService extends StoredQuotaService {
     }
   }
 
+  /** The bytes of a call do not show whether the contract will delete. */
+  @Override
+  protected boolean mayUseReserve(int operation, ByteReader fields) throws RefusedException {
+    if (operation >= Operation.values().length) {
+      return super.mayUseReserve(operation, fields);
+    }
+    return switch (Operation.values()[operation]) {
+      case QUERY, GET_DEPLOYERS, SET_DEPLOYERS -> true;
+      case STORE, INSTANTIATE, EXECUTE -> false;
+    };
+  }
+
   private Deployers deployers() throws RefusedException {
     byte[] stored = store.get(Keys.DEPLOYERS);
     return stored == null ? Deployers.NONE : Deployers.read(new ByteReader(stored));

@@ -3,6 +3,7 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
@@ -48,6 +49,7 @@ public sealed class Ledger
         ManagedService,
         ServiceWrapper,
         ServiceWarnings,
+        DiskReserve,
         AutoCloseable {
   /** The parameter that names the clients who may read commands, or says {@code all}. */
   public static final String AUDITORS = "ledger.auditors";
@@ -259,6 +261,23 @@ public sealed class Ledger
     if (service instanceof ManagedService managed) {
       managed.setApprovals(approvals);
     }
+  }
+
+  @Override
+  public boolean mayUseReserve(byte[] command) {
+    Operation operation = Operation.of(command, approvals.rulesVersion());
+    if (operation == null) {
+      return serviceMayUseReserve(command);
+    }
+    return switch (operation) {
+      case CALL -> serviceMayUseReserve(Operation.argument(command));
+      case SIZE, QUOTA, SET_QUOTA, AUDITORS, SET_AUDITORS -> true;
+      case APPEND, HEAD, TILE, FRONTIER, COMMANDS, COMPLETE -> false;
+    };
+  }
+
+  private boolean serviceMayUseReserve(byte[] command) {
+    return service instanceof DiskReserve own && own.mayUseReserve(command);
   }
 
   @Override

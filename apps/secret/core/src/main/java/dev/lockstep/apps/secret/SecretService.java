@@ -75,6 +75,18 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     }
   }
 
+  /** The same operations that a full quota lets pass. */
+  @Override
+  protected boolean mayUseReserve(int operation, ByteReader fields) throws RefusedException {
+    if (operation >= Operation.values().length) {
+      return super.mayUseReserve(operation, fields);
+    }
+    return switch (Operation.values()[operation]) {
+      case READ, DELETE, REVOKE, RESUME, DESCRIBE, LIST, HISTORY, RESUMED -> true;
+      case PUT, GRANT -> false;
+    };
+  }
+
   private static void require(boolean condition, String name, Reason reason) {
     if (!condition) {
       throw new SecretException(name, reason);

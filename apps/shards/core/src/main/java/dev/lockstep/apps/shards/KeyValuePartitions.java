@@ -1,5 +1,6 @@
 package dev.lockstep.apps.shards;
 
+import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * an old version again.
  */
 @NullMarked
-public final class KeyValuePartitions implements Partitionable, ServiceWrapper, ManagedService {
+public final class KeyValuePartitions
+    implements Partitionable, ServiceWrapper, ManagedService, DiskReserve {
   /** The size of a range with more entries is estimated from this many. */
   private static final int SIZE_SAMPLES = 2048;
 
@@ -192,6 +194,11 @@ public final class KeyValuePartitions implements Partitionable, ServiceWrapper, 
   @Override
   public void setApprovals(Approvals approvals) {
     store.setApprovals(approvals);
+  }
+
+  @Override
+  public boolean mayUseReserve(byte[] command) {
+    return store.mayUseReserve(command);
   }
 
   @Override

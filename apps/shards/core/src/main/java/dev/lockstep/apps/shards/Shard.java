@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
@@ -41,7 +42,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public sealed class Shard
-    implements Service, DirectQueries, Attesting, ManagedService, ServiceWrapper, ServiceWarnings {
+    implements Service,
+        DirectQueries,
+        Attesting,
+        ManagedService,
+        ServiceWrapper,
+        ServiceWarnings,
+        DiskReserve {
   /** The most data that one slice may have, so that it fits a request of 1 MiB with its proof. */
   public static final int MAX_SLICE_BYTES = 768 << 10;
 
@@ -319,6 +326,25 @@ public sealed class Shard
     if (service instanceof ManagedService managed) {
       managed.setApprovals(approvals);
     }
+  }
+
+  /** Ranges may leave a full disk, but none may arrive. */
+  @Override
+  public boolean mayUseReserve(byte[] command) {
+    Operation operation = Operation.of(command);
+    if (operation == null) {
+      return serviceMayUseReserve(command);
+    }
+    return switch (operation) {
+      case CALL -> serviceMayUseReserve(Operation.argument(command));
+      case STATUS, FETCH, JOIN, APPOINT, INTRODUCE, REWRITE, VIEWS -> true;
+      case RELEASE, PLAN, SEAL, CANCEL, DROP -> true;
+      case EXPECT, ADOPT, ATTEST_SEALED, ATTEST_ADOPTED, ATTEST_READY, LOAD, BYTES -> false;
+    };
+  }
+
+  private boolean serviceMayUseReserve(byte[] command) {
+    return service instanceof DiskReserve own && own.mayUseReserve(command);
   }
 
   @Override

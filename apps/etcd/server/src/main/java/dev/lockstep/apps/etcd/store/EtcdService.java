@@ -1,6 +1,8 @@
 package dev.lockstep.apps.etcd.store;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.api.BatchExecutable;
+import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
@@ -9,6 +11,7 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.StateSize;
+import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.StoreStatus;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +31,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class EtcdService
-    implements BatchExecutable, Recoverable, Replier, ManagedService, StateSize, ServiceWarnings {
+    implements BatchExecutable,
+        Recoverable,
+        Replier,
+        ManagedService,
+        StateSize,
+        ServiceWarnings,
+        DiskReserve {
   private final Supplier<Versions> versions;
   private StoreState state;
   private Approvals approvals = (statement, approval) -> false;
@@ -96,6 +105,22 @@ public final class EtcdService
       hintFrom = 0;
     }
     return result;
+  }
+
+  /** Ticks are among them, because leases expire and history is freed only with batches. */
+  @Override
+  public boolean mayUseReserve(byte[] command) {
+    try {
+      Command parsed = Command.parseFrom(command);
+      return switch (parsed.getKindCase()) {
+        case RANGE, TIME_TO_LIVE, LEASES, CHECK_WATCH, EVENTS, GET_POLICY -> true;
+        case DELETE, COMPACT, REVOKE, KEEP_ALIVE, TICK, SET_POLICY -> true;
+        case TXN -> !RequestChecks.mayPut(parsed.getTxn());
+        case PUT, GRANT, IMPORT_PART, KIND_NOT_SET -> false;
+      };
+    } catch (InvalidProtocolBufferException malformed) {
+      return false;
+    }
   }
 
   @Override

@@ -86,6 +86,12 @@ public final class RequestChecks {
         && range.getMaxCreateRevision() == 0;
   }
 
+  /** Whether any branch has a put. */
+  static boolean mayPut(TxnRequest txn) {
+    return bothBranches(txn).stream()
+        .anyMatch(op -> op.hasPut() || (op.hasTxn() && mayPut(op.getTxn())));
+  }
+
   /** Whether no branch has a put or a delete. */
   public static boolean isReadOnly(TxnRequest txn) {
     return bothBranches(txn).stream()

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.ledger.notary;
 
+import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.RequestVerifier;
@@ -40,7 +41,8 @@ public final class NotaryService
         Admission,
         ManagedService,
         StateSize,
-        ServiceWarnings {
+        ServiceWarnings,
+        DiskReserve {
   /** The heap that a notary needs for each state of its quota, at most. */
   public static final int BYTES_PER_STATE =
       NotaryService.TRANSACTION_BYTES + NotaryService.STATE_BYTES;
@@ -123,6 +125,11 @@ public final class NotaryService
         && command.length <= 2 + StateRef.BYTES
         && command[0] == NotaryWire.FORMAT
         && command[1] != NotaryWire.Request.COMMIT.ordinal();
+  }
+
+  @Override
+  public boolean mayUseReserve(byte[] command) {
+    return isRead(command) || is(NotaryWire.Request.CHANGE, command);
   }
 
   private static boolean is(NotaryWire.Request request, byte[] command) {
