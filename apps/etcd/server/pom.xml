@@ -77,5 +77,16 @@
       <artifactId>lockstep-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-fixtures</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>dev.lockstep</groupId>
+          <artifactId>lockstep-commands</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 </project>
