@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.ServiceHost;
 import dev.lockstep.apps.etcd.gateway.Gateway;
 import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.apps.etcd.proto.Command;
@@ -37,7 +38,7 @@ final class DirectStore implements AutoCloseable {
 
   final TestClock clock = new TestClock();
   private final TestContexts contexts = new TestContexts(clock);
-  private final TestHost host;
+  private final ServiceHost host;
   private final Map<UUID, Gateway> gateways = new HashMap<>();
   private final List<Connection> connections = new ArrayList<>();
   EtcdService service;
@@ -58,7 +59,11 @@ final class DirectStore implements AutoCloseable {
   }
 
   DirectStore(Map<String, String> parameters) {
-    host = new TestHost(parameters);
+    this(new TestHost(parameters));
+  }
+
+  DirectStore(ServiceHost host) {
+    this.host = host;
     service = newService();
   }
 
@@ -180,6 +185,5 @@ final class DirectStore implements AutoCloseable {
   public void close() {
     connections.forEach(Connection::close);
     gateways.values().forEach(Gateway::close);
-    host.close();
   }
 }

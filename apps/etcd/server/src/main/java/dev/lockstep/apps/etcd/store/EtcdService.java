@@ -130,6 +130,10 @@ public final class EtcdService
 
   @Override
   public void restore(InputStream in) throws IOException {
+    if (state.keys.isOnDisk()) {
+      // The replica has replaced their keys already, and the heap need not hold them twice.
+      state.leases = new Leases();
+    }
     state = StoreState.read(in, versions.get());
     published = state.status();
   }

@@ -117,7 +117,7 @@ final class Execution {
       case DELETE -> {
         RequestChecks.check(command.getDelete());
         rights.require(command.getDelete());
-        transact(transaction -> reply.setDelete(transaction.delete(command.getDelete())));
+        transact(transaction -> transaction.delete(command.getDelete()).setIn(reply));
       }
       case TXN -> {
         RequestChecks.check(command.getTxn());

@@ -20,6 +20,8 @@ final class Keyspace {
   /** A scan seeks to the next key after it has skipped this many versions of one. */
   private static final int MAX_SKIPPED = 16;
 
+  private static final int MAX_LISTED = 256;
+
   /** Receives the keys of a scan. */
   interface Visitor {
     /** Returns whether to go on. The version is null if the key did not exist at the revision. */
@@ -32,10 +34,13 @@ final class Keyspace {
   private final Versions versions;
 
   /**
-   * The pending changes that concern a lease, without their values. A deletion may make more
-   * changes than the heap holds.
+   * The first pending changes that concern a lease, without their values. A deletion may make more
+   * changes than the heap holds, so the rest is read from the events.
    */
   private final List<Change> leased = new ArrayList<>();
+
+  /** The index of the last pending change that concerns a lease, if there is one. */
+  private int lastLeased;
 
   private int pending;
   private long revision = 1;
@@ -205,17 +210,29 @@ final class Keyspace {
     bytes += now.bytes();
     pending++;
     if (now.lease != 0 || (before != null && before.lease != 0)) {
-      leased.add(new Change(now.shortened(0), before == null ? null : before.shortened(0)));
+      lastLeased = now.index;
+      if (leased.size() < MAX_LISTED) {
+        leased.add(new Change(now.shortened(0), before == null ? null : before.shortened(0)));
+      }
     }
   }
 
   /**
-   * Makes the pending changes, if there are any, the next revision. The listener gets those that
-   * concern a lease.
+   * Makes the pending changes, if there are any, the next revision. The listener gets at least
+   * those that concern a lease.
    */
   void commit(Consumer<Change> listener) {
     revision = head();
     leased.forEach(listener);
+    if (leased.size() == MAX_LISTED) {
+      versions.scanEvents(
+          revision,
+          leased.get(MAX_LISTED - 1).now.index + 1,
+          now -> {
+            listener.accept(new Change(now, replacedBy(now)));
+            return now.index < lastLeased;
+          });
+    }
     leased.clear();
     pending = 0;
   }
@@ -227,16 +244,22 @@ final class Keyspace {
       Version now =
           Objects.requireNonNull(
               first(visitor -> versions.scanEvents(revision + 1, index, visitor)));
-      Version before = newestUpTo(now.key, now.mod, index - 1);
+      Version before = replacedBy(now);
       forget(now);
       versions.removeEvent(now);
-      if (before == null || before.isTombstone()) {
+      if (before == null) {
         versions.removeLive(now.key);
       } else {
         versions.setLive(before);
       }
     }
     leased.clear();
+  }
+
+  /** The version that was live before a pending change. */
+  private @Nullable Version replacedBy(Version now) {
+    Version before = newestUpTo(now.key, now.mod, now.index - 1);
+    return before == null || before.isTombstone() ? null : before;
   }
 
   private void forget(Version version) {

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.apps.etcd.proto.Compare;
 import dev.lockstep.apps.etcd.proto.DeferredRead;
 import dev.lockstep.apps.etcd.proto.DeleteRangeRequest;
-import dev.lockstep.apps.etcd.proto.DeleteRangeResponse;
-import dev.lockstep.apps.etcd.proto.KeyValue;
 import dev.lockstep.apps.etcd.proto.PutRequest;
 import dev.lockstep.apps.etcd.proto.PutResponse;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
@@ -102,7 +100,7 @@ final class Transaction {
       switch (op.getKindCase()) {
         case RANGE -> result.setRange(range(op.getRange()).setHeader(header()));
         case PUT -> result.setPut(apply(op.getPut()).setHeader(header()));
-        case DELETE -> result.setDelete(delete(op.getDelete()).setHeader(header()));
+        case DELETE -> delete(op.getDelete()).setIn(result, header());
         default ->
             result.setTxn(apply(op.getTxn(), path).setHeader(ResponseHeader.getDefaultInstance()));
       }
@@ -164,30 +162,36 @@ final class Transaction {
     return response;
   }
 
-  DeleteRangeResponse.Builder delete(DeleteRangeRequest delete) {
+  Deletion delete(DeleteRangeRequest delete) {
     KeyRange range = visit(delete.getKey(), delete.getRangeEnd());
-    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
+    ByteString[] records = {ByteString.EMPTY};
     if (delete.getPrevKv()) {
-      readOrDefer(
-          0,
-          () -> {
-            List<KeyValue> records = new ArrayList<>();
-            scanLive(range, version -> records.add(allowance.send(version, true)));
-            response.addAllPrevKvs(records);
-          });
+      readOrDefer(0, () -> records[0] = encodedRecords(range));
     }
+    long count = 0;
     List<Version> some = new ArrayList<>();
     KeyRange rest = range;
     while (true) {
       scanLive(rest, version -> some.add(version.shortened(0)) && some.size() < DELETED_AT_ONCE);
       some.forEach(keys::delete);
-      response.setDeleted(response.getDeleted() + some.size());
+      count += some.size();
       if (some.size() < DELETED_AT_ONCE) {
-        return response;
+        return new Deletion(count, records[0]);
       }
       rest = new KeyRange(some.get(some.size() - 1).key, range.to);
       some.clear();
     }
+  }
+
+  private ByteString encodedRecords(KeyRange range) {
+    ByteString.Output records = ByteString.newOutput();
+    scanLive(
+        range,
+        version -> {
+          Deletion.encode(allowance.send(version, true), records);
+          return true;
+        });
+    return records.toByteString();
   }
 
   /** Charges for all keys of the range. */
