@@ -36,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -82,8 +83,13 @@ final class DirectGroup {
   }
 
   private void create() {
-    data = new KeyValueService();
-    shard = new Shard(Fixtures.withSmallSlices(data), () -> nanos);
+    host(new KeyValueService(), Fixtures::withSmallSlices);
+  }
+
+  /** Goes on with a new shard around this service. */
+  void host(KeyValueService service, Function<KeyValueService, Partitionable> partitions) {
+    data = service;
+    shard = new Shard(partitions.apply(data), () -> nanos);
     shard.setApprovals(Arrays::equals);
   }
 
