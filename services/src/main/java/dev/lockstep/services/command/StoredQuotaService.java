@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A {@link QuotaService} whose state is all in the {@link SortedStore} of its host. It writes only
- * within {@link #change} and {@link #changeBeyondQuota}, which keep the count of its size.
+ * within {@link #change}, {@link #changeBeyondQuota} and {@link #changeInSteps}, which keep the
+ * count of its size.
  */
 @NullMarked
 public abstract class StoredQuotaService extends QuotaService {
@@ -31,6 +32,15 @@ public abstract class StoredQuotaService extends QuotaService {
     Undone(RefusedException refusal) {
       super(null, null, false, false);
       this.refusal = refusal;
+    }
+  }
+
+  private static final class Measured extends RuntimeException {
+    private final long growth;
+
+    Measured(long growth) {
+      super(null, null, false, false);
+      this.growth = growth;
     }
   }
 
@@ -76,6 +86,39 @@ public abstract class StoredQuotaService extends QuotaService {
   protected final void changeBeyondQuota(Writes writes) throws RefusedException {
     atomically(writes);
     restored(cost() - stateBytes());
+  }
+
+  /**
+   * Makes more writes than the heap may hold. They cannot be undone, so they must not throw.
+   *
+   * @param growth what they add to the state, or 0 if a full store must not prevent them
+   * @throws RefusedException before any write, if that exceeds the quota
+   */
+  protected final void changeInSteps(long growth, Runnable writes) throws RefusedException {
+    resize(growth);
+    try {
+      writes.run();
+    } finally {
+      restored(cost() - stateBytes());
+    }
+  }
+
+  /** What a few writes would add to the state. It makes them and undoes them. */
+  protected final long growthOf(Runnable writes) {
+    try {
+      return store.<Long>atomically(
+          () -> {
+            writes.run();
+            throw new Measured(cost() - stateBytes());
+          });
+    } catch (Measured measured) {
+      return measured.growth;
+    }
+  }
+
+  /** What an entry counts towards the quota. */
+  protected static long costOf(byte[] key, byte[] value) {
+    return (long) ENTRY_BYTES + key.length + value.length;
   }
 
   private void atomically(Writes writes) throws RefusedException {

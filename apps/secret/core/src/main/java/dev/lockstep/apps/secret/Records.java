@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ record Records(SortedStore store) {
   private static final int ONE_TIME_KEYS = 64;
 
   private static final int PAGE_BYTES = 256 << 10;
+  private static final int DELETED_AT_ONCE = 1024;
 
   record Content(UUID writer, Envelope envelope) {
     ByteWriter writeTo(ByteWriter out) {
@@ -99,8 +101,37 @@ record Records(SortedStore store) {
   /** Replaces or removes the content. The reads of the one before give no more shares. */
   void replace(String name, @Nullable Content content) {
     List<byte[]> reads = new ArrayList<>();
-    store.scan(first(READS, name), after(READS, name), (key, value) -> reads.add(key));
-    reads.forEach(store::delete);
+    byte[] from = first(READS, name);
+    do {
+      reads.clear();
+      store.scan(
+          from,
+          after(READS, name),
+          (key, value) -> reads.add(key) && reads.size() < DELETED_AT_ONCE);
+      reads.forEach(store::delete);
+      from = reads.isEmpty() ? from : reads.get(reads.size() - 1);
+    } while (reads.size() == DELETED_AT_ONCE);
+    setContent(name, content);
+  }
+
+  /**
+   * The cost of the reads that {@link #replace} deletes. Those of revoked clients are among them,
+   * so they may be any number.
+   */
+  long costOfReads(String name, ToLongBiFunction<byte[], byte[]> costOfEntry) {
+    long[] sum = {0};
+    store.scan(
+        first(READS, name),
+        after(READS, name),
+        (key, value) -> {
+          sum[0] += costOfEntry.applyAsLong(key, value);
+          return true;
+        });
+    return sum[0];
+  }
+
+  /** The part of {@link #replace} that leaves the reads alone. */
+  void setContent(String name, @Nullable Content content) {
     if (content == null) {
       store.delete(first(CONTENT, name));
     } else {

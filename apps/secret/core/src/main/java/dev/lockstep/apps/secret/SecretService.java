@@ -131,15 +131,28 @@ public final class SecretService extends StoredQuotaService implements DirectQue
                 envelope.holders(),
                 before.owners(),
                 joined(before.readers(), granted)));
-    change(
+    Records.Content content = new Records.Content(client, envelope);
+    long added =
+        growthOf(
+            () -> {
+              records.put(after);
+              records.setContent(name, content);
+              logPut(before, after, context);
+            });
+    changeInSteps(
+        added - records.costOfReads(name, SecretService::costOf),
         () -> {
           records.put(after);
-          records.replace(name, new Records.Content(client, envelope));
-          records.log(after, Event.Kind.PUT, context, client);
-          after.readers().stream()
-              .filter(reader -> !before.mayRead(reader))
-              .forEach(reader -> records.log(after, Event.Kind.GRANT_READER, context, reader));
+          records.replace(name, content);
+          logPut(before, after, context);
         });
+  }
+
+  private void logPut(SecretInfo before, SecretInfo after, MessageContext context) {
+    records.log(after, Event.Kind.PUT, context, context.client());
+    after.readers().stream()
+        .filter(reader -> !before.mayRead(reader))
+        .forEach(reader -> records.log(after, Event.Kind.GRANT_READER, context, reader));
   }
 
   private void delete(String name, ByteReader command, MessageContext context)
@@ -147,7 +160,8 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     command.end();
     SecretInfo info = owned(name, context.client());
     require(!info.isDeleted(), name, Reason.UNKNOWN);
-    changeBeyondQuota(
+    changeInSteps(
+        0,
         () -> {
           records.put(
               new SecretInfo(name, info.version(), 0, 0, List.of(), info.owners(), List.of()));
