@@ -8,16 +8,13 @@ import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.ServiceObjects;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
-import dev.lockstep.config.Generations;
-import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.Trust;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.VerificationException;
-import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.replica.ViewApprovals;
 import dev.lockstep.report.ProgressLines;
-import dev.lockstep.testkit.TestHost;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,11 +77,8 @@ final class LedgerAuditCommand implements Callable<Integer> {
         Optional.ofNullable(service)
             .or(Applications.extension(cluster)::service)
             .orElseThrow(() -> new IOException("give --service: the one that the group runs"));
-    byte[] digest = new Encoder().digest(cluster.clusterDigest()).toByteArray();
-    try (TestHost host =
-        new TestHost(digest, 0, ReservedParameters.forService(cluster.parameters()))
-            .restoredAfter(
-                Generations.restoresUnderSecondRules(cluster.domains(), cluster.view()))) {
+    PrintWriter err = spec.commandLine().getErr();
+    try (AuditHost host = new AuditHost(cluster, note -> err.printf("%s%n", note).flush())) {
       Executable fresh = ServiceObjects.create(name, classpath, host);
       ViewApprovals guard = new ViewApprovals(cluster);
       guard.prepare(fresh);
@@ -97,7 +91,7 @@ final class LedgerAuditCommand implements Callable<Integer> {
               fresh,
               cluster.view().serviceVersion(),
               (view, instance) -> guard.enter(instance, view.withRulesVersion(founded)),
-              ProgressLines.counting(spec.commandLine().getErr(), "entries"));
+              ProgressLines.counting(err, "entries"));
       spec.commandLine().getOut().printf("All %d entries are reproduced.%n", head.size()).flush();
     } catch (EarlierViewException e) {
       throw new IOException(
