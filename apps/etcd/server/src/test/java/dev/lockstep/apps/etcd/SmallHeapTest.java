@@ -58,6 +58,7 @@ class SmallHeapTest {
 
   /** The keys of leases stay on the heap. Here there is no room for a second copy. */
   @Test
+  @Tag("slow")
   void leasedKeysAreRestoredAndDeleted() throws Exception {
     SmallHeap.run(
         folder,
