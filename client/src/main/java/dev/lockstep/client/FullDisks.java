@@ -6,20 +6,25 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicas that have recently turned a client's requests away for lack of space. Thread-safe.
  */
 @NullMarked
 final class FullDisks {
+  private static final Logger LOG = LoggerFactory.getLogger(FullDisks.class);
+
   /** Longer than the pause between two transmissions of a request. */
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Map<Integer, Long> saidAt = new ConcurrentSkipListMap<>();
 
   void onMessage(int replica, Message message) {
-    if (FullDisk.isSaid(message)) {
-      saidAt.put(replica, System.nanoTime());
+    if (FullDisk.isSaid(message) && saidAt.put(replica, System.nanoTime()) == null) {
+      // A gateway's own protocol may have no words for it.
+      LOG.warn("replica {} takes no writes, because its disk is full", replica);
     }
   }
 

@@ -110,7 +110,7 @@ final class Scrubber implements Scrub, Runnable {
         throw new InterruptedIOException("the replica is closed");
       }
     } catch (InterruptedException e) {
-      throw new IOException(e);
+      throw new IllegalStateException("it was interrupted", e);
     }
     sinceRetry += millis;
     if (sinceRetry >= RETRY_MILLIS) {

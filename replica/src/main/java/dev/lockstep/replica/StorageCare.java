@@ -225,7 +225,7 @@ final class StorageCare {
               hasFailed = fails(task, hasFailed);
             }
           } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            throw new IllegalStateException("it was interrupted", e);
           }
         });
   }

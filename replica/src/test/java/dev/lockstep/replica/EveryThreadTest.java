@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,16 +48,24 @@ class EveryThreadTest {
 
   /** What makes each of a replica's threads fail. */
   private static final Map<String, Consumer<ReplicaAssembly>> KILLS =
-      Map.of(
-          "protocol", parts -> die(parts, EventLoopGroup.class, "threads", "protocolLoops"),
-          "clients", parts -> die(parts, EventLoopGroup.class, "threads", "clientLoops"),
-          "strangers", parts -> die(parts, EventLoopGroup.class, "threads", "strangerLoops"),
-          "reader", parts -> die(parts, Executor.class, "threads", "reader"),
-          "signatures", EveryThreadTest::dieOfJob,
-          "checkpoint", parts -> die(parts, Executor.class, "checkpoints", "thread", "executor"),
-          "admin", parts -> die(parts, Executor.class, "admin", "server", "workers"),
-          "service", EveryThreadTest::dieOfQuery,
-          "log", parts -> threads("lockstep-log-0").forEach(Thread::interrupt));
+      new HashMap<>(
+          Map.of(
+              "protocol", parts -> die(parts, EventLoopGroup.class, "threads", "protocolLoops"),
+              "clients", parts -> die(parts, EventLoopGroup.class, "threads", "clientLoops"),
+              "strangers", parts -> die(parts, EventLoopGroup.class, "threads", "strangerLoops"),
+              "reader", parts -> die(parts, Executor.class, "threads", "reader"),
+              "signatures", EveryThreadTest::dieOfJob,
+              "checkpoint",
+                  parts -> die(parts, Executor.class, "checkpoints", "thread", "executor"),
+              "admin", parts -> die(parts, Executor.class, "admin", "server", "workers"),
+              "service", EveryThreadTest::dieOfQuery,
+              "log", parts -> threads("lockstep-log-0").forEach(Thread::interrupt)));
+
+  static {
+    for (String name : List.of("scrub", "summary", "renewal")) {
+      KILLS.put(name, parts -> threads("lockstep-0-" + name).forEach(Thread::interrupt));
+    }
+  }
 
   @TempDir Path data;
 
@@ -165,6 +174,7 @@ class EveryThreadTest {
           .contains(
               switch (thread) {
                 case "log" -> "the log failed";
+                case "scrub", "summary", "renewal" -> "it was interrupted";
                 case "signatures" -> "a signature could not be";
                 default -> "for the test";
               });

@@ -216,23 +216,34 @@ class RocksIndexTest {
     assertThat(index.cacheBytes()).isZero();
   }
 
-  private static int recurse(RollingStore on, int step) {
-    byte[] key = {9, (byte) step, (byte) (step >> 8)};
-    on.scan(key, null, (any, value) -> false);
-    on.put(key, new byte[1]);
-    return recurse(on, step + 1) + 1;
+  /** Uses the store at each depth from the end of the stack upwards, until there is room. */
+  private static void overflowIn(RollingStore on) {
+    try {
+      overflowIn(on);
+    } catch (StackOverflowError deeper) {
+      on.put(new byte[] {9}, new byte[1]);
+      on.scan(null, null, (key, value) -> false);
+      on.put(new byte[] {9}, new byte[4 * PIECE]);
+    }
   }
 
   @Test
   void aStackOverflowLeavesNoWriteAndNoLock() throws Exception {
     change(300);
+    assertRange(null, null);
     FutureTask<Boolean> commands =
         new FutureTask<>(
             () -> {
-              for (int i = 0; i < 12; i++) {
+              for (int i = 0; i < 4; i++) {
                 RollingStore on = i % 2 == 0 ? store : onHeap;
-                assertThatThrownBy(() -> on.atomically(() -> recurse(on, 0)))
-                    .isInstanceOf(StackOverflowError.class);
+                assertThatThrownBy(
+                        () ->
+                            on.atomically(
+                                () -> {
+                                  overflowIn(on);
+                                  throw new IllegalStateException("undo");
+                                }))
+                    .hasMessage("undo");
               }
             },
             true);

@@ -1,10 +1,10 @@
 package dev.lockstep.simulator.machine;
 
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.ledger.RepairRule;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
-import dev.lockstep.protocol.rules.RepairRule;
 import java.util.List;
 
 /**

@@ -8,9 +8,9 @@ import static dev.lockstep.simulator.mutant.Mutants.FULL;
 import static dev.lockstep.simulator.mutant.Mutants.breaks;
 
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.protocol.ledger.RepairRule;
 import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.record.Record;
-import dev.lockstep.protocol.rules.RepairRule;
 import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.machine.Flaw;

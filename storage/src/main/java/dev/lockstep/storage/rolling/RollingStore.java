@@ -83,6 +83,18 @@ public final class RollingStore implements SortedStore {
     return store;
   }
 
+  /**
+   * A store in an empty index, for a service outside a replica whose state the heap may not hold.
+   */
+  public static RollingStore withoutCheckpoints(Index index) {
+    RollingStore store = new RollingStore(CodecLimits.PIECE_BYTES);
+    store.attach(
+        new SegmentQueue(index, new NoPieces(), CodecLimits.PIECE_BYTES, (done, total) -> {}),
+        Runnable::run,
+        failure -> {});
+    return store;
+  }
+
   private static SegmentQueue heapQueue(int pieceBytes) {
     return new SegmentQueue(new HeapIndex(), new HeapPieces(), pieceBytes, (done, total) -> {});
   }

@@ -5,15 +5,11 @@ import dev.lockstep.api.SortedStore;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Generations;
 import dev.lockstep.config.ReservedParameters;
-import dev.lockstep.protocol.bytes.CodecLimits;
-import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.storage.rolling.DiskIndexes;
 import dev.lockstep.storage.rolling.HeapIndex;
 import dev.lockstep.storage.rolling.Index;
-import dev.lockstep.storage.rolling.Pieces;
 import dev.lockstep.storage.rolling.RollingStore;
-import dev.lockstep.storage.rolling.SegmentQueue;
 import dev.lockstep.testkit.TestHost;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +26,7 @@ final class AuditHost implements ServiceHost, AutoCloseable {
   private final TestHost plain;
   private final boolean onDisk;
   private final Index index;
-  private final RollingStore store = new RollingStore(CodecLimits.PIECE_BYTES);
+  private final RollingStore store;
 
   /** {@code notes} is told where a store on disk is kept. */
   AuditHost(ClusterConfig cluster, Consumer<String> notes) {
@@ -40,10 +36,7 @@ final class AuditHost implements ServiceHost, AutoCloseable {
             .restoredAfter(Generations.restoresUnderSecondRules(cluster.domains(), cluster.view()));
     onDisk = ReservedParameters.isStoreOnDisk(cluster.parameters());
     index = onDisk ? openIndex(plain.directory(), notes) : new HeapIndex();
-    store.attach(
-        new SegmentQueue(index, new NoPieces(), CodecLimits.PIECE_BYTES, (done, total) -> {}),
-        Runnable::run,
-        failure -> {});
+    store = RollingStore.withoutCheckpoints(index);
   }
 
   /** An auditor's machine need not be one on which a replica could run. */
@@ -103,24 +96,5 @@ final class AuditHost implements ServiceHost, AutoCloseable {
     try (plain) {
       index.close();
     }
-  }
-
-  /** No checkpoint is taken, so nobody reads a segment. */
-  private static final class NoPieces implements Pieces {
-    @Override
-    public Digest put(byte[] piece) {
-      return Digest.ZERO;
-    }
-
-    @Override
-    public byte[] get(Digest digest) throws IOException {
-      throw new IOException("no piece is kept");
-    }
-
-    @Override
-    public void retain(List<Digest> digests) {}
-
-    @Override
-    public void release(List<Digest> digests) {}
   }
 }

@@ -1,4 +1,4 @@
-package dev.lockstep.protocol.rules;
+package dev.lockstep.protocol.ledger;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Certificate;
