@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -165,7 +166,7 @@ final class RocksIndex implements Index {
 
     @Override
     public @Nullable Change next() throws IOException {
-      return RocksIndex.this.<@Nullable Change>use(db -> step());
+      return use(db -> Optional.ofNullable(step())).orElse(null);
     }
 
     private @Nullable Change step() throws IOException, RocksDBException {
@@ -208,7 +209,8 @@ final class RocksIndex implements Index {
       byte[] next = new byte[0];
       while (next != null) {
         byte[] from = next;
-        next = this.<byte @Nullable []>use(db -> readStep(db, families.get(family), from));
+        next =
+            use(db -> Optional.ofNullable(readStep(db, families.get(family), from))).orElse(null);
         scrub.pause(STEP_BYTES);
       }
     }

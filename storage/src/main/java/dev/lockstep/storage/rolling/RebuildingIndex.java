@@ -4,6 +4,7 @@ import dev.lockstep.storage.Scrub;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -20,7 +21,7 @@ final class RebuildingIndex implements Index {
     void run() throws IOException;
   }
 
-  private interface Use<T extends @Nullable Object> {
+  private interface Use<T> {
     T run() throws IOException;
   }
 
@@ -44,7 +45,7 @@ final class RebuildingIndex implements Index {
     listener = each;
   }
 
-  private <T extends @Nullable Object> T use(Use<T> use) throws IOException {
+  private <T> T use(Use<T> use) throws IOException {
     StackRoom.require();
     int before = rebuilds.get();
     try {
@@ -55,7 +56,7 @@ final class RebuildingIndex implements Index {
     }
   }
 
-  private <T extends @Nullable Object> T shared(Use<T> use) throws IOException {
+  private <T> T shared(Use<T> use) throws IOException {
     lock.readLock().lock();
     try {
       if (!isWhole) {
@@ -128,7 +129,7 @@ final class RebuildingIndex implements Index {
 
   @Override
   public byte @Nullable [] get(byte[] key) throws IOException {
-    return this.<byte @Nullable []>use(() -> index.get(key));
+    return use(() -> Optional.ofNullable(index.get(key))).orElse(null);
   }
 
   @Override
@@ -178,7 +179,7 @@ final class RebuildingIndex implements Index {
 
     @Override
     public @Nullable Change next() throws IOException {
-      return RebuildingIndex.this.<@Nullable Change>use(this::step);
+      return use(() -> Optional.ofNullable(step())).orElse(null);
     }
 
     private @Nullable Change step() throws IOException {
