@@ -21,7 +21,8 @@ public final class MirrorReader {
    * Passes on all entries in their order, each with its command.
    *
    * @param progress is told how many entries are read
-   * @throws VerificationException if the trusted group has not signed the checkpoint
+   * @throws dev.lockstep.crypto.VerificationException if the trusted group has not signed the
+   *     checkpoint
    * @throws UncheckedIOException for a missing or damaged file
    */
   public static TreeHead read(

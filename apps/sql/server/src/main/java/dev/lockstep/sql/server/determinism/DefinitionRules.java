@@ -49,7 +49,7 @@ public final class DefinitionRules {
   /**
    * A schema change for the engine.
    *
-   * @param probes see {@link EngineControl#probe}
+   * @param probes see {@code EngineControl#probe}
    */
   public record Definition(String sql, List<String> probes, List<Obstacle> obstacles) {}
 
