@@ -89,6 +89,9 @@ class SelfRepairTest extends KvGroupTest {
     assertAllIsThere();
     assertThat(logged()).doesNotContain("state transfer");
 
+    group.delete(data(2) + "/pieces");
+    TestGroup.await("the folder", () -> sharedPieces().containsAll(pieces));
+
     String last = pieces.get(5);
     Files.move(group.path(data(0) + last), group.path("kept"));
     group.delete(data(1) + last, data(2) + last, data(3) + last);
@@ -119,6 +122,7 @@ class SelfRepairTest extends KvGroupTest {
     for (Path file : checkpoints) {
       WholeBackupTest.flip(file, 100);
     }
+    assertThat(group.refused("backup @g/replica-0 @b")).contains(checkpoints.get(1).toString());
     assertStartNames(checkpoints.get(0).getFileName().toString());
     WholeBackupTest.flip(checkpoints.get(0), 100);
     group.ok("up @g");

@@ -151,7 +151,14 @@ final class Call extends Invocation {
       case BUSY ->
           new InvocationException(
               Outcome.BUSY, "too much is in flight; the operation was not sent");
-      case REFUSED -> new InvocationException(Outcome.REFUSED, refusal());
+      case REFUSED ->
+          session
+              .proxy()
+              .loop()
+              .fullDisks
+              .refusal()
+              .filter(any -> operationBytes <= session.proxy().maxOperationBytes())
+              .orElseGet(() -> new InvocationException(Outcome.REFUSED, refusal()));
       case EXECUTED -> throw new IllegalArgumentException("an executed call has not failed");
     };
   }

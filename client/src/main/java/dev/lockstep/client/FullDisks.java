@@ -1,8 +1,11 @@
 package dev.lockstep.client;
 
-import dev.lockstep.network.wire.FullDisk;
+import dev.lockstep.api.DiskFullException;
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.protocol.message.FullDisk;
 import dev.lockstep.protocol.message.Message;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -30,12 +33,23 @@ final class FullDisks {
 
   /** Adds them to the reason for a timeout. One faulty replica can say it, so the reason stays. */
   String explain(String reason) {
-    saidAt.values().removeIf(time -> System.nanoTime() - time > RECENT_NANOS);
-    return saidAt.isEmpty()
+    return !areKnown()
         ? reason
         : reason
             + ": the disk is full on replicas "
             + saidAt.keySet()
             + ", so delete data or add space";
+  }
+
+  /** The failure of a refused call, if they explain it. */
+  Optional<InvocationException> refusal() {
+    return areKnown()
+        ? Optional.of(new DiskFullException(explain("the operation was not executed")))
+        : Optional.empty();
+  }
+
+  private boolean areKnown() {
+    saidAt.values().removeIf(time -> System.nanoTime() - time > RECENT_NANOS);
+    return !saidAt.isEmpty();
   }
 }

@@ -174,7 +174,7 @@ final class PeerRepairs implements PieceSource, DecisionSource {
     private final Function<StorageFrame, Optional<T>> verified;
     private final long began = System.nanoTime();
 
-    /** What each peer had delivered that answered the last round in vain. */
+    /** What each peer had delivered when it last answered in vain. It may have given up since. */
     private final Map<Integer, Long> lacking = new HashMap<>();
 
     Search(
@@ -242,7 +242,6 @@ final class PeerRepairs implements PieceSource, DecisionSource {
     private Optional<T> round() throws IOException {
       StorageLinks links = connection.open();
       Map<Integer, Long> known = Map.copyOf(delays);
-      lacking.clear();
       for (int peer :
           links.connected().stream()
               .sorted(Comparator.comparing(each -> known.getOrDefault(each, 0L)))

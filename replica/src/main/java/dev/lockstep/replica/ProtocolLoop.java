@@ -2,12 +2,12 @@ package dev.lockstep.replica;
 
 import dev.lockstep.network.LinkHandler;
 import dev.lockstep.network.wire.DirectQuery;
-import dev.lockstep.network.wire.FullDisk;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
+import dev.lockstep.protocol.message.FullDisk;
 import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Manifest;

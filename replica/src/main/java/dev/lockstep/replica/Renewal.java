@@ -34,7 +34,12 @@ final class Renewal {
   private long peak;
 
   private long lastSize;
-  private boolean wasLow;
+
+  /** Bytes that were deleted since the index was compacted. */
+  private long uncompacted;
+
+  /** When a full disk is worth another one, because reads and background work take space too. */
+  private long dueIfLow = System.nanoTime();
 
   /** Two checkpoints, and the wait for the second. */
   private int stepsLeft;
@@ -62,14 +67,16 @@ final class Renewal {
 
   /** Notes the size of the state, and takes the next step if one is due. */
   void look(boolean isDamaged) throws IOException {
-    if (space.bytes() < 4 * FreeSpace.LOW_BYTES) {
+    if (space.bytes() < 8 * FreeSpace.LOW_BYTES) {
       space.look(); // the reserve lasts only seconds under load
+      if (stored.isPresent()) {
+        stored.get().index().measureDisk();
+      }
     }
     long size = stateBytes.getAsLong();
     boolean isShrinking = size < lastSize;
     lastSize = size;
     peak = Math.max(peak, size);
-    wasLow &= space.isLow();
     failures = isDamaged ? failures : 0;
     if (stepsLeft > 0) {
       step();
@@ -77,7 +84,7 @@ final class Renewal {
         && space.hasRoomFor(stored.isPresent() ? 0 : size)) {
       boolean hasFreed =
           space.isLow()
-              ? size < peak || !wasLow
+              ? size < peak || System.nanoTime() - dueIfLow >= 0
               : !isShrinking && peak - size >= Math.max(MIN_FREED_BYTES, size);
       if (isDamaged || hasFreed) {
         LOG.info(
@@ -91,13 +98,15 @@ final class Renewal {
   }
 
   private void begin(long size) throws IOException {
-    boolean compacts = peak - size >= Math.max(1, size / 8) && space.hasRoomFor(size);
+    uncompacted += peak - size;
     beganAt = System.nanoTime();
     peak = size;
-    wasLow = space.isLow();
     stepsLeft = 3;
     log.seal();
-    if (compacts && stored.isPresent()) {
+    if (stored.isPresent()
+        && uncompacted > size / 8
+        && space.hasRoomFor(stored.get().index().diskBytes() + 2 * FreeSpace.FLOOR_BYTES)) {
+      uncompacted = 0;
       stored.get().index().compact();
     }
   }
@@ -112,6 +121,7 @@ final class Renewal {
     } else {
       long now = System.nanoTime();
       long took = Math.min(now - beganAt, TimeUnit.MINUTES.toNanos(1));
+      dueIfLow = now + Math.max(TimeUnit.SECONDS.toNanos(30), 10 * took);
       restsUntil =
           now + Math.max(MIN_REST_NANOS << failures, space.isLow() || failures > 0 ? 0 : 10 * took);
     }

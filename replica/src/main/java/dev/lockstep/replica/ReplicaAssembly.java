@@ -327,7 +327,7 @@ final class ReplicaAssembly {
   private List<String> warnings(Executable service, ReplicaWatch watch) {
     List<String> all = new ArrayList<>(clients.certificates().warnings());
     all.addAll(watch.warnings());
-    care.warning().ifPresent(all::add);
+    all.addAll(care.warnings());
     all.addAll(serviceWatch.warnings());
     if (service instanceof ServiceWarnings own) {
       all.addAll(own.warnings());

@@ -249,8 +249,14 @@ final class StorageCare {
   }
 
   /** Any thread. */
-  Optional<String> warning() {
-    return damage.warning();
+  List<String> warnings() {
+    List<String> all = new ArrayList<>(damage.warning().stream().toList());
+    if (space.isLow()) {
+      all.add(
+          "its disk is full, with %d MiB left, so it takes no writes; delete data, or add space"
+              .formatted(space.bytes() >> 20));
+    }
+    return all;
   }
 
   /** Ends its threads, and waits for them. */

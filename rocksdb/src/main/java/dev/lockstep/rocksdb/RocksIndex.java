@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -62,6 +63,7 @@ final class RocksIndex implements Index {
 
   private final IndexFolder folder;
   private final RocksSettings settings;
+  private final CompactionRoom room;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private @Nullable RocksDB database;
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
@@ -69,12 +71,19 @@ final class RocksIndex implements Index {
   private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
 
   RocksIndex(Path path, long cacheBytes) throws IOException {
+    this(path, cacheBytes, path.toFile()::getUsableSpace);
+  }
+
+  RocksIndex(Path path, long cacheBytes, LongSupplier freeBytes) throws IOException {
+    room = new CompactionRoom(freeBytes);
     folder = new IndexFolder(path);
     settings = new RocksSettings(cacheBytes);
+
     try {
       reopen(null);
     } catch (IOException e) {
       settings.close();
+
       throw e;
     }
   }
@@ -257,6 +266,11 @@ final class RocksIndex implements Index {
   }
 
   @Override
+  public void measureDisk() throws IOException {
+    use(db -> room.update(db, families));
+  }
+
+  @Override
   public void compact() throws IOException {
     use(
         db -> {
@@ -271,6 +285,7 @@ final class RocksIndex implements Index {
     use(
         db -> {
           try (WriteBatch batch = new WriteBatch()) {
+            room.update(db, families);
             filling.fill(db, batch);
             db.write(settings.writing, batch);
           }
@@ -380,6 +395,7 @@ final class RocksIndex implements Index {
     use(
         db -> {
           try (Checkpoint checkpoint = Checkpoint.create(db)) {
+            room.update(db, families);
             checkpoint.createCheckpoint(folder.image(instance).toString());
           }
           return db;

@@ -57,6 +57,7 @@ final class RocksSettings implements AutoCloseable {
         .setMaxLogFileSize(LOG_FILE_BYTES)
         .setKeepLogFileNum(2);
     family
+        .setDisableAutoCompactions(true) // until CompactionRoom has measured the disk
         .setWriteBufferSize(cacheBytes / 4)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(

@@ -25,10 +25,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -252,5 +255,27 @@ class RocksIndexTest {
     assertRange(null, null);
     assertThat(checkpoint(store, 1)).isEqualTo(checkpoint(onHeap, 1));
     thread.submit(() -> index.loadImage(1)).get(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  @Timeout(60)
+  void compactionsWaitForRoomAndWritesDoNot() throws Exception {
+    AtomicLong free = new AtomicLong(100 << 20);
+    Path tight = folder.resolve("tight");
+    Supplier<Integer> tables =
+        () -> tight.resolve("live").toFile().list((any, name) -> name.endsWith(".sst")).length;
+    try (RocksIndex full = new RocksIndex(tight, 8 << 20, free::get)) {
+      for (int i = 0; i < 40; i++) {
+        full.write(
+            List.of(new Change(new byte[1], new byte[i]), new Change(new byte[2], new byte[i])));
+        full.saveImage(1, new byte[0]);
+      }
+      assertThat(tables.get()).isEqualTo(40);
+      free.set(1L << 30);
+      full.measureDisk();
+      while (tables.get() > 4) {
+        Thread.sleep(20);
+      }
+    }
   }
 }

@@ -45,15 +45,17 @@ public record BackupRequest(Path file) implements Closeable {
 
   /** Shows that the starting replica takes requests, and drops those to its earlier processes. */
   public static void accept(Path data) throws IOException {
-    Files.createDirectories(data.resolve(FOLDER));
     for (BackupRequest old : all(data)) {
       old.close();
     }
   }
 
-  /** The requests that are not closed. */
+  /** The requests that are not closed. For the replica. */
   public static List<BackupRequest> all(Path data) throws IOException {
     Path folder = data.resolve(FOLDER);
+    if (!Files.exists(folder)) {
+      Files.createDirectory(folder);
+    }
     return Disk.SYSTEM.list(folder).stream()
         .filter(name -> !name.endsWith(LogRecovery.TEMPORARY))
         .map(name -> new BackupRequest(folder.resolve(name)))

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ final class PieceCopy {
   private final CheckpointStore target;
   private final @Nullable PieceFiles earlier;
   private final StateCopy.Progress progress;
+  private @Nullable Path lacking;
 
   /**
    * @param earlier the pieces of an earlier copy, which are linked instead of copied
@@ -71,6 +73,7 @@ final class PieceCopy {
         } else {
           byte[] piece = source.files().read(digest);
           if (piece == null) {
+            lacking = source.files().path(digest);
             return false;
           }
           to.store(digest, piece);
@@ -91,5 +94,10 @@ final class PieceCopy {
     } catch (UnsupportedOperationException | FileSystemException noLinksHere) {
       return false;
     }
+  }
+
+  /** The last piece that could not be read. */
+  @Nullable Path lacking() {
+    return lacking;
   }
 }

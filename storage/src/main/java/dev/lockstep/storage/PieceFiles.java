@@ -102,6 +102,12 @@ final class PieceFiles implements Pieces {
       if (bad.contains(digest)) {
         disk.delete(path(digest));
       }
+      if (!disk.exists(folder)
+          && owned
+          && disk.exists(Objects.requireNonNull(folder.getParent()))) {
+        disk.createDirectory(folder);
+        disk.syncDirectory(folder.getParent());
+      }
       disk.replace(path(digest), piece);
       bad.remove(digest);
     }

@@ -66,6 +66,10 @@ public final class StateCopy {
   private PieceFiles earlierOrNull;
   private long until = Long.MAX_VALUE;
   private long preferred;
+
+  /** A file of a checkpoint that could not be used. */
+  private Path damagedOrNull;
+
   private final Path source;
   private final Digest cluster;
   private final Digest configuration;
@@ -243,7 +247,9 @@ public final class StateCopy {
     CheckpointStore from = new CheckpointStore(Disk.SYSTEM, source, cluster);
     CheckpointStore to = CheckpointStore.open(target, cluster);
     // First, because it takes long and a running replica truncates its log meanwhile.
-    new PieceCopy(from, to, earlierOrNull, progress).run(() -> candidates(from));
+    PieceCopy pieces = new PieceCopy(from, to, earlierOrNull, progress);
+    pieces.run(() -> candidates(from));
+    damagedOrNull = pieces.lacking();
     LogReader reader = new LogReader(source, limits);
     views.extend(reader.certifiedViews());
     views.chain().forEach(view -> log.append(new Record.Certified(view)));
@@ -306,7 +312,9 @@ public final class StateCopy {
                     ? log.problem
                     : "it reached instance "
                         + reached
-                        + ", but a checkpoint or a segment is missing or damaged");
+                        + ", but "
+                        + (damagedOrNull == null ? "a checkpoint or a segment" : damagedOrNull)
+                        + " is missing or damaged");
     if (onLossOrNull == null) {
       throw new Incomplete(loss);
     }
@@ -333,6 +341,7 @@ public final class StateCopy {
         }
         reader.close();
       }
+      damagedOrNull = damagedOrNull == null ? store.path(instance) : damagedOrNull;
     }
     return null;
   }

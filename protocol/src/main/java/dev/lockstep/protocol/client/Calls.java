@@ -313,13 +313,30 @@ final class Calls {
     }
   }
 
+  /**
+   * A member has no space for a request. Once a quorum says so, it would hold up the deletions
+   * behind it. Others may have taken it, so only the fence ends it.
+   *
+   * @return whether its session is to be closed
+   */
+  boolean onFullDisk(Pending pending, int member) {
+    pending.fullDisks |= 1L << member;
+    boolean isStuck =
+        pending.kind == Request.Kind.ORDERED && sender.quorums().isVoteQuorum(pending.fullDisks);
+    pending.refused |= isStuck;
+    return isStuck;
+  }
+
   /** The group does not close the session either: there will be nothing more to know. */
   void onNoFence(Session session) {
     session.outstanding.values().forEach(this::endRefused);
   }
 
   private void endRefused(Pending pending) {
-    if (pending.refused && pending.call != null && !pending.request.isBundle()) {
+    if (pending.refused
+        && pending.fullDisks == 0
+        && pending.call != null
+        && !pending.request.isBundle()) {
       complete(pending, ClientResult.of(Status.REFUSED));
       sender.schedule(pending);
     }

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientActions.Ignored;
 import dev.lockstep.protocol.crypto.Signer;
 import dev.lockstep.protocol.crypto.Verifier;
+import dev.lockstep.protocol.message.FullDisk;
 import dev.lockstep.protocol.message.LatencyReport;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Message;
@@ -396,6 +397,9 @@ public final class Client {
     sender.widen(pending);
     if (reply.outcome() == Outcome.BUSY) {
       sender.onBusy(pending, position); // and no vote
+      if (FullDisk.isSaid(reply) && calls.onFullDisk(pending, position)) {
+        sessions.reopen(pending.session.handle);
+      }
       return;
     }
     pending.ballot.put(position, reply);

@@ -91,6 +91,9 @@ final class Pending {
   /** A quorum has refused it. */
   boolean refused;
 
+  /** The members that had no space for it, as a mask. */
+  long fullDisks;
+
   /** A BUSY has delayed the next retry already. */
   boolean delayed;
 

@@ -1,12 +1,8 @@
-package dev.lockstep.network.wire;
+package dev.lockstep.protocol.message;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.lockstep.protocol.bytes.Bytes;
-import dev.lockstep.protocol.message.Message;
-import dev.lockstep.protocol.message.Outcome;
-import dev.lockstep.protocol.message.Request;
-import dev.lockstep.protocol.message.ResultDigest;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,7 +23,7 @@ public final class FullDisk {
         request.sequence(),
         request.digest(),
         Outcome.BUSY,
-        ResultDigest.of(Outcome.BUSY, REASON),
+        ResultDigest.of(Outcome.BUSY, Bytes.EMPTY), // as clients expect of any BUSY
         REASON,
         0);
   }

@@ -72,6 +72,9 @@ public interface Index extends Closeable {
    */
   default void compact() throws IOException {}
 
+  /** Adapts its background work to the free space. Any thread. */
+  default void measureDisk() throws IOException {}
+
   /** The size of its files, without those that only images have. Any thread. */
   default long diskBytes() {
     return 0;

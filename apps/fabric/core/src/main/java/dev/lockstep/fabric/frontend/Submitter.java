@@ -1,6 +1,7 @@
 package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.api.DiskFullException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.fabric.RulesVersion;
@@ -166,6 +167,7 @@ final class Submitter {
   private static boolean isRefusal(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof InvocationException refused
+        && !(refused instanceof DiskFullException)
         && refused.outcome() == InvocationException.Outcome.REFUSED;
   }
 

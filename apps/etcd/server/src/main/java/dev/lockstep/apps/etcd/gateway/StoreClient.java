@@ -1,6 +1,7 @@
 package dev.lockstep.apps.etcd.gateway;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.api.DiskFullException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.etcd.proto.Command;
@@ -213,7 +214,8 @@ public final class StoreClient {
           !isWrite && known.outcome() == InvocationException.Outcome.EXECUTED,
           switch (known.outcome()) {
             case BUSY -> EtcdError.TOO_MANY_REQUESTS;
-            case REFUSED -> EtcdError.TOO_LARGE;
+            case REFUSED ->
+                known instanceof DiskFullException ? EtcdError.NO_SPACE : EtcdError.TOO_LARGE;
             default -> EtcdError.TIMED_OUT;
           });
     }
