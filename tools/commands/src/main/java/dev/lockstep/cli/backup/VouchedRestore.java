@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.DurableFile;
 import dev.lockstep.protocol.bytes.Encoder;
+import dev.lockstep.protocol.view.Domains;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -22,12 +24,13 @@ public final class VouchedRestore {
   private VouchedRestore() {}
 
   static void record(ClusterDirectory cluster) throws IOException {
+    List<Domains.Restored> restores = cluster.cluster().restored();
     DurableFile.write(
         cluster.path().resolve(FILE),
-        line(new Encoder().digest(cluster.cluster().domains().now()).toByteArray()) + "\n");
+        line(new Encoder().digest(restores.get(restores.size() - 1).id()).toByteArray()) + "\n");
   }
 
-  /** Whether the file in this folder says so of this generation. */
+  /** Whether the file in this folder says so of the restore with this id. */
   public static boolean isRecorded(Path folder, byte[] generation) throws IOException {
     Path file = folder.resolve(FILE);
     return Files.isRegularFile(file)

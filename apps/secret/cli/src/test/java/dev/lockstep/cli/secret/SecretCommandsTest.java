@@ -93,9 +93,7 @@ class SecretCommandsTest extends GroupTest {
     }
     assertThat(restore("@backup", "--store disk")).contains("signing keys");
     assertThat(group.refused("secret get @g db/root")).contains("secret resume");
-    group.delete("g/restore-vouched");
-    assertThat(group.refused("secret resume @g")).contains("--compare-with");
-    group.ok("secret resume @g --propose @p --accept-unvouched");
+    group.ok("secret resume @g --propose @p");
     assertThat(group.approve("@g", "@p")).contains("may read again");
     group.ok("view @g submit @p");
     assertThat(get("@g")).isEqualTo(VALUE);

@@ -50,7 +50,7 @@ public final class Resumption {
     return Remote.command(Operation.FORMAT, Operation.RESUME).text("").bytes(generation);
   }
 
-  /** The name of the restored group. */
+  /** The id of the restore. */
   public byte[] generation() {
     return generation.clone();
   }

@@ -1,0 +1,34 @@
+package dev.lockstep.cli.secret;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.cli.fixtures.TestGroup;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+
+class SecretResumeTest extends GroupTest {
+  @Test
+  void onlyAStateThatMembersStandForResumesWithoutAnOption() throws Exception {
+    group.ok("secret init @g --base-port " + group.basePort());
+    group.edit("g/cluster.yaml", text -> text.replaceFirst("(?m)^  period: .*", "  period: 10"));
+    group.ok("up @g");
+    TestGroup.await(
+        "a checkpoint",
+        () -> {
+          group.ok("secret list @g");
+          return Files.readString(group.log())
+              .matches("(?s).*replica 0 instance \\d+: took a checkpoint.*");
+        });
+    group.ok("backup @g/replica-0 @unvouched --no-vouchers");
+    group.ok("backup @g/replica-0 @vouched");
+    loseData(0, 1, 2, 3);
+    restore("@vouched", "");
+    assertThat(group.ok("secret resume @g")).contains("can be read");
+
+    loseData(0, 1, 2, 3);
+    restore("@unvouched", "");
+    assertThat(group.refused("secret resume @g")).contains("--compare-with");
+    assertThat(group.ok("secret resume @g --accept-unvouched")).contains("can be read");
+  }
+}
