@@ -1,6 +1,5 @@
 package dev.lockstep.api;
 
-import dev.lockstep.protocol.message.Outcome;
 import org.jspecify.annotations.NullMarked;
 
 /**

@@ -3,7 +3,11 @@ package dev.lockstep.replica;
 import dev.lockstep.api.DiskReserve;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.message.Bundle;
+import dev.lockstep.protocol.message.FullDisk;
+import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,17 +56,24 @@ final class FreeSpace {
         service instanceof DiskReserve own ? own : command -> false);
   }
 
-  /** Whether there is no room for this request. Any thread. */
-  boolean refuses(Request request) {
+  /** The answer to a request for which there is no room, or null. Any thread. */
+  Message.Reply refusalOrNull(View view, Request request) {
     if (!low || !RequestIntake.isMore(request)) {
-      return false;
+      return null;
     }
+    boolean isCommand = request.kind() == Request.Kind.ORDERED;
+    if (isCommand ? !mayUseReserve(request) : bytes < FLOOR_BYTES) {
+      return FullDisk.reply(view.id(), request);
+    }
+    // A deletion waits for the checkpoints that free what the deletions before it have written.
+    return bytes < FLOOR_BYTES ? RequestIntake.refusal(view, request, Outcome.BUSY) : null;
+  }
+
+  private boolean mayUseReserve(Request request) {
     try {
-      return bytes < FLOOR_BYTES
-          || (request.kind() == Request.Kind.ORDERED
-              && !Arrays.stream(Bundle.commands(request)).allMatch(reserve::mayUseReserve));
+      return Arrays.stream(Bundle.commands(request)).allMatch(reserve::mayUseReserve);
     } catch (RuntimeException | StackOverflowError ofTheService) {
-      return true;
+      return false;
     }
   }
 

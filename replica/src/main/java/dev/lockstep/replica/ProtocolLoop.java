@@ -7,7 +7,6 @@ import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Codec;
-import dev.lockstep.protocol.message.FullDisk;
 import dev.lockstep.protocol.message.LeaseMessage;
 import dev.lockstep.protocol.message.LeasedReply;
 import dev.lockstep.protocol.message.Manifest;
@@ -351,10 +350,10 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
             if (LeasedReply.isAsked(incoming.request().replier())) {
               readClocks();
             }
-            if (space.refuses(incoming.request().request())) {
+            Message.Reply noRoom = space.refusalOrNull(view(), incoming.request().request());
+            if (noRoom != null) {
               counters.refusedForSpace();
-              ports.reply(
-                  incoming.client(), FullDisk.reply(view().id(), incoming.request().request()));
+              ports.reply(incoming.client(), noRoom);
             } else {
               core.onClientRequest(incoming.client(), incoming.request());
             }

@@ -105,7 +105,7 @@ final class Renewal {
     log.seal();
     if (stored.isPresent()
         && uncompacted > size / 8
-        && space.hasRoomFor(stored.get().index().diskBytes() + 2 * FreeSpace.FLOOR_BYTES)) {
+        && space.hasRoomFor(2 * size + FreeSpace.FLOOR_BYTES)) {
       uncompacted = 0;
       stored.get().index().compact();
     }
