@@ -12,6 +12,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -118,7 +119,10 @@ class SelfRepairTest extends KvGroupTest {
     assertAllIsThere();
 
     group.ok("down @g");
-    List<Path> checkpoints = files(data(0), ".*ckpt");
+    List<Path> checkpoints = new ArrayList<>(files(data(0), ".*ckpt"));
+    while (checkpoints.size() > 2) {
+      Files.delete(checkpoints.remove(0)); // the stop came before its release
+    }
     for (Path file : checkpoints) {
       WholeBackupTest.flip(file, 100);
     }
