@@ -17,6 +17,7 @@ import java.util.Set;
 import org.h2.Driver;
 import org.h2.api.ErrorCode;
 import org.h2.mvstore.DataUtils;
+import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,11 @@ public final class H2Engine extends JdbcEngine {
 
   private final String url;
   private final H2Control control = new H2Control(this);
+
+  /** The database's store from the first connection of its administrator on. */
+  private volatile MVStore storeOrNull;
+
+  private volatile boolean closed;
 
   private H2Engine(String url) {
     this.url = url;
@@ -99,14 +105,35 @@ public final class H2Engine extends JdbcEngine {
   }
 
   Connection administrate() throws SQLException {
-    return connect(url + SETTINGS_OF_ADMINISTRATOR, "REPLICA");
+    Connection connection = connect(url + SETTINGS_OF_ADMINISTRATOR, "REPLICA");
+    storeOrNull = H2Control.sessionOf(connection).getDatabase().getStore().getMvStore();
+    return connection;
   }
 
-  private static Connection connect(String url, String user) throws SQLException {
+  /**
+   * H2 closes a database after a failed write. A new connection would open an older state of it.
+   */
+  private boolean hasEnded() {
+    return storeOrNull != null
+        && (storeOrNull.getPanicException() != null || storeOrNull.isClosed());
+  }
+
+  private static SQLException ended() {
+    return new SQLException("the database has ended", "08003", ErrorCode.DATABASE_IS_CLOSED);
+  }
+
+  private Connection connect(String url, String user) throws SQLException {
+    if (closed) {
+      throw ended(); // its successor may have the same name
+    }
     Properties properties = new Properties();
     properties.put("user", user);
     properties.put("password", "");
     Connection connection = Driver.load().connect(url, properties);
+    if (hasEnded()) {
+      H2Control.sessionOf(connection).getDatabase().shutdownImmediately();
+      throw ended();
+    }
     connection.setAutoCommit(false);
     connection.setTransactionIsolation(SNAPSHOT_ISOLATION);
     return connection;
@@ -117,6 +144,8 @@ public final class H2Engine extends JdbcEngine {
     int code = failure.getErrorCode();
     if (hasCause(failure, OutOfMemoryError.class)) {
       return FailureKind.EXHAUSTED;
+    } else if (hasEnded()) {
+      return FailureKind.FATAL;
     } else if (code == ErrorCode.DEADLOCK_1
         || code == ErrorCode.CONCURRENT_UPDATE_1
         || isVictim(failure)) {
@@ -453,6 +482,7 @@ public final class H2Engine extends JdbcEngine {
       // Closed already, or broken: there is nothing left to end.
       LOG.debug("H2 cannot be shut down", e);
     }
+    closed = true;
     super.close();
   }
 }

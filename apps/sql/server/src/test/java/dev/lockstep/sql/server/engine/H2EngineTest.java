@@ -1,14 +1,17 @@
 package dev.lockstep.sql.server.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import org.h2.api.ErrorCode;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class H2EngineTest extends EngineContract {
   @Override
@@ -39,5 +42,18 @@ class H2EngineTest extends EngineContract {
                 new MVStoreException(DataUtils.ERROR_TRANSACTION_ILLEGAL_STATE, "a victim")))
         .isEqualTo(FailureKind.CONFLICT);
     assertThat(kind(ErrorCode.IO_EXCEPTION_1, new IOException())).isEqualTo(FailureKind.FATAL);
+  }
+
+  /** H2 ends a database in this way when a write fails. Its file then lacks the latest commits. */
+  @Test
+  void aDatabaseThatHasEndedIsNotOpenedAgain(@TempDir Path folder) throws Exception {
+    try (H2Engine engine = H2Engine.inFile(folder.resolve("lockstep"))) {
+      H2Control.sessionOf(engine.administrate()).getDatabase().shutdownImmediately();
+      assertThatThrownBy(engine::administrate)
+          .isInstanceOfSatisfying(
+              SQLException.class, e -> assertThat(engine.kindOf(e)).isEqualTo(FailureKind.FATAL));
+      assertThat(engine.kindOf(new SQLException("", "42S02", ErrorCode.TABLE_OR_VIEW_NOT_FOUND_1)))
+          .isEqualTo(FailureKind.FATAL);
+    }
   }
 }
