@@ -132,6 +132,12 @@ final class PeerRepairs implements PieceSource, DecisionSource {
         .orElse(null);
   }
 
+  @Override
+  public byte @Nullable [] fetchFromAll(Digest digest) throws IOException {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    return piece(digest, 0).untilAllAnswer(() -> System.nanoTime() - deadline < 0).orElse(null);
+  }
+
   private Search<byte[]> piece(Digest digest, long instance) {
     return new Search<>(
         StorageFrame.Kind.PIECE,
@@ -189,10 +195,13 @@ final class PeerRepairs implements PieceSource, DecisionSource {
     }
 
     Optional<T> briefly() throws IOException {
+      return untilAllAnswer(
+          () -> connection.age().filter(age -> age.compareTo(GRACE) < 0).isPresent());
+    }
+
+    Optional<T> untilAllAnswer(BooleanSupplier hasTime) throws IOException {
       Optional<T> found = round();
-      while (found.isEmpty()
-          && !unheard().isEmpty()
-          && connection.age().filter(age -> age.compareTo(GRACE) < 0).isPresent()) {
+      while (found.isEmpty() && !unheard().isEmpty() && hasTime.getAsBoolean()) {
         rest();
         found = round();
       }

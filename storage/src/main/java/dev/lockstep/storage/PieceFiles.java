@@ -150,10 +150,14 @@ final class PieceFiles implements Pieces {
 
   /** As {@link #read}, but a piece that is needed is fetched from a peer. */
   byte @Nullable [] readOrRepair(Digest digest) throws IOException {
+    return readOrRepair(digest, source);
+  }
+
+  private byte @Nullable [] readOrRepair(Digest digest, PieceSource from) throws IOException {
     byte[] piece = read(digest);
     if (piece == null && isLacking(digest)) {
       source.onDamage(path(digest), () -> isLacking(digest));
-      piece = source.fetch(digest);
+      piece = from.fetch(digest);
       if (piece != null) {
         putBack(digest, piece);
       }
@@ -168,7 +172,7 @@ final class PieceFiles implements Pieces {
 
   @Override
   public byte[] get(Digest digest) throws IOException {
-    byte[] piece = readOrRepair(digest);
+    byte[] piece = readOrRepair(digest, source::fetchFromAll);
     if (piece == null) {
       throw new LogException(path(digest) + " is missing or damaged");
     }

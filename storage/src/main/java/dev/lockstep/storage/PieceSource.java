@@ -17,6 +17,13 @@ public interface PieceSource {
   byte @Nullable [] fetch(Digest digest) throws IOException;
 
   /**
+   * The same for a piece that is being used. It waits a while for members that are not in reach.
+   */
+  default byte @Nullable [] fetchFromAll(Digest digest) throws IOException {
+    return fetch(digest);
+  }
+
+  /**
    * Waits for a piece without which a starting replica has no state.
    *
    * @param digest null if the checkpoint's manifest is lost
