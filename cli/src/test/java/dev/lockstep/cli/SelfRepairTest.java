@@ -59,6 +59,22 @@ class SelfRepairTest extends KvGroupTest {
     group.ok("log @g/replica-0 verify");
   }
 
+  @Test
+  @Tag("slow")
+  void aDecisionThatAllHaveDroppedCostsNoVotes() throws Exception {
+    start("", 20);
+    write(5, 10);
+    group.ok("down @g --replica 3");
+    write(280, 90_000);
+    flip(files(data(3), ".*seg").get(0), "key-0001");
+    loseData(0);
+    group.ok("up @g --service kv");
+    assertAllIsThere();
+    assertThat(logged())
+        .contains("no peer has the decision")
+        .doesNotContain("replica 3: its votes");
+  }
+
   /** Those that all replicas have. */
   private List<String> sharedPieces() throws IOException {
     return files(data(0) + "/pieces", "\\w+").stream()

@@ -64,6 +64,10 @@ final class DiskLog implements VoteLog {
     return log.lastDecision() < log.firstDecision() ? Long.MAX_VALUE : log.firstDecision();
   }
 
+  Record.Decided decisionOrNull(long instance) throws IOException {
+    return log.decisionOrNull(instance);
+  }
+
   /** The digests of the instances in this log. They are truncated and closed with it. */
   EffectFiles effects() {
     return effects;
@@ -85,6 +89,11 @@ final class DiskLog implements VoteLog {
   @Override
   public long readableUpTo(long instance) {
     return log.firstDecision() <= instance + 1 ? Math.max(instance, log.lastDecision()) : instance;
+  }
+
+  @Override
+  public long droppedVotes() throws IOException {
+    return log.droppedVotes();
   }
 
   @Override

@@ -272,6 +272,7 @@ final class ReplicaAssembly {
               signer,
               verifier,
               actions);
+      core.onDroppedVotes(log.droppedVotes());
       serviceWatch.startFrom(given, state, core, protocol.loop());
       new LogReplay(self, log, failStop)
           .run(

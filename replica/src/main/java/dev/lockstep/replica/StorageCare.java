@@ -132,7 +132,7 @@ final class StorageCare {
       return StartCheckpoint.restore(self, store, service);
     }
     standing = disk.upkeep().standing();
-    server.serve(instance -> disk.read(instance, instance, 1).stream().findFirst().orElse(null));
+    server.serve(disk::decisionOrNull);
     CheckpointRepair pieces = new CheckpointRepair(store, repairs);
     opened = new Opened(disk, store, pieces, Optional.ofNullable(stored));
     opened.stored.ifPresent(state -> state.queue().onDamagedIndex(damage::onFound));

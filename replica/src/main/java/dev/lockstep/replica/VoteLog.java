@@ -25,6 +25,11 @@ interface VoteLog extends Closeable {
     return instance;
   }
 
+  /** The instance up to which a repair has dropped the votes, or 0. */
+  default long droppedVotes() throws IOException {
+    return 0;
+  }
+
   /** Takes a record; tickets ascend by one. */
   void append(long ticket, Record record);
 

@@ -1,6 +1,8 @@
 package dev.lockstep.storage;
 
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Where in the log the decisions stand: eight bytes for each of an unbroken run of instances.
@@ -13,6 +15,9 @@ final class DecisionIndex {
   private static final int OFFSET_BITS = 32;
   private static final long OFFSET_MASK = (1L << OFFSET_BITS) - 1;
 
+  /** The runs before a gap, by their first instance. */
+  private final TreeMap<Long, long[]> earlier = new TreeMap<>();
+
   private long first = 1;
   private long[] positions = new long[64];
   private int count;
@@ -23,6 +28,9 @@ final class DecisionIndex {
    */
   synchronized void add(long instance, long segment, long offset) {
     if (instance > first + count || instance < first || count == 0) {
+      if (count > 0) {
+        earlier.put(first, Arrays.copyOf(positions, count));
+      }
       first = instance;
       count = 0;
     } else if (instance < first + count) {
@@ -44,6 +52,7 @@ final class DecisionIndex {
 
   /** Decisions in segments before this one can no longer be read. */
   synchronized void dropSegmentsBefore(long segment) {
+    earlier.values().removeIf(run -> run[run.length - 1] >>> OFFSET_BITS < segment);
     int dropped = 0;
     while (dropped < count && positions[dropped] >>> OFFSET_BITS < segment) {
       dropped++;
@@ -56,7 +65,19 @@ final class DecisionIndex {
     if (instance < first || instance >= first + count) {
       return null;
     }
-    long position = positions[(int) (instance - first)];
+    return position(positions[(int) (instance - first)]);
+  }
+
+  /** The same, but also before a gap. */
+  synchronized Position findAnywhere(long instance) {
+    Position found = find(instance);
+    Map.Entry<Long, long[]> run = earlier.floorEntry(instance);
+    return found == null && run != null && instance - run.getKey() < run.getValue().length
+        ? position(run.getValue()[(int) (instance - run.getKey())])
+        : found;
+  }
+
+  private static Position position(long position) {
     return new Position(position >>> OFFSET_BITS, position & OFFSET_MASK);
   }
 

@@ -14,7 +14,7 @@ public interface DecisionSource {
   /**
    * Verified decisions from the first on, without a gap. None if the replica must do without.
    *
-   * @param isNeeded whether it then loses its state and its votes
+   * @param isNeeded whether it then cannot reach the state that it had
    * @throws IOException to give up the start; the log stays as it was
    */
   List<Record.Decided> fetch(long from, long to, boolean isNeeded) throws IOException;

@@ -89,13 +89,6 @@ final class LogTruncation {
     store(header.withState(LogHeader.State.CLEAN, force.synced()));
   }
 
-  /** Marks the votes as lost. Before the first append. */
-  void markLost() throws IOException {
-    store(
-        header.withFirstSegment(
-            header.firstSegment(), header.synced(), appender.lastOrdinal() + 1));
-  }
-
   /** Makes the next start take a log that ends before this record for a damaged one. Any thread. */
   synchronized void markConfirmed(long ordinal) throws IOException {
     LogHeader there = LogHeader.read(disk, directory);

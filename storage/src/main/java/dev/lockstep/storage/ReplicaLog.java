@@ -303,7 +303,9 @@ public final class ReplicaLog implements Closeable {
     if (started) {
       throw new IllegalStateException("the log was started already");
     }
-    checkDroppedVotes(covered);
+    if (Math.min(covered, index.first() - 1) > droppedVotes()) {
+      repair.forgetDroppedVotes(); // a truncation would have dropped them too
+    }
     List<Record> records = fresh ? List.of() : reads.replay(covered);
     started = true;
     thread.start();
@@ -314,17 +316,12 @@ public final class ReplicaLog implements Closeable {
         records);
   }
 
-  /** Votes that a repair dropped count again if the replica starts below their decisions. */
-  private void checkDroppedVotes(long covered) throws IOException {
-    long dropped = repair.droppedVotes();
-    long reached = index.first() <= covered + 1 ? Math.max(covered, index.last()) : covered;
-    if (loss == null && reached < dropped) {
-      truncation.markLost();
-      loss = "its log was damaged, and instance " + (reached + 1) + " could not be repaired";
-    }
-    if (loss != null || index.first() > dropped) {
-      repair.forgetDroppedVotes();
-    }
+  /**
+   * The instance up to which a repair has dropped the votes, or 0. The replica must be silent below
+   * it.
+   */
+  public long droppedVotes() throws IOException {
+    return repair.droppedVotes();
   }
 
   /**
@@ -406,6 +403,16 @@ public final class ReplicaLog implements Closeable {
    */
   public List<Record.Decided> readDecisions(long from, long to, long mostBytes) throws IOException {
     return reads.decisions(from, to, mostBytes);
+  }
+
+  /**
+   * One decision, also from before a gap, or null. It may be a peer's last good copy. Any thread.
+   */
+  public Record.Decided decisionOrNull(long instance) throws IOException {
+    DecisionIndex.Position position = index.findAnywhere(instance);
+    return position != null && reads.read(position) instanceof Record.Decided decided
+        ? decided
+        : null;
   }
 
   /**

@@ -155,12 +155,17 @@ class LogRepairTest {
   }
 
   @Test
-  void votesAreLostIfTheirDecisionDoesNotComeBack() throws IOException {
+  void aLogWithAGapKnowsItsDroppedVotesAndGivesAllItHas() throws IOException {
     Path directory = copy("stopped");
     Files.delete(LogFixture.segments(directory).get(1));
     peerHasThem = false;
-    assertThat(start(directory).kind()).isEqualTo(StartState.Kind.LOST);
-    assertThat(start(directory).kind()).isEqualTo(StartState.Kind.LOST);
+    start(directory);
+    try (ReplicaLog log = ReplicaLog.open(directory, CONFIG, new TestListener(), peer)) {
+      assertThat(log.start().kind()).isEqualTo(StartState.Kind.INTACT);
+      assertThat(log.droppedVotes()).isEqualTo(LAST);
+      assertThat(log.firstDecision()).isGreaterThan(2);
+      assertThat(log.decisionOrNull(2)).isEqualTo(LogFixture.decided(2, 20));
+    }
   }
 
   @Test

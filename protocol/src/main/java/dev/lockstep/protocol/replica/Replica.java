@@ -301,6 +301,11 @@ public final class Replica {
     parts.effects.conclude(found);
   }
 
+  /** Before the start: a repair has dropped this replica's votes up to a decided instance. */
+  public void onDroppedVotes(long instance) {
+    voice.onDroppedVotes(instance);
+  }
+
   /** See {@link Actions#runAhead}. */
   public void onRanAhead(long instance, List<ServiceResult> results) {
     handle(() -> parts.runAhead.onRanAhead(instance, results));

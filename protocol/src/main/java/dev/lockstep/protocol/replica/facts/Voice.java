@@ -290,8 +290,16 @@ public final class Voice {
    * @param highestVoted the highest instance that it voted on, or 0
    */
   public void restoreVotes(long highestVoted) {
-    readsFrom = restart.readsFrom(highestVoted);
-    silentUntil = restart.silentUntil(highestVoted, window);
+    readsFrom = Math.max(readsFrom, restart.readsFrom(highestVoted));
+    silentUntil = Math.max(silentUntil, restart.silentUntil(highestVoted, window));
+  }
+
+  /**
+   * Its votes up to a decided instance are gone, and count until it has delivered that (RULES 50).
+   */
+  public void onDroppedVotes(long instance) {
+    readsFrom = instance;
+    silentUntil = instance;
   }
 
   /** Reads wait until it is known what was delivered before a restart, or need not any more. */
