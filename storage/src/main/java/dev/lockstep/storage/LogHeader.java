@@ -13,7 +13,7 @@ import java.nio.file.Path;
  *
  * <pre>
  *  0  8    "LSTPLOG" and a zero byte
- *  8  u32  format version, 1
+ *  8  u32  format version: 1, or 2 while a repair has dropped votes
  * 12  32   digest of the configuration, which names the cluster too
  * 44  i32  replica
  * 48  u8   state: 0 CREATED, 1 OPEN, 2 CLEAN
@@ -52,6 +52,10 @@ record LogHeader(
 
   private static final long MAGIC = 0x4c53_5450_4c4f_4700L;
   private static final int VERSION = 1;
+
+  /** The same layout. It keeps out the releases that would vote as if nothing had been dropped. */
+  private static final int REPAIRED_VERSION = 2;
+
   private static final int FIXED_BYTES = 75;
   private static final int MOST_BYTES = FIXED_BYTES + 255 + 4;
 
@@ -64,11 +68,11 @@ record LogHeader(
     return new LogHeader(configuration, replica, state, mode, number, newSynced, newLostAt, bootId);
   }
 
-  private byte[] encode() {
+  private byte[] encode(int version) {
     byte[] boot = bootId.getBytes(StandardCharsets.US_ASCII);
     int bootBytes = Math.min(255, boot.length);
     ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + bootBytes + 4);
-    out.putLong(MAGIC).putInt(VERSION);
+    out.putLong(MAGIC).putInt(version);
     SegmentHeader.putDigest(out, configuration);
     out.putInt(replica).put((byte) state.ordinal()).put((byte) mode.ordinal());
     out.putLong(firstSegment).putLong(synced).putLong(lostAt);
@@ -86,7 +90,7 @@ record LogHeader(
     if (in.getLong() != MAGIC || in.getInt(end) != Frame.crc(bytes, 0, end)) {
       return null;
     }
-    FormatVersion.check(path.toString(), in.getInt(), VERSION);
+    FormatVersion.check(path.toString(), in.getInt(), VERSION, REPAIRED_VERSION);
     int bootBytes = bytes[FIXED_BYTES - 1] & 0xff;
     if (end != FIXED_BYTES + bootBytes) {
       return null;
@@ -129,7 +133,8 @@ record LogHeader(
 
   /** Returns when the header, and the name of the file, is on the disk itself. */
   void write(Disk disk, Path directory) throws IOException {
-    disk.replace(directory.resolve(NAME), encode());
+    int version = LogRepair.marks(disk, directory).isEmpty() ? VERSION : REPAIRED_VERSION;
+    disk.replace(directory.resolve(NAME), encode(version));
     disk.syncDirectory(directory);
   }
 }

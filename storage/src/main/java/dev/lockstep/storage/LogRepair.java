@@ -163,19 +163,19 @@ final class LogRepair {
 
   /** The highest instance whose votes a repair has dropped, or 0. */
   long droppedVotes() throws IOException {
-    return marks().stream()
+    return marks(disk, directory).stream()
         .mapToLong(name -> Long.parseLong(name.substring(MARK.length())))
         .max()
         .orElse(0);
   }
 
   void forgetDroppedVotes() throws IOException {
-    for (String name : marks()) {
+    for (String name : marks(disk, directory)) {
       disk.delete(directory.resolve(name));
     }
   }
 
-  private List<String> marks() throws IOException {
+  static List<String> marks(Disk disk, Path directory) throws IOException {
     return disk.list(directory).stream()
         .filter(name -> name.matches(MARK + "[0-9]{1,18}"))
         .toList();

@@ -169,6 +169,16 @@ class LogRepairTest {
   }
 
   @Test
+  void aLogWithDroppedVotesHasAVersionThatEarlierReleasesRefuse() throws IOException {
+    Path directory = copy("stopped");
+    Path header = directory.resolve(LogHeader.NAME);
+    assertThat(Files.readAllBytes(header)[11]).isEqualTo((byte) 1);
+    Files.delete(LogFixture.segments(directory).get(1));
+    start(directory);
+    assertThat(Files.readAllBytes(header)[11]).isEqualTo((byte) 2);
+  }
+
+  @Test
   void withoutASummaryTheVotesAreLostAndLaterDecisionsAreKept() throws IOException {
     Path directory = copy("stopped");
     Files.delete(directory.resolve(LogSummary.NAME));
