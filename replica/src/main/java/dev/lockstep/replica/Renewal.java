@@ -3,7 +3,6 @@ package dev.lockstep.replica;
 import dev.lockstep.storage.LogUpkeep;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -20,15 +19,13 @@ final class Renewal {
   /** Less is not worth two checkpoints while the disk has room. */
   private static final long MIN_FREED_BYTES = 32 << 20;
 
-  private static final long MIN_REST_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final int MAX_DOUBLINGS = 10;
-
   private final int self;
   private final CoreAccess core;
   private final LogUpkeep log;
   private final FreeSpace space;
   private final Optional<StoredState> stored;
   private final LongSupplier stateBytes;
+  private final RenewalPace pace = new RenewalPace(System.nanoTime());
 
   /** The largest state since the last renewal. */
   private long peak;
@@ -38,17 +35,8 @@ final class Renewal {
   /** Bytes that were deleted since the index was compacted. */
   private long uncompacted;
 
-  /** When a full disk is worth another one, because reads and background work take space too. */
-  private long dueIfLow = System.nanoTime();
-
   /** Two checkpoints, and the wait for the second. */
   private int stepsLeft;
-
-  /** Renewals in a row after which damage was left. */
-  private int failures;
-
-  private long beganAt;
-  private long restsUntil = System.nanoTime();
 
   Renewal(
       int self,
@@ -77,21 +65,24 @@ final class Renewal {
     boolean isShrinking = size < lastSize;
     lastSize = size;
     peak = Math.max(peak, size);
-    failures = isDamaged ? failures : 0;
+    if (!isDamaged) {
+      pace.onWhole();
+    }
+    long now = System.nanoTime();
     if (stepsLeft > 0) {
       step();
-    } else if (System.nanoTime() - restsUntil >= 0
+    } else if (pace.allows(now, isDamaged || space.isLow())
         && space.hasRoomFor(stored.isPresent() ? 0 : size)) {
       boolean hasFreed =
           space.isLow()
-              ? size < peak || System.nanoTime() - dueIfLow >= 0
+              ? size < peak || pace.isDueIfFull(now)
               : !isShrinking && peak - size >= Math.max(MIN_FREED_BYTES, size);
       if (isDamaged || hasFreed) {
         LOG.info(
             "replica {}: takes two checkpoints to {}",
             self,
             isDamaged ? "replace damaged files" : "free disk space");
-        failures = isDamaged ? Math.min(failures + 1, MAX_DOUBLINGS) : 0;
+        pace.onBegun(now, isDamaged);
         begin(size);
       }
     }
@@ -99,7 +90,6 @@ final class Renewal {
 
   private void begin(long size) throws IOException {
     uncompacted += peak - size;
-    beganAt = System.nanoTime();
     peak = size;
     stepsLeft = 3;
     log.seal();
@@ -119,11 +109,7 @@ final class Renewal {
       // Above every vote so far, and so that the last W decisions, which always stay, are new too.
       core.takeCheckpointFrom(core.lastDelivered() + core.protocol().view().window() + 1);
     } else {
-      long now = System.nanoTime();
-      long took = Math.min(now - beganAt, TimeUnit.MINUTES.toNanos(1));
-      dueIfLow = now + Math.max(TimeUnit.SECONDS.toNanos(30), 10 * took);
-      restsUntil =
-          now + Math.max(MIN_REST_NANOS << failures, space.isLow() || failures > 0 ? 0 : 10 * took);
+      pace.onEnded(System.nanoTime());
     }
   }
 }

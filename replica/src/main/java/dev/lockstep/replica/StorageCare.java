@@ -14,11 +14,9 @@ import dev.lockstep.storage.CheckpointRepair;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.DamagedLog;
 import dev.lockstep.storage.DecisionSource;
-import dev.lockstep.storage.Vouchers;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -42,9 +40,6 @@ final class StorageCare {
   private static final long SUMMARY_MILLIS = 2000;
   private static final long LOOK_MILLIS = 250;
   private static final long END_SECONDS = 10;
-
-  /** A request that old belongs to a backup that was killed. */
-  private static final Duration ABANDONED = Duration.ofDays(7);
 
   private final ServiceReplica.Builder given;
   private final int self;
@@ -158,12 +153,13 @@ final class StorageCare {
     Renewal renewal =
         new Renewal(self, core, on.log.upkeep(), space, on.stored, () -> stateBytes(on));
     Vouching vouching = new Vouching(given, verifier, core, peers, () -> obstacle(status.ask()));
+    BackupServer backups = new BackupServer(data, on.store, vouching, core);
     repeat(
         "renewal",
         LOOK_MILLIS,
         () -> {
           renewal.look(needsRenewal(on));
-          serveBackups(data, on.store, vouching);
+          backups.look();
         });
   }
 
@@ -195,24 +191,6 @@ final class StorageCare {
     return space.isLow()
         ? Optional.of("the replica's disk is too full for another checkpoint")
         : Optional.empty();
-  }
-
-  private void serveBackups(Path data, CheckpointStore store, Vouching vouching)
-      throws IOException {
-    for (BackupRequest request : BackupRequest.all(data)) {
-      if (request.answer().stage() == BackupRequest.Stage.ASKED) {
-        request.tell(new BackupRequest.Answer(BackupRequest.Stage.WORKING, ""));
-        request.tell(vouching.run(store.instances().stream().findFirst().orElse(0L)));
-      } else if (request.file().toFile().lastModified()
-          < System.currentTimeMillis() - ABANDONED.toMillis()) {
-        request.close();
-      }
-      Vouchers.read(data)
-          .ifPresent(
-              vouched ->
-                  core.protocol()
-                      .post(replica -> replica.extraCheckpoints().pin(vouched.instance())));
-    }
   }
 
   private void repeat(String name, long millis, CheckpointThread.Task task) {

@@ -1,0 +1,33 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.storage.BackupRequest;
+import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.Vouchers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/** Answers the backups that ask a running replica for a vouched checkpoint. One thread. */
+@NullMarked
+record BackupServer(Path data, CheckpointStore store, Vouching vouching, CoreAccess core) {
+  /** A request that old belongs to a backup that was killed. */
+  private static final Duration ABANDONED = Duration.ofDays(7);
+
+  void look() throws IOException {
+    for (BackupRequest request : BackupRequest.all(data)) {
+      if (request.answer().stage() == BackupRequest.Stage.ASKED) {
+        request.tell(new BackupRequest.Answer(BackupRequest.Stage.WORKING, ""));
+        request.tell(vouching.run(store.instances().stream().findFirst().orElse(0L)));
+      } else if (request.file().toFile().lastModified()
+          < System.currentTimeMillis() - ABANDONED.toMillis()) {
+        request.close();
+      }
+      Vouchers.read(data)
+          .ifPresent(
+              vouched ->
+                  core.protocol()
+                      .post(replica -> replica.extraCheckpoints().pin(vouched.instance())));
+    }
+  }
+}
