@@ -41,7 +41,8 @@ spec:
   replicas: 4
   # No replica is ready before a quorum runs. Updates still restart one replica at a time.
   podManagementPolicy: Parallel
-  minReadySeconds: 10
+  # Clients find a pod's new address only when the cluster's DNS cache has expired, by default in 30 s.
+  minReadySeconds: 40
   selector:
     matchLabels:
       app.kubernetes.io/name: lockstep

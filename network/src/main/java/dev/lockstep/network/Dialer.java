@@ -54,6 +54,15 @@ final class Dialer {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
   private static final int QUIET_REDIAL_MILLIS = 30_000;
 
+  /**
+   * TCP repeats its SYN after one second, and then more rarely. A new attempt finds a healed link
+   * sooner.
+   */
+  private static final int QUICK_CONNECT_MILLIS = 1_500;
+
+  /** One of so many attempts waits in full, for a link that is merely slow. */
+  private static final int PATIENT_ATTEMPT = 5;
+
   private final Setup setup;
   private final Endpoint endpoint;
   private final Listener listener;
@@ -62,6 +71,7 @@ final class Dialer {
   private BooleanSupplier isQuiet = () -> false;
   private int failures;
   private int attempts;
+  private long beganAt;
   private boolean closed;
   private Future<?> pause;
   private Channel current;
@@ -133,7 +143,13 @@ final class Dialer {
     if (closed) {
       return;
     }
-    setup.resolver.resolve(endpoint.host(), this::resolved);
+    beganAt = System.nanoTime();
+    // The first redial asks no name server, which may be part of the outage.
+    if (failures < 2) {
+      setup.resolver.resolve(endpoint.host(), this::resolved);
+    } else {
+      setup.resolver.resolveAfresh(endpoint.host(), this::resolved);
+    }
   }
 
   private void resolved(InetAddress[] addresses) {
@@ -147,11 +163,11 @@ final class Dialer {
   private void unreachable(String what) {
     if (!closed) {
       complain(Event.DIAL_FAILED, what);
-      again();
+      again((System.nanoTime() - beganAt) / 1000);
     }
   }
 
-  private void again() {
+  private void again(long waitedMicros) {
     if (closed) {
       return;
     }
@@ -163,7 +179,14 @@ final class Dialer {
     failures++;
     // Between half and all of it, so that those who lost the same replica do not return as one.
     long micros = ThreadLocalRandom.current().nextLong(most * 500, most * 1000 + 1);
-    pause = setup.loop.schedule(this::resolve, micros, TimeUnit.MICROSECONDS);
+    pause =
+        setup.loop.schedule(
+            this::resolve, Math.max(0, micros - waitedMicros), TimeUnit.MICROSECONDS);
+  }
+
+  private int connectMillis() {
+    int full = setup.limits.handshakeMillis();
+    return (failures + 1) % PATIENT_ATTEMPT == 0 ? full : Math.min(full, QUICK_CONNECT_MILLIS);
   }
 
   private void connect(InetAddress[] addresses) {
@@ -182,7 +205,7 @@ final class Dialer {
         .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
         .option(Transports.READ_SIZES, Transports.readSizes())
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, setup.limits.handshakeMillis())
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis())
         .handler(
             new ChannelInitializer<>() {
               @Override
@@ -309,6 +332,7 @@ final class Dialer {
         channel.attr(Link.VERSION).set(version);
         dialledAt = System.nanoTime();
         deadline.cancel(false);
+        StalledSockets.watch(connection);
         connection.pause();
         listener.dialled(connection);
       }
@@ -335,7 +359,7 @@ final class Dialer {
       if (offer < version) {
         resolve();
       } else {
-        again();
+        again(0);
       }
     }
   }

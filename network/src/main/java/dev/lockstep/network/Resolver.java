@@ -49,6 +49,19 @@ final class Resolver {
     threads.execute(() -> found.accept(addressesOf(host)));
   }
 
+  /**
+   * The same past the JVM's cache. Some C libraries match the hosts file by case, so the name
+   * itself is tried too.
+   */
+  void resolveAfresh(String host, Consumer<InetAddress[]> found) {
+    threads.execute(
+        () -> {
+          InetAddress[] fresh =
+              addressesOf(FreshNames.spelling(host, System.nanoTime() / 1_000_000));
+          found.accept(fresh.length > 0 ? fresh : addressesOf(host));
+        });
+  }
+
   private InetAddress[] addressesOf(String host) {
     try {
       return names.addressesOf(host);

@@ -1,0 +1,38 @@
+package dev.lockstep.network;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Ends a connection whose retransmissions have backed off to seconds. When the link heals, a new
+ * connection works sooner. An end that is merely not reading still acknowledges, and is left alone.
+ * Only epoll can tell.
+ */
+@NullMarked
+final class StalledSockets {
+  private static final long LOOK_MILLIS = 1_000;
+  private static final int RETRANSMISSIONS = 4;
+
+  private StalledSockets() {}
+
+  /** Looks until the connection ends, on whichever loop it is. */
+  static void watch(Connection connection) {
+    if (connection.channel() instanceof EpollSocketChannel socket) {
+      EventLoop loop = socket.eventLoop();
+      Future<?> looks =
+          loop.scheduleWithFixedDelay(
+              () -> {
+                if (socket.isActive() && socket.tcpInfo().retransmits() >= RETRANSMISSIONS) {
+                  socket.eventLoop().execute(connection::close);
+                }
+              },
+              LOOK_MILLIS,
+              LOOK_MILLIS,
+              TimeUnit.MILLISECONDS);
+      socket.closeFuture().addListener(closed -> looks.cancel(false));
+    }
+  }
+}
