@@ -44,7 +44,8 @@ public final class Describe {
           + m.nextRegency()
           + " ld "
           + m.lastDelivered()
-          + (m.learnUntil() > m.lastDelivered() ? " learns to " + m.learnUntil() : "");
+          + (m.learnUntil() > m.lastDelivered() ? " learns to " + m.learnUntil() : "")
+          + (m.learnUntil() < 0 ? " signals " + -m.learnUntil() : "");
     } else if (message instanceof Message.Decision m) {
       return "DECISION i" + m.batch().instance() + " " + m.batch().digest();
     } else if (message instanceof Message.Forwarded m) {

@@ -8,6 +8,9 @@ public enum Lack {
   ASKING,
   /** For longer than a timeout: it complains to all. */
   OVERDUE,
-  /** For longer than a message takes: the leader is to know whom its proposal waits for. */
+  /**
+   * For longer than a message takes: the leader is to know whom its proposal waits for. From the
+   * leader, it asks for the next requests of the same client (RULES 55).
+   */
   LATE
 }

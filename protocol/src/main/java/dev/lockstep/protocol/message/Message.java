@@ -133,10 +133,11 @@ public sealed interface Message {
    * A periodic summary of the sender (RULES 24). {@code view} is the newest one that it can show to
    * be in force. {@code nextRegency} counts as a STOP. {@code learnUntil} is above {@code
    * lastDelivered} while the sender is a learner that must see that instance before it may vote
-   * (RULES 27). {@code othersLearnUntil} passes on the highest such wish that the sender heard from
-   * a learner itself, because a learner may be unable to reach the leader; -1 - id instead says
-   * that the sender has no link to that leader (RULES 36). {@code clockMicros} is what the sender's
-   * wall clock shows, since the epoch (RULES 7); negative if it does not tell.
+   * (RULES 27), or holds {@link Signals}. {@code othersLearnUntil} passes on the highest such wish
+   * that the sender heard from a learner itself, because a learner may be unable to reach the
+   * leader; -1 - id instead says that the sender has no link to that leader (RULES 36). {@code
+   * clockMicros} is what the sender's wall clock shows, since the epoch (RULES 7); negative if it
+   * does not tell.
    */
   record Status(
       int view,

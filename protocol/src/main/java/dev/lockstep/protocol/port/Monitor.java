@@ -16,4 +16,7 @@ public interface Monitor {
    * and must not be fed any more.
    */
   void halt(String reason);
+
+  /** A peer has answered a probe after so many microseconds. */
+  default void roundTrip(int peer, long micros) {}
 }

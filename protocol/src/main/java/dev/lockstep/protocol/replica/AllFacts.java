@@ -103,7 +103,7 @@ abstract class AllFacts {
             clock,
             () -> views.newest().limits().requestTimeoutOr(timing.requestTimeout()),
             timing.timeoutDoublings());
-    clocks = new Clocks(genesis, views, clock, timeouts, work);
+    clocks = new Clocks(genesis, views, clock, timeouts, work, rules.progress());
     sessions = new Sessions(view.limits(), rules.delivery());
     sessions.refuse(
         (client, instance) -> {

@@ -38,16 +38,21 @@ import dev.lockstep.protocol.replica.ordering.ValueFetcher;
 import dev.lockstep.protocol.replica.ordering.Voter;
 import dev.lockstep.protocol.replica.recovery.ReadGate;
 import dev.lockstep.protocol.replica.recovery.Recovery;
+import dev.lockstep.protocol.replica.regency.Ability;
 import dev.lockstep.protocol.replica.regency.Entries;
 import dev.lockstep.protocol.replica.regency.LeaderLink;
 import dev.lockstep.protocol.replica.regency.LeaderWatch;
+import dev.lockstep.protocol.replica.regency.PreVote;
+import dev.lockstep.protocol.replica.regency.Returns;
 import dev.lockstep.protocol.replica.regency.Stops;
 import dev.lockstep.protocol.replica.regency.SyncFollower;
 import dev.lockstep.protocol.replica.regency.SyncLeader;
 import dev.lockstep.protocol.replica.regency.Testifier;
 import dev.lockstep.protocol.replica.requests.ChangeAllowance;
+import dev.lockstep.protocol.replica.requests.Relays;
 import dev.lockstep.protocol.replica.transfer.Adoption;
 import dev.lockstep.protocol.replica.transfer.Transfer;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.Rules;
 import java.util.List;
 
@@ -58,6 +63,8 @@ import java.util.List;
  */
 final class Assembly extends CatchUpAssembly {
   final Stops stops;
+  final Ability ability;
+  final Returns returns;
   final LeaderWatch leaderWatch;
   final LeaderLink leaderLink;
   final Entries entries;
@@ -103,7 +110,17 @@ final class Assembly extends CatchUpAssembly {
     super(config, rules, signer, verifier, ports);
 
     // A change of leader.
-    stops = new Stops(self, views, clock, out, log, regency, voice, timeouts, grants, life);
+    stops = stops();
+    ability = new Ability(views, clock, regency, peers, timeouts, rules.progress());
+    returns =
+        new Returns(
+            views,
+            clock,
+            peers,
+            timeouts,
+            rules.progress(),
+            timing.statusPeriod(),
+            stops::onBackOffEnded);
     leaderWatch = new LeaderWatch(clock, regency, timeouts, trial, pool, stops, rules.progress());
     entries = entries();
     syncFollower = syncFollower();
@@ -210,6 +227,14 @@ final class Assembly extends CatchUpAssembly {
 
     Occasions.listen(this, ports);
     new Schedule(this).set();
+  }
+
+  private Stops stops() {
+    ProgressRule rule = rules.progress();
+    PreVote preVote =
+        new PreVote(views, clock, log, regency, peers, timeouts, rule, () -> status.send());
+    return new Stops(
+        self, views, clock, out, log, regency, voice, timeouts, grants, preVote, rule, life);
   }
 
   private Entries entries() {
@@ -328,6 +353,7 @@ final class Assembly extends CatchUpAssembly {
         timeouts,
         pool,
         trial,
+        new Relays(rules.progress()),
         sessions,
         replies,
         stops,
@@ -339,7 +365,16 @@ final class Assembly extends CatchUpAssembly {
 
   private ValueFetcher valueFetcher() {
     return new ValueFetcher(
-        self, clock, work, out, window, regency, pool, timing.fetchPeriod(), timeouts);
+        self,
+        clock,
+        work,
+        out,
+        window,
+        regency,
+        pool,
+        timing.fetchPeriod(),
+        timeouts,
+        rules.progress());
   }
 
   private Voter voter() {

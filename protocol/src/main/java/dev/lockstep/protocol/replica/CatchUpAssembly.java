@@ -47,6 +47,7 @@ abstract class CatchUpAssembly extends AllFacts {
         early,
         pool,
         timeouts,
+        rules.progress(),
         timing.fetchPeriod(),
         timing.statusPeriod());
   }

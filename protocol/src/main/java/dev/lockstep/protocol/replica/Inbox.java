@@ -54,6 +54,7 @@ final class Inbox implements MessageHandler {
 
   @Override
   public void onAccept(int from, Message.Accept accept) {
+    parts.peers.onVote(from);
     if (isOpen(Kind.ACCEPT, from, accept, () -> onAccept(from, accept))) {
       parts.voter.onAccept(from, accept);
     }
@@ -178,13 +179,13 @@ final class Inbox implements MessageHandler {
 
   // -------- catching up
 
-  /** A STATUS is also a STOP, for a replica that lost the STOP itself. */
   @Override
   public void onStatus(int from, Message.Status status) {
     parts.peers.onStatus(from, status);
     parts.clocks.onTold(from, status.clockMicros());
     parts.fetcher.onClaim(from, status.lastDelivered());
-    parts.stops.onStop(from, status.nextRegency());
+    parts.returns.onHeard(from);
+    parts.stops.onStatus(from, status);
     parts.status.onStatus(from, status);
   }
 

@@ -4,6 +4,7 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.port.Divergence;
+import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.view.View;
 
@@ -40,21 +41,28 @@ public final class Inspection {
   }
 
   /**
-   * Whether a peer has reported recently that it has delivered the instance, and not that it is
-   * recovering its votes.
-   */
-  public boolean hasReached(int peer, long instance) {
-    return parts.peers.isFresh(peer)
-        && parts.peers.lastDelivered(peer) >= instance
-        && !parts.peers.isLearning(peer);
-  }
-
-  /**
    * Whether the service's state after this instance may be attested to third parties: it is
    * delivered, and rests neither on an unverified transfer nor on the keys of a past view.
    */
   public boolean mayAttest(long instance) {
     return !parts.voice.isHalted() && instance <= parts.log.last() && parts.voice.mayPush();
+  }
+
+  /** The oldest delivered instance that the service has not finished, or 0. */
+  public long executing() {
+    return parts.executing.size() == 0 ? 0 : parts.log.last() - parts.executing.size() + 1;
+  }
+
+  /** For one of {@link Replica#peers}. */
+  public PeerStatus peer(int id) {
+    Peers peers = parts.peers;
+    return new PeerStatus(
+        parts.clock.now() - peers.heardAt(id),
+        parts.timeouts.distances().isReachable(id),
+        peers.votes(id),
+        peers.regency(id),
+        peers.lastDelivered(id),
+        peers.signals(id));
   }
 
   /** The view that orders an instance, as far as views are known. */

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.message.Manifest;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.message.Signals;
 import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.ClientPush;
@@ -135,6 +136,7 @@ public final class Replica {
     }
     if (state.kind() == StartState.Kind.INTACT) {
       parts.reads.start();
+      parts.grants.onRestored(self, promise);
     }
     if (mayHaveLed(state.kind())) {
       parts.proposer.abdicate("it was this replica before its restart");
@@ -304,6 +306,12 @@ public final class Replica {
   /** Before the start: a repair has dropped this replica's votes up to a decided instance. */
   public void onDroppedVotes(long instance) {
     voice.onDroppedVotes(instance);
+  }
+
+  /** Sets {@link Signals#FAULTY} and {@link Signals#LINKS}, which the host judges. */
+  public void onHealth(long signals) {
+    parts.peers.signal(Signals.FAULTY | Signals.LINKS, false);
+    parts.peers.signal(signals, true);
   }
 
   /** See {@link Actions#runAhead}. */

@@ -51,7 +51,20 @@ final class Schedule {
     parts.reads.onTime();
   }
 
+  private void reviewSignals() {
+    long record = parts.durable.awaited();
+    parts.ability.review(
+        parts.voice.mayTestify() && parts.clocks.agree(),
+        record == 0 && parts.executing.isFull() ? -parts.log.last() : record);
+    parts.returns.onHeard(parts.self);
+    if (parts.ability.isInTheWay()) {
+      parts.stops.suspect("it is this replica, which cannot vote");
+    }
+    parts.stops.countPreVotes();
+  }
+
   private void onStatusTime() {
+    reviewSignals();
     parts.status.onTime();
     parts.roundTrips.onTime();
     parts.fetcher.onTime();

@@ -54,4 +54,9 @@ public interface LeaseRule {
   default long barrier(long delivered, long proposed, long fixed) {
     return Math.max(delivered, Math.max(proposed, fixed));
   }
+
+  /** Whether a leader that asks for this regency has given up its lease of that one (trace F76). */
+  default boolean isGivenUp(long leased, long asked) {
+    return asked > leased;
+  }
 }

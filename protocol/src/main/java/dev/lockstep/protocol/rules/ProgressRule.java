@@ -106,4 +106,67 @@ public interface ProgressRule {
     int needed = view.byzantine() ? view.faults() + 1 : 1;
     return view.size() - view.faults() - interrupted < needed;
   }
+
+  /** How long a member may lack a proposed request before it must report that (trace F62). */
+  default long reportsMissingWithin(long longestTimeout) {
+    return longestTimeout / 2;
+  }
+
+  /** Whether a trial of the leader begins with the pending requests (trace F63). */
+  default boolean triesBacklog() {
+    return true;
+  }
+
+  /** Whether a follower needs the support of others for its STOP (trace F68). */
+  default boolean needsPreVote(View view) {
+    return !view.byzantine();
+  }
+
+  /**
+   * Whether a STATUS still shows that this replica lags. It may queue behind bulk data (trace F69).
+   */
+  default boolean showsLag(boolean isFresh) {
+    return true;
+  }
+
+  /**
+   * How long a source of decisions may be silent, if the quickest needed so long for a range (trace
+   * F69).
+   */
+  default long patienceWithSource(long usual, long quickestRange) {
+    return Math.max(usual, 2 * quickestRange);
+  }
+
+  /**
+   * Whether a member's return undoes all doublings (trace F70). Each time takes twice the absence,
+   * so that no member can keep the timeout too short for the network (trace F71).
+   *
+   * @param times how often this member's return has done so since the last progress
+   */
+  default boolean endsBackOff(long absentFor, long leastAbsence, int times) {
+    return absentFor >> times > leastAbsence;
+  }
+
+  /**
+   * Whether a leader that cannot vote makes way at once. If all did, regencies would spin (trace
+   * F72).
+   */
+  default boolean makesWay(boolean othersAreQuorum) {
+    return othersAreQuorum;
+  }
+
+  /** Whether one member's word is enough to install a regency that it has installed (trace F73). */
+  default boolean believesInstalled(View view) {
+    return !view.byzantine();
+  }
+
+  /** Whether a follower accepts a proposed time far beyond the clock bound (trace F74). */
+  default boolean trustsLeadersClock(View view) {
+    return !view.byzantine();
+  }
+
+  /** Whether the leader asks for the requests of a client that does not reach it (trace F75). */
+  default boolean asksForRelay() {
+    return true;
+  }
 }

@@ -61,7 +61,7 @@ public final class TimeChecker implements Observer {
     // Delivery may add a microsecond to the time of the instance before (RULES 7).
     limit = limit == NEVER ? NEVER : limit + 1;
     if (highestClock != NEVER) {
-      limit = Math.max(limit, highestClock + context.clockBoundMicros());
+      limit = Math.max(limit, highestClock + context.clockBoundMicros() + slack());
     }
     long time = delivery.timestampMicros();
     if (time <= last) {
@@ -80,5 +80,10 @@ public final class TimeChecker implements Observer {
               + " us ahead of every correct clock");
     }
     last = time;
+  }
+
+  /** In crash mode, a leader that has not heard enough others may be ten seconds further off. */
+  private long slack() {
+    return context.view().byzantine() || context.wrongClocks().isEmpty() ? 0 : 10_000_000;
   }
 }

@@ -46,6 +46,8 @@ public final class Machine {
   private boolean dying;
   private long fullUntil;
 
+  private long stalledUntil;
+
   private int speedPercent = 100;
 
   /**
@@ -226,6 +228,15 @@ public final class Machine {
   /** Writes fail until then. */
   public void fillDisk(long until) {
     fullUntil = until;
+  }
+
+  /** No fsync that begins from now on returns before this time. */
+  public void stallDisk(long until) {
+    stalledUntil = until;
+  }
+
+  long diskStalledUntil() {
+    return stalledUntil;
   }
 
   /** The service fails to install the next so many states. */

@@ -56,7 +56,8 @@ final class SimStorage {
   }
 
   private long whenSynced() {
-    return world.now() + around(world.storage(), world.config().network().fsync());
+    return Math.max(world.now(), machine.diskStalledUntil())
+        + around(world.storage(), world.config().network().fsync());
   }
 
   /** Whether what happens now is lost because the machine dies with it. */

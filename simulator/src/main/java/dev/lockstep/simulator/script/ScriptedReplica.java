@@ -68,6 +68,11 @@ public final class ScriptedReplica {
     node.machine().fillDisk(cluster.world().now() + micros);
   }
 
+  /** No fsync returns for so long. */
+  public void stallDisk(long micros) {
+    node.machine().stallDisk(cluster.world().now() + micros);
+  }
+
   public void pause() {
     node.machine().pause(Long.MAX_VALUE);
   }

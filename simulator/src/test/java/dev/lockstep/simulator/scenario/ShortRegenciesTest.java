@@ -1,11 +1,13 @@
 package dev.lockstep.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Timing;
+import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.script.Call;
 import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.ScriptedClient;
@@ -24,8 +26,15 @@ class ShortRegenciesTest {
 
   @Test
   void aClientIsGreylistedWithinTheRegencyThatItSpoils() {
+    spoil(Variant.standard());
+    assertThatThrownBy(() -> spoil(Broken.mutant("missing-reported-late")))
+        .isInstanceOf(AssertionError.class);
+  }
+
+  private static void spoil(Variant variant) {
     SimCluster cluster =
         SimCluster.withReplicas(REPLICAS)
+            .variant(variant)
             .unsigned()
             .timing(new Timing(400_000, 1, 100_000, 1_000_000, 0))
             .start();

@@ -3,6 +3,7 @@ package dev.lockstep.protocol.replica.admission;
 import dev.lockstep.protocol.bytes.CodecLimits;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Lack;
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Reference;
@@ -24,6 +25,7 @@ import dev.lockstep.protocol.replica.kernel.Suspicion;
 import dev.lockstep.protocol.replica.requests.ChangeAllowance;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
 import dev.lockstep.protocol.replica.requests.Overdue;
+import dev.lockstep.protocol.replica.requests.Relays;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.state.Sessions;
 import dev.lockstep.protocol.state.Standing;
@@ -51,6 +53,7 @@ public final class Admission implements BodyIntake {
   private final Timeouts timeouts;
   private final RequestPool pool;
   private final LeaderTrial trial;
+  private final Relays relays;
   private final Sessions sessions;
   private final Replies replies;
   private final Suspicion suspicion;
@@ -71,6 +74,7 @@ public final class Admission implements BodyIntake {
       Timeouts timeouts,
       RequestPool pool,
       LeaderTrial trial,
+      Relays relays,
       Sessions sessions,
       Replies replies,
       Suspicion suspicion,
@@ -89,6 +93,7 @@ public final class Admission implements BodyIntake {
     this.timeouts = timeouts;
     this.pool = pool;
     this.trial = trial;
+    this.relays = relays;
     this.sessions = sessions;
     this.replies = replies;
     this.suspicion = suspicion;
@@ -123,8 +128,14 @@ public final class Admission implements BodyIntake {
       replies.refuse(request, message.replier(), Outcome.BUSY);
       return;
     }
+    relays.onDirect(client, clock.now());
     switch (pool.offerDirect(request, message.replier(), clock.now())) {
-      case TAKEN -> becameAuthentic(request);
+      case TAKEN -> {
+        becameAuthentic(request);
+        if (relays.relays(client, clock.now(), timeouts.base()) && !regency.isLeader()) {
+          carrier.vouch(regency.leader(), request);
+        }
+      }
       case BUSY -> {
         out.count(Event.OVER_BUDGET);
         replies.refuse(request, message.replier(), Outcome.BUSY);
@@ -197,6 +208,7 @@ public final class Admission implements BodyIntake {
       answerIfOver(from, request);
     } else if (pool.vouch(from, request, clock.now())) {
       becameAuthentic(request);
+      askForRelay(request);
     } else {
       trial.onVouch(request, clock.now());
       answerIfOver(from, request);
@@ -256,6 +268,18 @@ public final class Admission implements BodyIntake {
     pool.offerSigned(request, clock.now());
     pool.supply(request, true);
     becameAuthentic(request);
+    askForRelay(request);
+  }
+
+  /** Earlier releases ignore this message from a leader. */
+  private void askForRelay(Request request) {
+    if (regency.isLeader()
+        && pool.isPendingByPeers(request.digest())
+        && relays.asks(request.client(), clock.now(), timeouts.base())) {
+      out.broadcast(
+          new Message.Missing(
+              window.lastDelivered(), regency.installed(), List.of(request.digest()), Lack.LATE));
+    }
   }
 
   /** A peer cannot vote for a proposal, for want of requests. */
@@ -271,7 +295,15 @@ public final class Admission implements BodyIntake {
     switch (missing.lack()) {
       case ASKING -> giveBodies(from, digests);
       case OVERDUE -> complain(from, missing.instance(), digests);
-      case LATE -> noteLate(from, missing.instance(), digests);
+      case LATE -> {
+        noteLate(from, missing.instance(), digests);
+        if (from == regency.leader()) {
+          digests.stream()
+              .findFirst()
+              .map(pool::bodyOrNull)
+              .ifPresent(body -> relays.onAsked(body.client()));
+        }
+      }
     }
   }
 

@@ -18,6 +18,7 @@ import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Timers;
 import dev.lockstep.protocol.replica.requests.PooledRequest;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
@@ -65,7 +66,9 @@ public final class DecisionFetcher implements DeliveryListener {
     final long since;
     final boolean hasBodies;
     long next;
-    long deadline;
+
+    /** When its source last brought a decision of it. */
+    long heardAt;
 
     Range(long from, long to, int source, long since, boolean hasBodies) {
       this.from = from;
@@ -74,6 +77,7 @@ public final class DecisionFetcher implements DeliveryListener {
       this.since = since;
       this.hasBodies = hasBodies;
       next = from;
+      heardAt = since;
     }
   }
 
@@ -88,6 +92,8 @@ public final class DecisionFetcher implements DeliveryListener {
   private final Timeouts timeouts;
   private final long fetchPeriodMicros;
   private final Sources sources;
+  private final RangeTimes times = new RangeTimes();
+  private final ProgressRule rule;
   private final Archives archives;
   private final long patienceMicros;
   private final List<Range> ranges = new ArrayList<>();
@@ -124,6 +130,7 @@ public final class DecisionFetcher implements DeliveryListener {
       Early early,
       RequestPool pool,
       Timeouts timeouts,
+      ProgressRule rule,
       long fetchPeriodMicros,
       long statusPeriodMicros) {
     this.self = self;
@@ -135,6 +142,7 @@ public final class DecisionFetcher implements DeliveryListener {
     this.early = early;
     this.pool = pool;
     this.timeouts = timeouts;
+    this.rule = rule;
     this.fetchPeriodMicros = fetchPeriodMicros;
     patienceMicros = 4 * fetchPeriodMicros;
     sources = new Sources(self, views, clock, patienceMicros);
@@ -151,7 +159,7 @@ public final class DecisionFetcher implements DeliveryListener {
     // The timer of STATUS calls it too, which is often enough while nobody is ahead.
     long next = wasLevel ? Timers.NEVER : nextLook;
     for (Range range : ranges) {
-      next = Math.min(next, range.deadline);
+      next = Math.min(next, deadline(range));
     }
     return next;
   }
@@ -183,6 +191,7 @@ public final class DecisionFetcher implements DeliveryListener {
     if (target <= last) {
       catching = false;
       lackedBodies = false;
+      times.clear();
       return;
     }
     if (!catching && target <= last + 2L * genesis.window()) {
@@ -284,7 +293,7 @@ public final class DecisionFetcher implements DeliveryListener {
 
   private void ask(int source, long from, long to, Bytes bodiesOrNull) {
     Range range = new Range(from, to, source, clock.now(), !Bytes.EMPTY.equals(bodiesOrNull));
-    range.deadline = clock.now() + patience(source);
+    times.onAsked(source, from, clock.now());
     ranges.add(range);
     sources.onAsked(source);
     out.send(source, new Message.FetchDecisions(from, to, RANGE_BYTES, bodiesOrNull));
@@ -295,7 +304,14 @@ public final class DecisionFetcher implements DeliveryListener {
    * for it has nobody left to ask.
    */
   private long patience(int source) {
-    return timeouts.lossAfter(source, patienceMicros);
+    return rule.patienceWithSource(
+        timeouts.lossAfter(source, patienceMicros),
+        Math.min(times.quickest(), timeouts.longest() / 2));
+  }
+
+  private long deadline(Range range) {
+    long patience = patience(range.source);
+    return Math.min(range.heardAt + patience, range.since + RANGE_PATIENCE * patience);
   }
 
   /** A good decision came from the peer, asked for or not. */
@@ -307,8 +323,7 @@ public final class DecisionFetcher implements DeliveryListener {
           && instance <= range.to
           && !(lacksBodies && range.hasBodies)) {
         range.next = Math.max(range.next, instance + 1);
-        range.deadline =
-            Math.min(clock.now() + patience(from), range.since + RANGE_PATIENCE * patience(from));
+        range.heardAt = clock.now();
       }
     }
     if (lacksBodies && catching) {
@@ -336,6 +351,7 @@ public final class DecisionFetcher implements DeliveryListener {
   }
 
   public void onFetched(int from, Message.Fetched fetched) {
+    times.onAnswered(from, fetched, clock.now());
     for (Iterator<Range> each = ranges.iterator(); each.hasNext(); ) {
       Range range = each.next();
       if (range.source == from && range.from == fetched.from()) {
@@ -416,7 +432,7 @@ public final class DecisionFetcher implements DeliveryListener {
     boolean any = false;
     for (Iterator<Range> each = ranges.iterator(); each.hasNext(); ) {
       Range range = each.next();
-      if (clock.now() < range.deadline) {
+      if (clock.now() < deadline(range)) {
         continue;
       }
       remove(each);
@@ -424,6 +440,7 @@ public final class DecisionFetcher implements DeliveryListener {
       any = true;
       if (range.next <= range.to && log.last() < range.to) {
         sources.shun(range.source);
+        times.onLate(range.source);
         out.count(Event.SOURCE_REPLACED, range.source);
       }
     }

@@ -121,6 +121,7 @@ public final class RoundTrips {
       return;
     }
     long micros = clock.now() - probe.sentAt();
+    out.roundTrip(from, micros);
     timeouts.distances().onSample(from, micros, clock.now());
     review();
     probe.members().add(from);

@@ -160,13 +160,14 @@ public final class StatusExchange implements DeliveryListener, RegencyListener {
   }
 
   private Message.Status status(long clockMicros) {
+    long wish = Math.max(voice.learnUntil(), voice.joinsAfter());
     return new Message.Status(
         views.certified().id(),
         regency.installed(),
         regency.asked(),
         regency.isSynced(),
         log.last(),
-        Math.max(voice.learnUntil(), voice.joinsAfter()),
+        wish > 0 ? wish : -peers.signals(regency.self()),
         peers.othersLearnUntil(),
         clockMicros);
   }

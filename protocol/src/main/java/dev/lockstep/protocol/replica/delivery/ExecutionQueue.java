@@ -94,4 +94,9 @@ public final class ExecutionQueue {
       }
     }
   }
+
+  /** How many delivered batches the service has not finished. */
+  public int size() {
+    return waiting.size();
+  }
 }

@@ -2,6 +2,7 @@ package dev.lockstep.protocol.replica.facts;
 
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.ViewHistory;
@@ -16,6 +17,9 @@ import dev.lockstep.protocol.view.VoteSet;
  * once.
  */
 public final class Clocks {
+  /** What a follower in crash mode allows beyond the clock bound, in microseconds. */
+  private static final long CRASH_MODE_SLACK = 10_000_000;
+
   private static final class Told {
     boolean known;
 
@@ -28,12 +32,20 @@ public final class Clocks {
   private final Clock clock;
   private final Timeouts timeouts;
   private final Work work;
+  private final ProgressRule rule;
   private final PeerTable<Told> told;
 
   /** What {@link #agree} said when a peer told its clock last. */
   private boolean agreed = true;
 
-  public Clocks(Genesis genesis, ViewHistory views, Clock clock, Timeouts timeouts, Work work) {
+  public Clocks(
+      Genesis genesis,
+      ViewHistory views,
+      Clock clock,
+      Timeouts timeouts,
+      Work work,
+      ProgressRule rule) {
+    this.rule = rule;
     this.genesis = genesis;
     this.views = views;
     this.clock = clock;
@@ -88,8 +100,41 @@ public final class Clocks {
    * @param wallMicros what the own clock showed when it came
    */
   public boolean fits(long toldMicros, long wallMicros) {
-    long bound = views.newest().limits().clockBoundMicros();
+    return fits(toldMicros, wallMicros, 0);
+  }
+
+  private boolean fits(long toldMicros, long wallMicros, long slackMicros) {
+    long bound = views.newest().limits().clockBoundMicros() + slackMicros;
     return toldMicros <= wallMicros + bound
         && toldMicros >= wallMicros - bound - timeouts.current();
+  }
+
+  /** Whether {@link #accepts} means anything now. */
+  public boolean canJudge() {
+    return rule.trustsLeadersClock(views.acting()) || agree();
+  }
+
+  /**
+   * Whether a proposed time is acceptable. In crash mode the leader has checked its own clock, so
+   * this only guards against one that has heard too few others.
+   *
+   * @param arrivedAt when the proposal came, by the monotonic clock
+   */
+  public boolean accepts(long proposedMicros, long arrivedAt) {
+    long own = clock.wall() - (clock.now() - arrivedAt);
+    if (!rule.trustsLeadersClock(views.acting())) {
+      return fits(proposedMicros, own);
+    }
+    if (fits(proposedMicros, own, CRASH_MODE_SLACK)) {
+      return true;
+    }
+    VoteSet fitting = views.installing().none();
+    told.forEach(
+        (peer, other) -> {
+          if (other.known && fits(proposedMicros, other.aheadOfMonotonic + arrivedAt)) {
+            fitting.add(peer);
+          }
+        });
+    return fitting.isVoteQuorum();
   }
 }

@@ -1,8 +1,10 @@
 package dev.lockstep.protocol.replica.facts;
 
+import dev.lockstep.protocol.message.Certificate;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.rules.LeaseRule;
 import dev.lockstep.protocol.view.LeasePolicy;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +19,7 @@ public final class Grants {
   private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
   private static final class Grant {
+    long regency;
     long tenure;
     long until = LONG_AGO;
     long unreleasedUntil = LONG_AGO;
@@ -30,7 +33,16 @@ public final class Grants {
   /** The newest grant to each leader. */
   private final Map<Integer, Grant> grants = new HashMap<>();
 
+  /** By replica: the highest regency that it has asked for since the restart. */
+  private final Map<Integer, Long> asked = new HashMap<>();
+
   private long restartedAt = LONG_AGO;
+
+  /** The earlier process granted no lease of a higher regency. */
+  private long promisedBefore = Long.MAX_VALUE;
+
+  /** When the last possible holder of its leases was known to have given up. */
+  private long freedAt = Long.MAX_VALUE;
 
   /** Of a replica that has granted nothing. */
   public Grants(ViewHistory views, DecisionLog log, Clock clock, LeaseRule rule) {
@@ -45,14 +57,53 @@ public final class Grants {
     restartedAt = clock.now();
   }
 
+  /**
+   * The log is intact, and holds this promise. This replica's own leases ended with its process.
+   */
+  public void onRestored(int self, long promise) {
+    promisedBefore = promise;
+    onAsked(self, Long.MAX_VALUE);
+  }
+
+  /** A STOP or STATUS has just arrived. Unlike RELEASE it is repeated, and outlives a restart. */
+  public void onAsked(int replica, long regency) {
+    Grant grant = grants.get(replica);
+    if (grant != null && rule.isGivenUp(grant.regency, regency)) {
+      grant.until = Math.min(grant.until, clock.now());
+      grant.unreleasedUntil = LONG_AGO;
+    }
+    if (clock.now() < endAfterRestart()) {
+      asked.merge(replica, regency, Math::max);
+      freedAt = haveAllGivenUp() ? clock.now() : Long.MAX_VALUE;
+    }
+  }
+
+  /** A decision of the view shows that its leases of lower regencies have ended. */
+  private boolean haveAllGivenUp() {
+    View view = views.newest();
+    Certificate last = log.last() < view.firstInstance() ? null : log.certificateOrNull(log.last());
+    if (last == null || promisedBefore == Long.MAX_VALUE) {
+      return false;
+    }
+    for (long regency = Math.max(last.regency(), promisedBefore - view.size());
+        regency <= promisedBefore;
+        regency++) {
+      if (!rule.isGivenUp(regency, asked.getOrDefault(view.leader(regency), 0L))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** A lease of this length begins now. */
-  public void grant(int leader, long tenure, long length) {
+  public void grant(int leader, long regency, long tenure, long length) {
     grants.values().removeIf(each -> each.until <= clock.now());
     Grant grant = grants.computeIfAbsent(leader, any -> new Grant());
     if (grant.tenure != tenure) {
       // An earlier tenure that was not released binds until its own end.
       grant.unreleasedUntil = Math.max(grant.unreleasedUntil, grant.until);
     }
+    grant.regency = regency;
     grant.tenure = tenure;
     grant.until = Math.max(grant.until, clock.now() + rule.silenceAfterGrant(length));
   }
@@ -88,6 +139,8 @@ public final class Grants {
     for (int id = views.at(log.last() + 1).id(); id <= views.newest().id(); id++) {
       longest = Math.max(longest, LeasePolicy.of(views.byIdOrNull(id)));
     }
-    return longest == 0 ? LONG_AGO : restartedAt + rule.silenceAfterRestart(longest);
+    long end = longest == 0 ? LONG_AGO : restartedAt + rule.silenceAfterRestart(longest);
+    // A view that it learns later has other leaders.
+    return freedAt < end && haveAllGivenUp() ? freedAt : end;
   }
 }

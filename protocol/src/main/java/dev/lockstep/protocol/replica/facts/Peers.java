@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.replica.facts;
 
 import dev.lockstep.protocol.message.Message;
+import dev.lockstep.protocol.message.Signals;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Genesis;
@@ -34,6 +35,14 @@ public final class Peers {
      */
     long othersLearnUntil;
 
+    long regency;
+
+    /** See {@link Signals}. */
+    long signals;
+
+    /** How many of its ACCEPTs have arrived, in time or not. */
+    long votes;
+
     /** When it said so, in microseconds. */
     long heardAt = UNHEARD;
   }
@@ -51,6 +60,7 @@ public final class Peers {
   private long waitingSince;
 
   private int lostLeader = NOBODY;
+  private long ownSignals;
 
   /** The instance whose delivery confirms what this replica replayed of past views (RULES 35). */
   private long confirming;
@@ -87,6 +97,8 @@ public final class Peers {
             || !rule.isAwaitingInstances(highestWish() > 0, views.pendingOrNull() != null);
     peer.lastDelivered = status.lastDelivered();
     peer.view = status.view();
+    peer.regency = status.regency();
+    peer.signals = Signals.of(status);
     boolean removed = views.isRemoved(from);
     peer.learnUntil = removed ? 0 : status.learnUntil();
     peer.othersLearnUntil = removed ? 0 : status.othersLearnUntil();
@@ -155,11 +167,46 @@ public final class Peers {
     VoteSet ahead = views.installing().none();
     for (int i = 0; i < peers.size(); i++) {
       Peer peer = peers.at(i);
-      if (isFresh(peer) && peer.lastDelivered > log.last() + genesis.window()) {
+      if (rule.showsLag(isFresh(peer)) && peer.lastDelivered > log.last() + genesis.window()) {
         ahead.add(peers.idAt(i));
       }
     }
     return !ahead.isEmpty() && ahead.hasOneCorrect();
+  }
+
+  // -------- how they are
+
+  /** The {@link Signals} of this replica, or those that a peer gave last. */
+  public long signals(int replica) {
+    return replica == self ? ownSignals : peers.of(replica).signals;
+  }
+
+  /** Whether this replica, or a peer that spoke recently, gives any of these signals. */
+  public boolean signals(int replica, long any) {
+    return (signals(replica) & any) != 0 && (replica == self || isFresh(replica));
+  }
+
+  /** Gives or withdraws signals of this replica. */
+  public void signal(long signals, boolean isGiven) {
+    ownSignals = isGiven ? ownSignals | signals : ownSignals & ~signals;
+  }
+
+  /** The regency that the peer has installed, by its word. */
+  public long regency(int replica) {
+    return peers.of(replica).regency;
+  }
+
+  /** When its last STATUS arrived, in microseconds. */
+  public long heardAt(int replica) {
+    return peers.of(replica).heardAt;
+  }
+
+  public void onVote(int from) {
+    peers.of(from).votes++;
+  }
+
+  public long votes(int replica) {
+    return peers.of(replica).votes;
   }
 
   // -------- who has no link to the leader

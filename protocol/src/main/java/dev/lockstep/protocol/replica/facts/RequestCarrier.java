@@ -86,6 +86,11 @@ public final class RequestCarrier {
     messages.forEach(out::broadcast);
   }
 
+  /** Vouches for a request that the peer probably lacks. */
+  public void vouch(int to, Request request) {
+    answer(to, List.of(request), Message.Forwarded::new);
+  }
+
   private boolean send(
       int to, List<Request> some, long bytes, Function<List<Request>, Message.ReplicaMessage> as) {
     if (!costs.charge(to, Cost.ANSWERED_BYTES, bytes)) {

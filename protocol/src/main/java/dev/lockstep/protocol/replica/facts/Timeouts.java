@@ -71,6 +71,7 @@ public final class Timeouts {
   private final Distances distances = new Distances();
   private long usual;
   private boolean leaderLost;
+  private boolean isExcused;
 
   /**
    * @param baseMicros how long to wait in a group in which all is well, in microseconds; may change
@@ -238,6 +239,15 @@ public final class Timeouts {
     }
   }
 
+  /**
+   * The failed regencies may have lacked a member, so they say nothing about the network. Nor does
+   * this one.
+   */
+  public void endBackOff() {
+    doublings = 0;
+    isExcused = true;
+  }
+
   /** When a request was last executed, in microseconds. */
   public long progressAt() {
     return progressAt;
@@ -245,11 +255,12 @@ public final class Timeouts {
 
   /** The next leader has its turn. */
   public void onRegencyInstalled() {
-    if (!progressed && doublings < maxDoublings) {
+    if (!progressed && !isExcused && doublings < maxDoublings) {
       doublings++;
     }
     progressed = false;
     leaderLost = false;
+    isExcused = false;
     progress = 0;
   }
 

@@ -38,4 +38,9 @@ public final class Durable {
       waiting.poll().then.run();
     }
   }
+
+  /** The ticket of the oldest record for which something waits, or 0. */
+  public long awaited() {
+    return waiting.isEmpty() ? 0 : waiting.peek().ticket;
+  }
 }

@@ -79,6 +79,11 @@ public final class Outbox {
     monitor.count(event, NOBODY);
   }
 
+  /** See {@link Monitor#roundTrip}. */
+  public void roundTrip(int peer, long micros) {
+    monitor.roundTrip(peer, micros);
+  }
+
   /** Whether traces are wanted; what is dear to say should not be made otherwise. */
   public boolean traces() {
     return monitor.traces();

@@ -40,9 +40,10 @@ public final class LeaseGrantor {
         && view.leader(ask.regency()) == from
         && rule.grants(ask.regency(), regency.installed())
         && regency.isSynced()
+        && regency.isPromised()
         && !regency.isAsking()
         && voice.mayTestify()) {
-      grants.grant(from, ask.tenure(), length);
+      grants.grant(from, ask.regency(), ask.tenure(), length);
       out.send(from, ask.granted());
     }
   }

@@ -15,6 +15,7 @@ import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.Work;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import dev.lockstep.protocol.rules.ProgressRule;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class ValueFetcher implements Lacking {
   private final RequestPool pool;
   private final long fetchMicros;
   private final Timeouts timeouts;
+  private final ProgressRule rule;
 
   /**
    * @param fetchMicros how long to wait before somebody else is asked
@@ -52,7 +54,9 @@ public final class ValueFetcher implements Lacking {
       Regency regency,
       RequestPool pool,
       long fetchMicros,
-      Timeouts timeouts) {
+      Timeouts timeouts,
+      ProgressRule rule) {
+    this.rule = rule;
     this.self = self;
     this.clock = clock;
     this.work = work;
@@ -96,7 +100,7 @@ public final class ValueFetcher implements Lacking {
   private long complaintDeadline(Slot slot) {
     return pool.isSigned() || slot.openSince < 0
         ? Long.MAX_VALUE
-        : slot.openSince + timeouts.longest() / 2;
+        : slot.openSince + rule.reportsMissingWithin(timeouts.longest());
   }
 
   /** When the next question is due, in microseconds. */

@@ -171,9 +171,9 @@ public final class Voter implements RegencyListener {
    */
   private void judgeTime(Slot slot) {
     Proposal proposal = slot.proposal;
-    if (proposal.clockFits == null && clocks.agree()) {
+    if (proposal.clockFits == null && clocks.canJudge()) {
       long timestamp = proposal.batch().header().timestampMicros();
-      proposal.clockFits = clocks.fits(timestamp, clock.wall() - (clock.now() - proposal.since));
+      proposal.clockFits = clocks.accepts(timestamp, proposal.since);
     }
   }
 

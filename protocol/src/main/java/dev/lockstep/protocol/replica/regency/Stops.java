@@ -13,6 +13,7 @@ import dev.lockstep.protocol.replica.kernel.Outbox;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.kernel.Resends;
 import dev.lockstep.protocol.replica.kernel.Suspicion;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.Quorums;
 import dev.lockstep.protocol.view.ViewHistory;
@@ -45,6 +46,8 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   private final Voice voice;
   private final Timeouts timeouts;
   private final Grants grants;
+  private final PreVote preVote;
+  private final ProgressRule rule;
   private final RegencyListener life;
   private final PeerTable<Wanted> stops;
 
@@ -67,6 +70,8 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
       Voice voice,
       Timeouts timeouts,
       Grants grants,
+      PreVote preVote,
+      ProgressRule rule,
       RegencyListener life) {
     this.self = self;
     this.views = views;
@@ -77,6 +82,8 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     this.voice = voice;
     this.timeouts = timeouts;
     this.grants = grants;
+    this.preVote = preVote;
+    this.rule = rule;
     this.life = life;
     stops = views.perPeer(id -> new Wanted());
   }
@@ -92,17 +99,49 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   /** This replica has a reason of its own to replace the leader of the installed regency. */
   @Override
   public void suspect(String reason) {
-    if (!regency.isAsking() && voice.maySuspect() && !regency.isLeader()) {
+    suspect(reason, preVote::onStalled);
+  }
+
+  private void suspect(String reason, Runnable signal) {
+    if (regency.isAsking() || !voice.maySuspect()) {
+      return;
+    }
+    if (!regency.isLeader()) {
       suspectedAt.keySet().retainAll(out.others());
       suspectedAt.put(regency.leader(), clock.now());
     }
-    replaceLeader(reason);
+    if (preVote.isNeeded()) {
+      out.trace("pre-vote", reason);
+      signal.run();
+      countPreVotes();
+    } else {
+      replaceLeader(reason);
+    }
+  }
+
+  /** Due before this replica sends STATUS. */
+  public void countPreVotes() {
+    if (preVote.review()) {
+      replaceLeader("no quorum is content with it");
+    }
+  }
+
+  /** A STATUS is also a STOP, for a replica that lost the STOP itself. */
+  public void onStatus(int from, Message.Status status) {
+    onStop(from, status.nextRegency());
+    if (status.regency() > regency.installed()
+        && status.regency() <= regency.asked()
+        && rule.believesInstalled(regency.view())
+        && views.installing().contains(from)) {
+      install(status.regency());
+    }
+    countPreVotes();
   }
 
   /** The leader stays within the timeouts, but misses what the policy expects (RULES 43). */
   void suspectAsSlow() {
     out.count(Event.SLOW_LEADER, regency.leader());
-    suspect("most clients wait longer than expected");
+    suspect("most clients wait longer than expected", preVote::onSlowLeader);
   }
 
   /**
@@ -115,7 +154,8 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   /** The leader of this regency let others' RECONFIGUREs displace a signed change (RULES 32). */
   public void onDisplacedChange(long proposedIn) {
     if (proposedIn == regency.installed()) {
-      suspect("it displaced a change that the managers signed");
+      String reason = "it displaced a change that the managers signed";
+      suspect(reason, () -> replaceLeader(reason)); // the batch is proof enough
     }
   }
 
@@ -152,6 +192,7 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
       out.count(Event.BAD_STOP, from);
       return;
     }
+    grants.onAsked(from, wanted);
     if (wanted <= stops.of(from).regency) {
       return; // said before, in each STATUS: no refusal
     }
@@ -185,6 +226,7 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
     out.count(Event.INSTALLED_REGENCY);
     out.trace("install", "leader " + regency.leader());
     life.onInstalled(installed);
+    countPreVotes();
   }
 
   @Override
@@ -198,6 +240,13 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   void arm() {
     armedAt = clock.now();
     deadline = armedAt + timeouts.current();
+  }
+
+  /** The timeout has fallen back, also for the regency that has begun. */
+  public void onBackOffEnded() {
+    if (deadline != Long.MAX_VALUE) {
+      deadline = Math.min(deadline, clock.now() + timeouts.current());
+    }
   }
 
   /** The regency got going: every instance that SYNC fixed is delivered. */
@@ -232,6 +281,7 @@ public final class Stops implements Suspicion, DeliveryListener, Resends {
   @Override
   public void onDelivered() {
     maybeDisarm();
+    countPreVotes();
     if (views.isChangeable()) {
       countStops(); // others may count now, or fewer be needed
     }

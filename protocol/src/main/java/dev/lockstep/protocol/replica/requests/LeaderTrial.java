@@ -66,7 +66,7 @@ public final class LeaderTrial {
     proven.clear();
     periods = isOpen ? periods % PERIODS + 1 : 0;
     allowance = isOpen ? PER_PERIOD : 0;
-    hasBacklog = periods == 1;
+    hasBacklog = periods == 1 && rule.triesBacklog();
     if (periods <= 1) {
       forwarded.clear();
       knownSince.clear();

@@ -481,4 +481,9 @@ public final class RequestPool implements ViewListener {
   public List<Integer> takeAskers(Digest digest) {
     return vouches.takeAskers(digest);
   }
+
+  /** Whether the request is pending, and did not come from its client. */
+  public boolean isPendingByPeers(Digest digest) {
+    return isPending(digest) && !index.getOrNull(digest).direct;
+  }
 }

@@ -13,6 +13,7 @@ import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.RequestCarrier;
 import dev.lockstep.protocol.replica.requests.ChangeAllowance;
 import dev.lockstep.protocol.replica.requests.LeaderTrial;
+import dev.lockstep.protocol.replica.requests.Relays;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TentativeRule;
@@ -54,6 +55,7 @@ class AdmissionTest {
             facts.timeouts,
             facts.pool,
             trial,
+            new Relays(ProgressRule.STANDARD),
             facts.sessions,
             replies,
             facts.suspicions::add,

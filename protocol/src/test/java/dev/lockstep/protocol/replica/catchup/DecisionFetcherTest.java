@@ -13,6 +13,7 @@ import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Early;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.kernel.Timers;
+import dev.lockstep.protocol.rules.ProgressRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,7 @@ class DecisionFetcherTest {
           early,
           facts.pool,
           facts.timeouts,
+          ProgressRule.STANDARD,
           FETCH,
           PartFixture.PERIOD);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.Work;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.view.Genesis;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.View;
@@ -31,7 +32,8 @@ class ClocksTest {
         views,
         clock,
         new Timeouts(clock, () -> 400_000, 6),
-        work);
+        work,
+        ProgressRule.STANDARD);
   }
 
   @Test

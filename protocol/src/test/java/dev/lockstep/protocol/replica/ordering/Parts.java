@@ -9,6 +9,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.BodyIntake;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.RestartRule;
 import dev.lockstep.protocol.rules.ValidityRule;
 import dev.lockstep.protocol.view.View;
@@ -45,7 +46,8 @@ final class Parts {
             facts.regency,
             facts.pool,
             FETCH_MICROS,
-            new Timeouts(facts.clock, () -> REQUEST_MICROS, 0));
+            new Timeouts(facts.clock, () -> REQUEST_MICROS, 0),
+            ProgressRule.STANDARD);
     voter =
         new Voter(
             facts.genesis,

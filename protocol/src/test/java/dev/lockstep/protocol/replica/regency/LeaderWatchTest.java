@@ -40,6 +40,8 @@ class LeaderWatchTest {
             facts.voice,
             facts.timeouts,
             facts.grants,
+            RegencyParts.preVote(facts),
+            ProgressRule.STANDARD,
             facts.life);
     trial = new LeaderTrial(facts.pool, ProgressRule.STANDARD);
     watch =

@@ -10,6 +10,7 @@ import dev.lockstep.protocol.message.Testimony;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.rules.EntryRule;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.SelectionRule;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,8 @@ final class RegencyParts {
             facts.voice,
             facts.timeouts,
             facts.grants,
+            RegencyParts.preVote(facts),
+            ProgressRule.STANDARD,
             facts.life);
     entries =
         new Entries(
@@ -113,5 +116,17 @@ final class RegencyParts {
             .signer(from)
             .sign(Statements.sync(facts.genesis.cluster(), regency, from, entries));
     return new Sync(regency, entries, List.of(), List.of(), signature);
+  }
+
+  static PreVote preVote(PartFixture facts) {
+    return new PreVote(
+        facts.views,
+        facts.clock,
+        facts.log,
+        facts.regency,
+        facts.peers,
+        facts.timeouts,
+        ProgressRule.STANDARD,
+        () -> {});
   }
 }

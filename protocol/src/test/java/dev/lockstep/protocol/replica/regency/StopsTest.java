@@ -7,6 +7,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.kernel.RegencyListener;
 import dev.lockstep.protocol.replica.kernel.Resends;
+import dev.lockstep.protocol.rules.ProgressRule;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,8 @@ class StopsTest {
         facts.voice,
         facts.timeouts,
         facts.grants,
+        RegencyParts.preVote(facts),
+        ProgressRule.STANDARD,
         facts.life);
   }
 
@@ -110,7 +113,7 @@ class StopsTest {
 
   @Test
   void timeForTheSyncBeginsWhenGrantedLeasesEndOrAreReleased() {
-    facts.grants.grant(0, 7, 5_000_000);
+    facts.grants.grant(0, 0, 7, 5_000_000);
     stops.restore(1);
     assertThat(stops.nextDeadline()).isEqualTo(5_000_000 + PartFixture.TIMEOUT);
     facts.grants.release(0, 7);

@@ -66,7 +66,7 @@ class TestifierTest {
 
   @Test
   void waitsForTheEndOfALeaseThatItGranted() {
-    facts.grants.grant(0, 7, 1_000);
+    facts.grants.grant(0, 0, 7, 1_000);
     install(1);
     facts.becomeDurable();
     assertThat(facts.sent).isEmpty();

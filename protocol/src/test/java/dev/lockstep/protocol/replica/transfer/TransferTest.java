@@ -17,6 +17,7 @@ import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
 import dev.lockstep.protocol.replica.checkpoint.ReplicatedState;
 import dev.lockstep.protocol.replica.facts.Early;
 import dev.lockstep.protocol.replica.transfer.TransferStatus.Phase;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.state.CheckpointSchedule;
 import java.util.BitSet;
@@ -94,6 +95,7 @@ class TransferTest {
               new Early(PartFixture.W, 4, facts.log),
               facts.pool,
               facts.timeouts,
+              ProgressRule.STANDARD,
               50_000,
               PartFixture.PERIOD),
           new Adoption(own.state, facts.view.codecLimits(), facts, facts),

@@ -17,6 +17,7 @@ import dev.lockstep.simulator.adversary.follower.FalseEffects;
 import dev.lockstep.simulator.adversary.follower.FalseMissing;
 import dev.lockstep.simulator.adversary.follower.FalsePushes;
 import dev.lockstep.simulator.adversary.follower.FalseReplies;
+import dev.lockstep.simulator.adversary.follower.FalseSignals;
 import dev.lockstep.simulator.adversary.follower.FalseVouch;
 import dev.lockstep.simulator.adversary.follower.Flood;
 import dev.lockstep.simulator.adversary.follower.LyingRecovery;
@@ -421,6 +422,7 @@ public final class Adversaries {
         () -> new Lurker(ATTACKS_ON_SYNCHRONIZATION.stream().map(Adversaries::create).toList()));
     add("crash-mute", "silent from some time on", Stage.DELIVERY, CrashMute::new);
     add(FalseEffects.NAME, "lies about what instances did", Stage.CONTENT, FalseEffects::new);
+    add(FalseSignals.NAME, "seems to leave and return", Stage.CONTENT, FalseSignals::new);
     Obstructers.register();
     StoreAdversaries.register();
   }
