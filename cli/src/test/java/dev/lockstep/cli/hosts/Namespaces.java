@@ -1,0 +1,64 @@
+package dev.lockstep.cli.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.OutsideProgram;
+import dev.lockstep.launch.JavaCommand;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Runs {@link HostTrials} in new namespaces. They have no way out, and the kernel removes them with
+ * all their processes.
+ */
+final class Namespaces {
+  private static final long SEED = Long.getLong("hosts.seed", System.nanoTime());
+
+  private Namespaces() {}
+
+  /** Returns the folder of the run. */
+  static Path run(Path parent, String system, String plan, String... releasedJar) throws Exception {
+    Stream.of("unshare", "ip", "nft", "strace", "faketime", "etcd").forEach(OutsideProgram::find);
+    Path folder = Files.createDirectory(parent.resolve(system));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "timeout",
+                "-sKILL",
+                "15m",
+                "unshare",
+                "--map-root-user",
+                "--net",
+                "--pid",
+                "--mount-proc",
+                "--kill-child"));
+    command.addAll(
+        JavaCommand.of(
+            List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
+            System.getProperty("java.class.path"),
+            HostTrials.class));
+    command.addAll(List.of(folder.toString(), system, plan, Long.toString(SEED)));
+    command.addAll(List.of(releasedJar));
+    Process trials =
+        new ProcessBuilder(command).redirectError(folder.resolve("errors").toFile()).start();
+    try {
+      trials
+          .inputReader()
+          .lines()
+          .forEach(line -> System.out.println("measured, " + system + ": " + line));
+      int code = trials.waitFor();
+      String errors = Files.readString(folder.resolve("errors"));
+      assertThat(code)
+          .as(
+              "-Dhosts.seed=%d, logs in %s%n%s",
+              SEED, folder, errors.substring(Math.max(0, errors.length() - 2_000)))
+          .isZero();
+      return folder;
+    } finally {
+      trials.descendants().forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+}
