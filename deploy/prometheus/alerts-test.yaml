@@ -185,3 +185,39 @@ tests:
           - exp_labels: {job: lockstep, instance: a, severity: critical}
             exp_annotations:
               summary: "Replica a cannot repair a file; lockstep status names it."
+  - name: LockstepReplicaUnavailable
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_condition{job="lockstep", instance="a", level="unavailable", code="disk_stalled"}', values: 1x20}
+      - {series: 'lockstep_condition{job="lockstep", instance="b", level="unavailable", code="disk_stalled"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepReplicaUnavailable
+        exp_alerts:
+          - exp_labels: {job: lockstep, instance: a, severity: critical, level: unavailable, code: disk_stalled}
+            exp_annotations:
+              summary: "Replica a is not ready: disk_stalled."
+  - name: LockstepReplicaDegraded
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_condition{job="lockstep", instance="a", level="degraded", code="quota_full"}', values: 1x20}
+      - {series: 'lockstep_condition{job="lockstep", instance="b", level="degraded", code="quota_full"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepReplicaDegraded
+        exp_alerts:
+          - exp_labels: {job: lockstep, instance: a, severity: critical, level: degraded, code: quota_full}
+            exp_annotations:
+              summary: "Replica a is degraded: quota_full."
+  - name: LockstepReplicaWarning
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_condition{job="lockstep", instance="a", level="warning", code="service_warning"}', values: 1x20}
+      - {series: 'lockstep_condition{job="lockstep", instance="b", level="warning", code="service_warning"}', values: 0x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: LockstepReplicaWarning
+        exp_alerts:
+          - exp_labels: {job: lockstep, instance: a, severity: warning, level: warning, code: service_warning}
+            exp_annotations:
+              summary: "Replica a warns of service_warning; lockstep status has the remedy."

@@ -100,3 +100,25 @@ groups:
           severity: warning
         annotations:
           summary: "The certificate of a connected client expires within 14 days; lockstep status names it."
+      # These cover every condition that has no alert of its own above.
+      - alert: LockstepReplicaUnavailable
+        expr: lockstep_condition{level="unavailable", code!~"service_stuck|diverged|wrong_clock"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Replica {{ $labels.instance }} is not ready: {{ $labels.code }}."
+      - alert: LockstepReplicaDegraded
+        expr: lockstep_condition{level="degraded", code!="storage_damaged"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Replica {{ $labels.instance }} is degraded: {{ $labels.code }}."
+      - alert: LockstepReplicaWarning
+        expr: lockstep_condition{level="warning", code!~"quota_near|certificate_expiring"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replica {{ $labels.instance }} warns of {{ $labels.code }}; lockstep status has the remedy."

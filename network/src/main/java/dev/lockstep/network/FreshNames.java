@@ -1,6 +1,12 @@
 package dev.lockstep.network;
 
+import io.netty.resolver.HostsFileEntriesProvider;
+import java.io.File;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -37,5 +43,15 @@ final class FreshNames {
           (turn >> i & 1) == 0 ? Character.toLowerCase(letter) : Character.toUpperCase(letter);
     }
     return new String(name);
+  }
+
+  /** Java's own hosts file is matched by case, and with some C libraries the system's is too. */
+  static InetAddress[] inHostsFile(String host) {
+    HostsFileEntriesProvider file =
+        HostsFileEntriesProvider.parser()
+            .parseSilently(new File(System.getProperty("jdk.net.hosts.file", "/etc/hosts")));
+    return Stream.of(file.ipv4Entries(), file.ipv6Entries())
+        .flatMap(entries -> entries.getOrDefault(host.toLowerCase(Locale.ROOT), List.of()).stream())
+        .toArray(InetAddress[]::new);
   }
 }

@@ -140,6 +140,10 @@ final class Link {
         && versions.contains(connectionOrNull.channel().attr(VERSION).get());
   }
 
+  boolean isStruggling() {
+    return connectionOrNull != null && StalledSockets.isStruggling(connectionOrNull);
+  }
+
   void flush() {
     if (connectionOrNull != null) {
       connectionOrNull.flush();

@@ -103,6 +103,11 @@ final class Links {
     return link != null && link.speaks(versions);
   }
 
+  boolean isStruggling(int replica) {
+    Link link = links.get(replica);
+    return link != null && link.isStruggling();
+  }
+
   void broadcast(byte[] message) {
     for (Link link : links.values()) {
       link.send(message);

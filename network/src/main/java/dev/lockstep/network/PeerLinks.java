@@ -204,6 +204,11 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
+  /** Whether the link loses packets or is congested at this moment, as far as the system tells. */
+  public boolean isStruggling(int replica) {
+    return links.isStruggling(replica);
+  }
+
   /** Whether the replica is connected in one of these versions. */
   public boolean speaks(int replica, WireVersions wanted) {
     return links.speaks(replica, wanted);

@@ -49,15 +49,13 @@ final class Resolver {
     threads.execute(() -> found.accept(addressesOf(host)));
   }
 
-  /**
-   * The same past the JVM's cache. Some C libraries match the hosts file by case, so the name
-   * itself is tried too.
-   */
+  /** The same past the JVM's cache. The cached address is still better than none. */
   void resolveAfresh(String host, Consumer<InetAddress[]> found) {
     threads.execute(
         () -> {
           InetAddress[] fresh =
               addressesOf(FreshNames.spelling(host, System.nanoTime() / 1_000_000));
+          fresh = fresh.length > 0 ? fresh : FreshNames.inHostsFile(host);
           found.accept(fresh.length > 0 ? fresh : addressesOf(host));
         });
   }

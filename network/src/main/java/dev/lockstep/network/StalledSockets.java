@@ -1,8 +1,7 @@
 package dev.lockstep.network;
 
-import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
-import java.util.concurrent.Future;
+import io.netty.channel.epoll.EpollTcpInfo;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,23 +15,39 @@ final class StalledSockets {
   private static final long LOOK_MILLIS = 1_000;
   private static final int RETRANSMISSIONS = 4;
 
+  /** More than any distance on earth explains. */
+  private static final long CONGESTED_MICROS = 700_000;
+
   private StalledSockets() {}
+
+  /**
+   * Whether TCP is repeating data after a timeout, or has a long queue. A busy JVM causes neither.
+   */
+  static boolean isStruggling(Connection connection) {
+    if (connection.channel() instanceof EpollSocketChannel socket && socket.isActive()) {
+      EpollTcpInfo tcp = socket.tcpInfo();
+      return tcp.retransmits() > 0 || tcp.rtt() > CONGESTED_MICROS;
+    }
+    return false;
+  }
 
   /** Looks until the connection ends, on whichever loop it is. */
   static void watch(Connection connection) {
     if (connection.channel() instanceof EpollSocketChannel socket) {
-      EventLoop loop = socket.eventLoop();
-      Future<?> looks =
-          loop.scheduleWithFixedDelay(
-              () -> {
-                if (socket.isActive() && socket.tcpInfo().retransmits() >= RETRANSMISSIONS) {
-                  socket.eventLoop().execute(connection::close);
-                }
-              },
-              LOOK_MILLIS,
-              LOOK_MILLIS,
-              TimeUnit.MILLISECONDS);
-      socket.closeFuture().addListener(closed -> looks.cancel(false));
+      socket
+          .eventLoop()
+          .schedule(() -> look(connection, socket), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private static void look(Connection connection, EpollSocketChannel socket) {
+    if (!socket.isActive()) {
+      return;
+    }
+    if (socket.eventLoop().inEventLoop() && socket.tcpInfo().retransmits() >= RETRANSMISSIONS) {
+      connection.close();
+    } else {
+      watch(connection);
     }
   }
 }

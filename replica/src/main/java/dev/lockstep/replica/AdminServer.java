@@ -2,8 +2,8 @@ package dev.lockstep.replica;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.StateSize;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -30,7 +30,6 @@ final class AdminServer implements AutoCloseable {
   private final Consumer<ObjectNode> service;
   private final Supplier<String> metrics;
   private final StateSize sizeOrNull;
-  private final ServiceWarnings warnings;
 
   /**
    * @param failStop is told when one of its threads fails
@@ -46,15 +45,13 @@ final class AdminServer implements AutoCloseable {
       Supplier<GroupStanding> group,
       Consumer<ObjectNode> service,
       Supplier<String> metrics,
-      StateSize sizeOrNull,
-      ServiceWarnings warnings)
+      StateSize sizeOrNull)
       throws IOException {
     this.status = status;
     this.group = group;
     this.service = service;
     this.metrics = metrics;
     this.sizeOrNull = sizeOrNull;
-    this.warnings = warnings;
     server = new AdminHttp(failStop.threads(name), failStop::failed, address, hosts, this::page);
   }
 
@@ -92,6 +89,7 @@ final class AdminServer implements AutoCloseable {
         .put("stuck", now.stuckOrNull())
         .put("diverged", now.divergedOrNull())
         .put("clock", now.clockRemarkOrNull());
+    addConditions(json, now);
     return new AdminHttp.Answer(isWell.test(now) ? 200 : 503, "application/json", text(json));
   }
 
@@ -137,13 +135,27 @@ final class AdminServer implements AutoCloseable {
           .put("pieces", transfer.pieces())
           .put("piecesDone", transfer.piecesDone());
     }
-    warnings.warnings().forEach(json.putArray("warnings")::add);
+    addConditions(json, now);
+    now.conditions().stream()
+        .filter(each -> Remarks.WARNINGS.contains(each.code()))
+        .map(Condition::message)
+        .forEach(json.putArray("warnings")::add);
     now.connected().forEach(json.putArray("connected")::add);
     now.alsoLost().forEach(json.putArray("alsoLost")::add);
     if (now.isLive()) {
-      group.get().addTo(json);
+      group.get().addTo(json, Health.counts(now.conditions()));
     }
     return new AdminHttp.Answer(200, "application/json", text(json));
+  }
+
+  private static void addConditions(ObjectNode json, ReplicaStatus now) {
+    json.put("counts", Health.counts(now.conditions()));
+    json.put(
+        "degraded",
+        now.conditions().stream()
+            .anyMatch(each -> each.code().severity() == Condition.Severity.DEGRADED));
+    ArrayNode all = json.putArray("conditions");
+    now.conditions().forEach(each -> each.addTo(all));
   }
 
   private static String name(ReplicaStatus now) {

@@ -38,6 +38,8 @@ final class BatchExecution {
   private final Outbox outbox;
   private final ThrownCommands thrown;
   private final CommandMarker marker;
+  private final Latencies times;
+  private final long beganAt = System.nanoTime();
 
   /** Class names of what the commands of the current request threw, by their index in it. */
   private final Map<Integer, String> threw = new HashMap<>();
@@ -75,7 +77,9 @@ final class BatchExecution {
       int resultBytes,
       BiConsumer<MessageContext, Throwable> onException,
       ThrownCommands thrown,
-      CommandMarker marker) {
+      CommandMarker marker,
+      Latencies times) {
+    this.times = times;
     this.marker = marker;
     this.thrown = thrown;
     requests = delivery.commands();
@@ -101,6 +105,7 @@ final class BatchExecution {
   /** Does all that is left. */
   Executed finish() {
     advance(Long.MAX_VALUE);
+    times.onExecuted(System.nanoTime() - beganAt);
     return new Executed(batch.instance(), results, outbox == null ? List.of() : outbox.pushes);
   }
 

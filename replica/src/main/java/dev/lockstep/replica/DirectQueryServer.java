@@ -7,6 +7,7 @@ import dev.lockstep.config.Units;
 import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.network.wire.DirectQuery;
+import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -16,7 +17,6 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Transport;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.view.Limits;
-import dev.lockstep.storage.RunningCommand;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
@@ -36,6 +36,7 @@ final class DirectQueryServer {
   private final ProtocolLoop protocol;
   private final ServiceExecutor executor;
   private final ServiceWatch watch;
+  private final StatusReport status;
   private final Transport out;
   private final NoteSigner notes;
   private final Executor worker;
@@ -48,6 +49,7 @@ final class DirectQueryServer {
       ProtocolLoop protocol,
       ServiceExecutor executor,
       ServiceWatch watch,
+      StatusReport status,
       Transport out,
       Executor worker,
       ReplicaCounters counters) {
@@ -56,6 +58,7 @@ final class DirectQueryServer {
     this.protocol = protocol;
     this.executor = executor;
     this.watch = watch;
+    this.status = status;
     this.out = out;
     this.worker = worker;
     notes = new NoteSigner(given.cluster.domains().now(), new ReplicaSigner(given.credentials));
@@ -103,6 +106,7 @@ final class DirectQueryServer {
     if (!query.attest()) {
       return service instanceof DirectQueries
               || asks(query, RulesQuery.QUESTION)
+              || asks(query, HealthQuery.QUESTION)
               || asks(query, ServiceRange.QUESTION)
           ? null
           : "its service answers no direct queries";
@@ -117,19 +121,6 @@ final class DirectQueryServer {
     return !query.attest() && query.query().equals(question);
   }
 
-  /**
-   * Every release since 0.4 answers this query without its service, so a gateway uses it as its
-   * probe.
-   */
-  private DirectQuery.Answer probe() {
-    if (executor.stuck().isPresent()) {
-      return DirectQuery.Answer.refused(RunningCommand.STUCK);
-    }
-    return watch.divergence().fault().isPresent()
-        ? DirectQuery.Answer.refused(RulesQuery.DIVERGED)
-        : new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array());
-  }
-
   /** An admitted query, from the read queue to its reply. */
   final class Call {
     private final ClientId client;
@@ -142,7 +133,10 @@ final class DirectQueryServer {
 
     private void begin(Replica core) {
       if (asks(query, RulesQuery.QUESTION)) {
-        finish(probe());
+        finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, RulesQuery.ANSWER.array()));
+        return;
+      } else if (asks(query, HealthQuery.QUESTION)) {
+        finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, status.summary(core).encode()));
         return;
       } else if (asks(query, ServiceRange.QUESTION)) {
         finish(

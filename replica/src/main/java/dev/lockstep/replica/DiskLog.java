@@ -25,6 +25,7 @@ final class DiskLog implements VoteLog {
   private final int self;
   private final ReplicaLog log;
   private final EffectFiles effects;
+  private long appended;
 
   DiskLog(
       int self,
@@ -98,7 +99,14 @@ final class DiskLog implements VoteLog {
 
   @Override
   public void append(long ticket, Record record) {
+    appended = ticket;
     log.append(ticket, record);
+  }
+
+  @Override
+  public long awaited() {
+    long confirmed = log.confirmedTicket();
+    return confirmed < appended ? confirmed + 1 : 0;
   }
 
   @Override

@@ -18,12 +18,11 @@ import org.jspecify.annotations.Nullable;
  * The group as one replica sees it, for readiness and for {@code /status}.
  *
  * @param view the one that orders the replica's next instance
- * @param available the other members that are connected and keep up
  * @param needsRestore whether it lost its votes, and too few members kept theirs to recover them
  */
 @NullMarked
 record GroupStanding(
-    int self, ClusterConfig cluster, View view, List<Integer> available, boolean needsRestore) {
+    int self, ClusterConfig cluster, View view, Voters voters, boolean needsRestore) {
   /** Whether the other members that kept their votes are a quorum, which recovery needs. */
   static boolean canRecover(int self, View view, List<Integer> alsoLost) {
     VoteSet kept = new QuorumSystem(view, QuorumRule.STANDARD).none();
@@ -66,7 +65,7 @@ record GroupStanding(
   }
 
   /** Adds the fields of {@code /status} that describe the group. */
-  void addTo(ObjectNode json) {
+  void addTo(ObjectNode json, boolean countsItself) {
     String role = view.anyOrNull(self) == null ? "none" : "learner";
     json.put("role", view.contains(self) ? "member" : role)
         .put("faults", view.faults())
@@ -81,7 +80,9 @@ record GroupStanding(
     }
     ArrayNode learners = json.putArray("learners");
     view.learners().forEach(learner -> learners.add(learner.replica()));
-    available.forEach(json.putArray("available")::add);
+    voters.available().keySet().forEach(json.putArray("available")::add);
+    voters.working().forEach(json.putArray("working")::add);
+    json.put("spare", voters.spare(countsItself));
   }
 
   /** A sentence if the replica listens at other ports than those at which the group looks. */

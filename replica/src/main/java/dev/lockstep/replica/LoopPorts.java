@@ -304,6 +304,11 @@ final class LoopPorts implements Actions {
   }
 
   @Override
+  public void roundTrip(int peer, long micros) {
+    counters.latencies.onRoundTrip(peer, micros);
+  }
+
+  @Override
   public void count(Event event, int peer) {
     counters.count(event, peer);
     protocol.onNoticed(event, peer);

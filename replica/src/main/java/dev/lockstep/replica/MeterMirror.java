@@ -1,12 +1,15 @@
 package dev.lockstep.replica;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,13 +27,24 @@ final class MeterMirror {
     tags = Tags.of("cluster", cluster, "replica", Integer.toString(replica));
   }
 
-  /** Adds the gauges and function counters of the source, which are all that a replica has. */
+  /** Adds the meters of the source. Of a histogram it adds the count and the sum. */
   void addAll(MeterRegistry source) {
     for (Meter meter : source.getMeters()) {
       Meter.Id id = meter.getId();
       if (meter instanceof Gauge gauge) {
         added.add(
             Gauge.builder(id.getName(), gauge, Gauge::value)
+                .description(id.getDescription())
+                .tags(tags.and(id.getTags()))
+                .register(target));
+      } else if (meter instanceof Timer timer) {
+        added.add(
+            FunctionTimer.builder(
+                    id.getName(),
+                    timer,
+                    Timer::count,
+                    each -> each.totalTime(TimeUnit.SECONDS),
+                    TimeUnit.SECONDS)
                 .description(id.getDescription())
                 .tags(tags.and(id.getTags()))
                 .register(target));

@@ -67,7 +67,8 @@ final class OfflineReplica {
   /** Executes up to an instance, and records the digests that the copy lacks. Once. */
   void run(long last, Ending ending, LongConsumer progress)
       throws IOException, InterruptedException {
-    try (DiskLog log = (DiskLog) ReplicaStorage.log(given, null, ticket -> {}, failure::complete)) {
+    try (DiskLog log =
+        (DiskLog) ReplicaStorage.log(given, null, ticket -> {}, nanos -> {}, failure::complete)) {
       EffectCheck check =
           new EffectCheck(
               self, log.effects(), given.service, given.cluster.mode(), null, failure::complete);

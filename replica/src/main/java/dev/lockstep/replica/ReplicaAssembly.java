@@ -1,7 +1,6 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.Executable;
-import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.StateSize;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Contacts;
@@ -20,7 +19,6 @@ import dev.lockstep.storage.CheckpointStore;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -114,6 +112,7 @@ final class ReplicaAssembly {
               given,
               care.decisions(),
               ticket -> loop.execute(() -> protocol.onPersisted(ticket)),
+              counters.latencies::onSynced,
               failStop::stop);
       store = ReplicaStorage.checkpoints(cluster, settings);
       stored = ReplicaStorage.state(given, store);
@@ -151,17 +150,6 @@ final class ReplicaAssembly {
               System::nanoTime);
       serviceWatch = new ServiceWatch(given, log, stored, executor, failStop::stop);
       serviceWatch.bindTo(metrics.registry());
-      status =
-          new StatusReport(
-              self,
-              cluster,
-              settings.durability(),
-              given.innermost().getClass().getName(),
-              protocol,
-              routes,
-              executor,
-              serviceWatch.divergence(),
-              failStop);
       signatures =
           new SignatureWorker(
               threads.named("signatures"),
@@ -178,6 +166,11 @@ final class ReplicaAssembly {
               () -> protocol.view().id(),
               networkCounters);
       peers = care.links(network);
+      MemberWatch members =
+          new MemberWatch(
+              self, protocol, serviceWatch.divergence()::isOutvoted, peers::isStruggling);
+      Health health = new Health(self, members, log, care.probe(), serviceWatch);
+      status = new StatusReport(given, protocol, routes, executor, serviceWatch, health, failStop);
       contacts =
           new GroupContacts(
               self,
@@ -263,7 +256,7 @@ final class ReplicaAssembly {
       PeerQueries asked = new PeerQueries(protocol, peers);
       protocol.setDirect(
           new DirectQueryServer(
-              given, protocol, executor, serviceWatch, actions, threads.reader(), counters),
+              given, protocol, executor, serviceWatch, status, actions, threads.reader(), counters),
           asked);
       Replica core =
           new Replica(
@@ -286,6 +279,9 @@ final class ReplicaAssembly {
       ReplicaWatch watch = new ReplicaWatch(given, stored, space, status, metrics.registry());
       watch.begin(protocol.loop(), threads.reader());
       metrics.watch(clients.certificates());
+      status.begin(
+          new Remarks(given, clients.certificates(), watch, care, serviceWatch),
+          metrics.registry());
       care.begin(status, verifier);
       peerAddress = peers.start().join();
       protocol.loop().execute(contacts::connect);
@@ -302,8 +298,7 @@ final class ReplicaAssembly {
                 status::group,
                 serviceWatch::addTo,
                 metrics::scrape,
-                given.innermost() instanceof StateSize size ? size : null,
-                () -> warnings(given.service, watch));
+                given.innermost() instanceof StateSize size ? size : null);
         admin.bindTo(metrics.registry());
       }
       hosts.stream().limit(1).forEach(host -> host.start(asked, threads.named("background")));
@@ -323,17 +318,6 @@ final class ReplicaAssembly {
   private void followViews(Replica core) {
     contacts.refresh(core.peers(), protocol.view());
     serviceWatch.versions().requireKnown(contacts.newest());
-  }
-
-  private List<String> warnings(Executable service, ReplicaWatch watch) {
-    List<String> all = new ArrayList<>(clients.certificates().warnings());
-    all.addAll(watch.warnings());
-    all.addAll(care.warnings());
-    all.addAll(serviceWatch.warnings());
-    if (service instanceof ServiceWarnings own) {
-      all.addAll(own.warnings());
-    }
-    return all;
   }
 
   /** How the votes were found. */

@@ -17,6 +17,8 @@ final class ReplicaCounters {
   /** By event and place of the peer + 1; the first place is for events that no peer caused. */
   private final LongAdder[][] events;
 
+  final Latencies latencies = new Latencies();
+
   private final LongAdder[] badPeerMessages;
   private final LongAdder badClientMessages = new LongAdder();
   private final LongAdder refusedRequests = new LongAdder();
@@ -106,6 +108,7 @@ final class ReplicaCounters {
   }
 
   void bindTo(MeterRegistry registry) {
+    latencies.bindTo(registry, ids);
     for (Event event : EVENTS) {
       for (int i = 0; i < events[event.ordinal()].length; i++) {
         FunctionCounter.builder(

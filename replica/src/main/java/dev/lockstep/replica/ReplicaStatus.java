@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import dev.lockstep.protocol.view.View;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a replica says of itself, at one moment.
@@ -27,6 +28,7 @@ import java.util.List;
  * @param stuckOrNull names the command or read from which its service does not return
  * @param divergedOrNull says where its effects differ from those of the others, if that makes it
  *     unhealthy
+ * @param conditions all that is wrong with it or its group
  */
 public record ReplicaStatus(
     int replica,
@@ -50,7 +52,8 @@ public record ReplicaStatus(
     List<Integer> alsoLost,
     TransferStatus transfer,
     String stuckOrNull,
-    String divergedOrNull) {
+    String divergedOrNull,
+    List<Condition> conditions) {
 
   /** The lag, in instances, from which a replica is not ready. */
   static final long FAR_BEHIND = 1000;
@@ -99,7 +102,8 @@ public record ReplicaStatus(
         alsoLost,
         transfer,
         null,
-        null);
+        null,
+        List.of());
   }
 
   /**
@@ -166,19 +170,52 @@ public record ReplicaStatus(
   }
 
   /**
-   * Whether it takes part, with enough others in reach and a right clock, and is neither far behind
-   * nor stuck.
+   * Whether it takes part, with enough others in reach, a right clock and a working disk, and is
+   * neither far behind nor stuck.
    */
   public boolean takesPart() {
     return state == State.RUNNING
         && hasRightClock
         && stuckOrNull == null
         && lag < FAR_BEHIND
-        && connected.size() >= needed;
+        && connected.size() >= needed
+        && conditions.stream()
+            .map(Condition::code)
+            .noneMatch(
+                code ->
+                    code.severity() == Condition.Severity.UNAVAILABLE
+                        && code != Condition.Code.DIVERGED);
   }
 
   /** Whether it takes part, and has not diverged. */
   public boolean isHealthy() {
     return takesPart() && divergedOrNull == null;
+  }
+
+  ReplicaStatus with(List<Condition> more) {
+    return new ReplicaStatus(
+        replica,
+        cluster,
+        state,
+        stopReasonOrNull,
+        view,
+        mode,
+        regency,
+        leader,
+        lastDelivered,
+        lag,
+        pendingRequests,
+        connected,
+        needed,
+        clients,
+        durability,
+        hasRightClock,
+        clockRemarkOrNull,
+        service,
+        alsoLost,
+        transfer,
+        stuckOrNull,
+        divergedOrNull,
+        Stream.concat(conditions.stream(), more.stream()).toList());
   }
 }

@@ -35,6 +35,7 @@ final class ReplicaStorage {
       ServiceReplica.Builder given,
       @Nullable DecisionSource repairs,
       LongConsumer onDurable,
+      LongConsumer onSynced,
       Consumer<String> onFatal)
       throws IOException {
     ReplicaSettings settings = given.settings;
@@ -47,6 +48,11 @@ final class ReplicaStorage {
           @Override
           public void onDurable(long ticket) {
             onDurable.accept(ticket);
+          }
+
+          @Override
+          public void onSynced(long nanos) {
+            onSynced.accept(nanos);
           }
 
           @Override

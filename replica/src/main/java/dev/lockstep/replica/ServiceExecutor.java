@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -108,6 +109,7 @@ final class ServiceExecutor {
   private final boolean quick;
   private final int resultBytes;
   private final ServiceFailures failures;
+  private final Latencies times;
   private final ThrownCommands thrown = new ThrownCommands();
   private final ReadExecution readExecution;
   private final Consumer<List<Result>> done;
@@ -178,6 +180,7 @@ final class ServiceExecutor {
     effects = new EffectDigests(service, null, digest -> {});
     versions = new ServiceVersions(service, onFatal);
     this.resultBytes = resultBytes;
+    times = counters.latencies;
     failures = new ServiceFailures(self, counters, clock);
     readExecution = new ReadExecution(service, resultBytes, failures, thrown);
     this.done = done;
@@ -468,8 +471,9 @@ final class ServiceExecutor {
     if (service instanceof ViewFollower follower) {
       follower.enter(delivery.view());
     }
+    BiConsumer<MessageContext, Throwable> onThrow = failures::onException;
     return new BatchExecution(
-        delivery, last, service, replier, resultBytes, failures::onException, thrown, marker);
+        delivery, last, service, replier, resultBytes, onThrow, thrown, marker, times);
   }
 
   /** Which commands of recent requests threw. */

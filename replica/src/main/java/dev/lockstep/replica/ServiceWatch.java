@@ -112,6 +112,11 @@ final class ServiceWatch {
     }
   }
 
+  /** How long the present command or read has run. Any thread. */
+  double commandSeconds() {
+    return commands.seconds();
+  }
+
   ServiceVersions versions() {
     return versions;
   }

@@ -2,16 +2,19 @@ package dev.lockstep.replica;
 
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
+import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.RunningCommand;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,32 +30,65 @@ final class StatusReport {
   private final ProtocolLoop protocol;
   private final ClientRoutes clients;
   private final ServiceExecutor executor;
-  private final DivergenceWatch divergence;
+  private final ServiceWatch watch;
   private final FailStop failStop;
+  private final Health health;
+  private volatile Supplier<List<Condition>> remarks = List::of;
 
   StatusReport(
-      int self,
-      ClusterConfig cluster,
-      Durability durability,
-      String service,
+      ServiceReplica.Builder given,
       ProtocolLoop protocol,
       ClientRoutes clients,
       ServiceExecutor executor,
-      DivergenceWatch divergence,
+      ServiceWatch watch,
+      Health health,
       FailStop failStop) {
-    this.divergence = divergence;
-    this.self = self;
-    this.cluster = cluster;
-    this.failStop = failStop;
-    this.durability = durability;
-    this.service = service;
+    self = given.settings.id();
+    cluster = given.cluster;
+    durability = given.settings.durability();
+    service = given.innermost().getClass().getName();
     this.protocol = protocol;
     this.clients = clients;
     this.executor = executor;
+    this.watch = watch;
+    this.health = health;
+    this.failStop = failStop;
+  }
+
+  /** When the core runs. */
+  void begin(Remarks more, MeterRegistry registry) {
+    remarks = more::all;
+    new HealthMetrics(this).bindTo(registry, health);
+    protocol
+        .loop()
+        .scheduleWithFixedDelay(
+            () -> protocol.post(core -> health.look(core, now().conditions())),
+            Streak.LOOK_MILLIS,
+            Streak.LOOK_MILLIS,
+            TimeUnit.MILLISECONDS);
+  }
+
+  /** What any client may know. On the protocol loop. */
+  HealthQuery summary(Replica core) {
+    List<Condition> all = now().conditions();
+    return new HealthQuery(
+        Health.counts(all),
+        List.copyOf(health.members().voters(core).missing().keySet()),
+        all.stream()
+            .map(Condition::code)
+            .filter(Condition.Code::disables)
+            .distinct()
+            .map(Condition::label)
+            .toList());
   }
 
   /** If the protocol thread does not answer within two seconds, the replica is stopped. */
   ReplicaStatus ask() {
+    ReplicaStatus status = askLoop();
+    return status.isLive() ? status.with(remarks.get()) : status;
+  }
+
+  private ReplicaStatus askLoop() {
     if (failStop.hasStopped()) {
       return stopped(failStop.reasonOrNull());
     }
@@ -82,12 +118,13 @@ final class StatusReport {
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
       LOG.debug("replica {}: no status of the group: {}", self, e.toString());
     }
-    return new GroupStanding(self, cluster, view(), List.of(), false);
+    return new GroupStanding(self, cluster, view(), Voters.none(self, view()), false);
   }
 
   /** A quick service runs on the protocol loop. */
   private boolean isLoopStuck() {
-    return executor.stuck().isPresent() && protocol.loop().inEventLoop(executor.executing());
+    return (executor.stuck().isPresent() || watch.commandSeconds() >= Streak.LASTING_SECONDS)
+        && protocol.loop().inEventLoop(executor.executing());
   }
 
   /** The view that orders the next instance here. */
@@ -98,19 +135,14 @@ final class StatusReport {
   private GroupStanding groupNow() {
     Replica core = protocol.runningOrNull();
     if (core == null) {
-      return new GroupStanding(self, cluster, view(), List.of(), false);
+      return new GroupStanding(self, cluster, view(), Voters.none(self, view()), false);
     }
     View view = core.status().view();
-    long recent = core.inspect().highestHeard() - ReplicaStatus.FAR_BEHIND;
-    long needed = Math.max(recent, view.firstInstance() - 1);
     return new GroupStanding(
         self,
         cluster,
         view,
-        protocol.connected().stream()
-            .filter(peer -> view.contains(peer) && core.inspect().hasReached(peer, needed))
-            .filter(peer -> !divergence.isOutvoted(peer))
-            .toList(),
+        health.members().voters(core),
         view.contains(self)
             && core.inspect().isRecovering()
             && !GroupStanding.canRecover(self, view, alsoLost(core, view)));
@@ -130,13 +162,14 @@ final class StatusReport {
     }
     CoreStatus now = core.status();
     return status(
-        state(now),
-        null,
-        now,
-        now.view().leader(now.regency()),
-        Math.max(0, core.inspect().highestHeard() - now.lastDelivered()),
-        clients.clients(),
-        alsoLost(core, now.view()));
+            state(now),
+            null,
+            now,
+            now.view().leader(now.regency()),
+            Math.max(0, core.inspect().highestHeard() - now.lastDelivered()),
+            clients.clients(),
+            alsoLost(core, now.view()))
+        .with(health.members().conditions(core));
   }
 
   private ReplicaStatus stopped(String reason) {
@@ -178,35 +211,38 @@ final class StatusReport {
       List<Integer> alsoLost) {
     View view = core.view();
     List<Integer> connected = protocol.connected();
-    return new ReplicaStatus(
-        self,
-        cluster.id(),
-        state,
-        stopReason,
-        view.id(),
-        view.mode(),
-        core.regency(),
-        leader,
-        core.lastDelivered(),
-        lag,
-        core.pendingRequests(),
-        connected,
-        GroupStanding.connectionsNeeded(self, view, connected),
-        connectedClients,
-        durability.name().toLowerCase(Locale.ROOT),
-        core.hasRightClock(),
-        clockRemarkOrNull(core),
-        service,
-        alsoLost,
-        core.transfer(),
-        executor.stuck().map(RunningCommand::describe).orElse(null),
-        divergence.fault().orElse(null));
+    ReplicaStatus facts =
+        new ReplicaStatus(
+            self,
+            cluster.id(),
+            state,
+            stopReason,
+            view.id(),
+            view.mode(),
+            core.regency(),
+            leader,
+            core.lastDelivered(),
+            lag,
+            core.pendingRequests(),
+            connected,
+            GroupStanding.connectionsNeeded(self, view, connected),
+            connectedClients,
+            durability.name().toLowerCase(Locale.ROOT),
+            core.hasRightClock(),
+            clockRemarkOrNull(core),
+            service,
+            alsoLost,
+            core.transfer(),
+            executor.stuck().map(RunningCommand::describe).orElse(null),
+            watch.divergence().fault().orElse(null),
+            List.of());
+    return facts.with(health.own(facts));
   }
 
   private static String clockRemarkOrNull(CoreStatus core) {
     if (!core.hasRightClock()) {
-      return "its clock differs from those of the others: it neither proposes nor votes"
-          + " on new proposals; set the clock";
+      return "its clock differs from those of the others, so it does not "
+          + (core.view().byzantine() ? "lead or vote" : "lead");
     }
     long ahead = core.timeAheadMicros();
     return ahead <= core.view().limits().clockBoundMicros()

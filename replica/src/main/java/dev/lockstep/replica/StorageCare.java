@@ -9,6 +9,7 @@ import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.replica.Condition.Code;
 import dev.lockstep.storage.BackupRequest;
 import dev.lockstep.storage.CheckpointRepair;
 import dev.lockstep.storage.CheckpointStore;
@@ -52,6 +53,7 @@ final class StorageCare {
   private final StorageServer server;
   private final RepairLinks connection;
   private final PeerRepairs repairs;
+  private final DiskProbe probe = new DiskProbe();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final List<Thread> running = new ArrayList<>();
 
@@ -150,6 +152,7 @@ final class StorageCare {
     on.stored.ifPresent(state -> checks.add(state.queue()::checkIndex));
     start("scrub", new Scrubber(self, checks, on.pieces, damage, ended, registry));
     repeat("summary", SUMMARY_MILLIS, on.log.upkeep()::summarize);
+    repeat("probe", DiskProbe.PERIOD_MILLIS, () -> probe.run(data));
     Renewal renewal =
         new Renewal(self, core, on.log.upkeep(), space, on.stored, () -> stateBytes(on));
     Vouching vouching = new Vouching(given, verifier, core, peers, () -> obstacle(status.ask()));
@@ -227,14 +230,20 @@ final class StorageCare {
   }
 
   /** Any thread. */
-  List<String> warnings() {
-    List<String> all = new ArrayList<>(damage.warning().stream().toList());
+  List<Condition> conditions() {
+    List<Condition> all =
+        new ArrayList<>(damage.warning().map(Code.STORAGE_DAMAGED::because).stream().toList());
     if (space.isLow()) {
       all.add(
-          "its disk is full, with %d MiB left, so it takes no writes; delete data, or add space"
-              .formatted(space.bytes() >> 20));
+          Code.DISK_FULL.because(
+              "its disk is full, with %d MiB left, so it takes no writes"
+                  .formatted(space.bytes() >> 20)));
     }
     return all;
+  }
+
+  DiskProbe probe() {
+    return probe;
   }
 
   /** Ends its threads, and waits for them. */

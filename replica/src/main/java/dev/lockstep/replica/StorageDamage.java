@@ -76,7 +76,7 @@ final class StorageDamage {
         .findFirst()
         .map(
             first ->
-                "%s is damaged and not repaired yet%s; keep all replicas running, and check this disk"
+                "%s is damaged and not repaired yet%s"
                     .formatted(
                         first, files.size() == 1 ? "" : ", like " + (files.size() - 1) + " more"));
   }

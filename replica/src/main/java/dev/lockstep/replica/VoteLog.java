@@ -30,6 +30,11 @@ interface VoteLog extends Closeable {
     return 0;
   }
 
+  /** The ticket of the oldest record that is not confirmed, or 0. */
+  default long awaited() {
+    return 0;
+  }
+
   /** Takes a record; tickets ascend by one. */
   void append(long ticket, Record record);
 

@@ -62,7 +62,7 @@ class EveryThreadTest {
               "log", parts -> threads("lockstep-log-0").forEach(Thread::interrupt)));
 
   static {
-    for (String name : List.of("scrub", "summary", "renewal")) {
+    for (String name : List.of("scrub", "summary", "probe", "renewal")) {
       KILLS.put(name, parts -> threads("lockstep-0-" + name).forEach(Thread::interrupt));
     }
   }
@@ -174,7 +174,7 @@ class EveryThreadTest {
           .contains(
               switch (thread) {
                 case "log" -> "the log failed";
-                case "scrub", "summary", "renewal" -> "it was interrupted";
+                case "scrub", "summary", "probe", "renewal" -> "it was interrupted";
                 case "signatures" -> "a signature could not be";
                 default -> "for the test";
               });

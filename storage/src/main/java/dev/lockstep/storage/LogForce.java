@@ -49,6 +49,7 @@ final class LogForce {
   /** Forces what was written until now and tells the listener. */
   void force() throws IOException {
     LogMonitor.Written written = monitor.takeWritten();
+    long began = System.nanoTime();
     for (Segment segment : written.segments()) {
       segment.file().force();
     }
@@ -56,6 +57,7 @@ final class LogForce {
     if (written.names()) {
       disk.syncDirectory(directory);
     }
+    listener.onSynced(System.nanoTime() - began);
     synced = written.ordinal();
     long confirmed = confirm.applyAsLong(written.ticket());
     if (confirmed > 0) {

@@ -15,4 +15,7 @@ public interface LogListener {
    * The log failed for good: nothing is confirmed any more and the replica must stop. Called once.
    */
   void onFailure(Throwable cause);
+
+  /** One sync of the log took so long. */
+  default void onSynced(long nanos) {}
 }

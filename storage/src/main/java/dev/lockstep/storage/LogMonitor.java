@@ -1,5 +1,6 @@
 package dev.lockstep.storage;
 
+import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.record.Record;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class LogMonitor {
   private final long unforcedMost;
 
   private List<Item> queue = new ArrayList<>();
+  private long queuedBytes;
 
   /** Segments that were written to since the last force. */
   private final Set<Segment> dirty = new LinkedHashSet<>();
@@ -105,9 +107,28 @@ final class LogMonitor {
     return first;
   }
 
+  /** A vote shares its bodies with its decision. */
+  private static long heapBytes(Record record) {
+    long bytes = 512;
+    if (record instanceof Record.Decided decided) {
+      for (Request body : decided.bodies()) {
+        bytes += 256 + body.weight();
+      }
+    }
+    return bytes;
+  }
+
+  /** Roughly the heap that the queued items hold. */
+  synchronized long queuedBytes() {
+    return queuedBytes;
+  }
+
   /** Queues items for the log's thread. Returns what is confirmed by now. */
   synchronized long enqueue(List<Item> items) {
     if (failure == null) {
+      for (Item item : items) {
+        queuedBytes += heapBytes(item.record);
+      }
       if (queue.isEmpty()) {
         queue = items;
         notifyAll();
@@ -140,6 +161,7 @@ final class LogMonitor {
       return null;
     }
     List<Item> items = queue;
+    queuedBytes = 0;
     queue = new ArrayList<>();
     return items;
   }

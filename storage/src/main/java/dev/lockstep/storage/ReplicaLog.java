@@ -41,6 +41,9 @@ import java.util.function.LongSupplier;
  * LogListener#onFailure} tells.
  */
 public final class ReplicaLog implements Closeable {
+  /** A replica goes on delivering while its disk hangs. It must stop before its heap is full. */
+  private static final long MAX_QUEUED_BYTES = Runtime.getRuntime().maxMemory() / 3;
+
   private final LogListener listener;
   private final DirectoryLock directoryLock;
   private final DecisionIndex index;
@@ -346,7 +349,19 @@ public final class ReplicaLog implements Closeable {
       return monitor.confirmed();
     }
     bundle = new ArrayList<>();
+    if (monitor.queuedBytes() > MAX_QUEUED_BYTES) {
+      fail(
+          new IOException(
+              "the disk hangs or is too slow: "
+                  + (monitor.queuedBytes() >> 20)
+                  + " MiB of records wait for it"));
+    }
     return writer.flush(items);
+  }
+
+  /** The highest ticket that is as durable as the mode demands. */
+  public long confirmedTicket() {
+    return monitor.confirmed();
   }
 
   /** The failure that ended the log, or null. */

@@ -6,6 +6,7 @@ import dev.lockstep.protocol.record.Record;
 import dev.lockstep.storage.LogMonitor.Item;
 import dev.lockstep.storage.LogMonitor.Step;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -90,5 +91,14 @@ class LogMonitorTest {
     assertThat(taken.done()).isSameAs(first);
     assertThat(monitor.takeTruncation()).isNull();
     assertThat(monitor.wantTruncation(6)).isNotSameAs(first);
+  }
+
+  @Test
+  void itKnowsHowMuchWaitsForTheDisk() throws InterruptedException {
+    monitor.enqueue(
+        new ArrayList<>(List.of(new LogMonitor.Item(1, LogFixture.decided(1, 50_000)))));
+    assertThat(monitor.queuedBytes()).isGreaterThan(50_000);
+    monitor.awaitItems(0);
+    assertThat(monitor.queuedBytes()).isZero();
   }
 }

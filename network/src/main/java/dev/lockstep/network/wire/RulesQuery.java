@@ -14,11 +14,5 @@ public final class RulesQuery {
   public static final Bytes QUESTION = new Bytes("\0LOCKSTEP-RULES?".getBytes(US_ASCII));
   public static final Bytes ANSWER = new Bytes("\0LOCKSTEP-RULES=2".getBytes(US_ASCII));
 
-  /**
-   * The reason with which a replica refuses the query if its effects differ from those of the
-   * others.
-   */
-  public static final String DIVERGED = "it has diverged";
-
   private RulesQuery() {}
 }

@@ -108,6 +108,9 @@ public final class Main implements Runnable {
    * @param args the command line
    */
   public static void main(String[] args) {
+    // This JVM is the command's own. The console's HTTP client must follow replicas to new
+    // addresses too.
+    System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
     CommandLine command = commandLine(args);
     System.exit(areText(args, command) ? command.execute(args) : BAD_INPUT);
   }

@@ -91,16 +91,18 @@ public final class StatusCommand implements Callable<Integer> {
       all.put("rules", rules(directory, rows));
       all.put("mixed", new ReplicaVersions(rows).isMixed());
       all.put("healthy", healthy);
+      all.put("degraded", degraded(rows));
+      HealthLines.spare(rows).ifPresent(spare -> all.put("spare", spare));
       all.putArray("replicas").addAll(rows);
       Json.print(spec.commandLine().getOut(), all);
     } else {
-      print(directory, rows, healthy, faults);
+      print(directory, rows, healthy - degraded(rows), faults);
       for (LocalReplica replica : here.values()) {
         replica.printUnfinished(spec.commandLine().getOut());
       }
     }
     long local = rows.stream().filter(row -> here.containsKey(row.path("replica").asInt())).count();
-    return local > 0 && healthy == local ? 0 : NOT_ALL;
+    return local > 0 && healthy == local && degraded(rows) == 0 ? 0 : NOT_ALL;
   }
 
   /**
@@ -133,6 +135,14 @@ public final class StatusCommand implements Callable<Integer> {
                     .put("state", "elsewhere")
                     .put("role", role)));
     return newest == null ? known.faults() : newest.path("faults").asInt();
+  }
+
+  private static boolean isDegraded(JsonNode row) {
+    return row.path("healthy").asBoolean() && row.path("degraded").asBoolean();
+  }
+
+  private static long degraded(List<ObjectNode> rows) {
+    return rows.stream().filter(StatusCommand::isDegraded).count();
   }
 
   private static int rules(ClusterDirectory directory, List<ObjectNode> rows) {
@@ -170,7 +180,13 @@ public final class StatusCommand implements Callable<Integer> {
     lines.add(Arrays.stream(COLUMNS).map(column -> column[0]).toArray(String[]::new));
     for (ObjectNode row : rows) {
       lines.add(
-          Arrays.stream(COLUMNS).map(column -> text(row.path(column[1]))).toArray(String[]::new));
+          Arrays.stream(COLUMNS)
+              .map(
+                  column ->
+                      column[1].equals("healthy") && isDegraded(row)
+                          ? "DEGRADED"
+                          : text(row.path(column[1])))
+              .toArray(String[]::new));
     }
     PrintWriter out = spec.commandLine().getOut();
     long elsewhere =
@@ -201,17 +217,6 @@ public final class StatusCommand implements Callable<Integer> {
             "Replica %s has stopped: %s%n",
             row.path("replica").asText(), Text.printable(row.path("reason").asText()));
       }
-      for (String remark : List.of("clock", "misplaced", "diverged")) {
-        if (row.path(remark).isTextual()) {
-          out.printf(
-              "Replica %s: %s.%n",
-              row.path("replica").asText(), Text.printable(row.path(remark).asText()));
-        }
-      }
-      for (JsonNode warning : row.path("warnings")) {
-        out.printf(
-            "Replica %s: %s.%n", row.path("replica").asText(), Text.printable(warning.asText()));
-      }
       JsonNode alsoLost = row.path("alsoLost");
       // Replicas of release 1e4b0723 do not report needsRestore.
       if (row.path("needsRestore").asBoolean(alsoLost.size() + 1 > Math.max(1, faults))) {
@@ -234,6 +239,7 @@ public final class StatusCommand implements Callable<Integer> {
             text(transfer.path("source")));
       }
     }
+    HealthLines.of(rows).forEach(out::println);
     new ReplicaVersions(rows).lines().forEach(out::println);
     ServiceCodeLines.of(rows).forEach(out::println);
     int rules = rules(directory, rows);

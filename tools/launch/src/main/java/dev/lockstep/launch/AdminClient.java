@@ -13,6 +13,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,16 @@ public final class AdminClient {
       return statusOrNull != null && statusOrNull.hasNonNull("diverged")
           ? Optional.of(printable(statusOrNull.path("diverged")))
           : Optional.empty();
+    }
+
+    /** Why it is not ready, in its own words; empty if it does not say. */
+    public String hindrances() {
+      return statusOrNull == null
+          ? ""
+          : statusOrNull.path("conditions").findParents("code").stream()
+              .filter(each -> each.path("severity").asText().equals("unavailable"))
+              .map(each -> printable(each.path("message")))
+              .collect(Collectors.joining("; "));
     }
 
     /** The class of the service that it runs; empty if it does not answer. */

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -246,12 +247,46 @@ public final class GroupSession implements AutoCloseable {
     if (!canLead.test(up)) {
       throw new GroupException("nothing was changed: replica " + leader + " does not answer");
     }
+    requireFit(base, next, up);
     if (next.serviceVersion() > base.serviceVersion()) {
       new DeployedVersions(this).require(next.serviceVersion(), assumesUpgraded);
     } else if (!assumesUpgraded) {
       UpgradeCheck.run(this, base, wanted);
     }
     listener.check(this, wanted);
+  }
+
+  /** If the present view has no fit quorum either, the change may be the remedy. */
+  private void requireFit(View base, View next, Set<Integer> answered) throws InterruptedException {
+    GroupHealth health = new GroupHealth(proxy());
+    long deadline =
+        System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(timeoutSeconds, ANSWER_SECONDS));
+    Set<Integer> up = answered;
+    while (true) {
+      Map<Integer, List<String>> unfit = health.unfit().join();
+      Predicate<Set<Integer>> isEnough =
+          ids -> Quorum.isFormed(next, ids.stream().filter(id -> !unfit.containsKey(id)).toList());
+      if (isEnough.test(up)
+          || !Quorum.isFormed(base, Quorum.membersWithout(base, unfit.keySet()))) {
+        return;
+      }
+      if (System.nanoTime() - deadline > 0) {
+        throw new GroupException(
+            "nothing was changed: the new view would have no quorum without "
+                + unfit.entrySet().stream()
+                    .filter(each -> next.contains(each.getKey()))
+                    .map(
+                        each ->
+                            "replica "
+                                + each.getKey()
+                                + " ("
+                                + String.join(", ", each.getValue())
+                                + ")")
+                    .collect(Collectors.joining(" and "))
+                + ". See 'lockstep status'");
+      }
+      up = manager.answering(isEnough, 1);
+    }
   }
 
   /**

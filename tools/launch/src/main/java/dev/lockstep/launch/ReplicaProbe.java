@@ -32,7 +32,8 @@ record ReplicaProbe(ReplicaDirectory replica, boolean mustBeHealthy, @Nullable S
       }
     }
     String stranger = answer.strangerOrNull();
-    return new Readiness(State.WAITING, "does not take part", stranger == null ? "" : stranger);
+    return new Readiness(
+        State.WAITING, "does not take part", stranger == null ? answer.hindrances() : stranger);
   }
 
   @Override

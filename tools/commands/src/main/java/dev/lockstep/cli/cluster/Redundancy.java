@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * others, wherever they run, and receives their heartbeats.
  *
  * @param view has the right members, weights and f
- * @param available the other members that can vote now
+ * @param available the other members that can vote now, and reach each other
  */
 @NullMarked
 record Redundancy(int replica, View view, List<Integer> available) {
@@ -44,7 +44,8 @@ record Redundancy(int replica, View view, List<Integer> available) {
             GroupSession.ids(members),
             first.regencyBase(),
             first.limits());
-    return new Redundancy(replica, view, ids(status.path("available")));
+    return new Redundancy(
+        replica, view, ids(status.path(status.has("working") ? "working" : "available")));
   }
 
   private static View known(JsonNode status, ClusterDirectory directory) {

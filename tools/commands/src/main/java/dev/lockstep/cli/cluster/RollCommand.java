@@ -259,8 +259,8 @@ public final class RollCommand implements Callable<Integer> {
         throw new CommandFailure(
             now == null
                 ? "replica " + replica.id() + " is running but not ready. See 'lockstep status'"
-                : ("replica %d is not restarted: replicas %s are down or behind or have diverged, and the rest"
-                        + " would not form a quorum")
+                : ("replica %d is not restarted: replicas %s are down or behind or have diverged or cannot vote, and the rest"
+                        + " would not form a quorum. See 'lockstep status'")
                     .formatted(replica.id(), now.unavailable()));
       }
       Thread.sleep(POLL_MILLIS);

@@ -9,19 +9,15 @@ import dev.lockstep.http.Field;
 import dev.lockstep.http.Problem;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
+import dev.lockstep.launch.GroupHealth;
 import dev.lockstep.launch.Quorum;
-import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.protocol.view.View;
-import dev.lockstep.storage.RunningCommand;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +29,9 @@ public final class GroupRoutes {
       @Field("Its host and its port for clients.") String address,
       @Field("member or learner.") String role,
       int weight,
-      @Field("Whether it has answered the gateway just now.") boolean answers) {}
+      @Field("Whether it has answered the gateway just now.") boolean answers,
+      @Field("The codes of what keeps it from counting, such as disk_stalled.")
+          List<String> conditions) {}
 
   record Group(
       String name,
@@ -41,17 +39,19 @@ public final class GroupRoutes {
       @Field("How many members may be faulty.") int faults,
       @Field(value = "From the members' signed reports; absent if too few report.", optional = true)
           @Nullable Integer leader,
-      @Field("Whether a quorum answers whose services are not stuck.") boolean healthy,
+      @Field("Whether a quorum answers, votes and executes.") boolean healthy,
       List<Member> members) {}
 
   record Health(boolean healthy) {}
 
   private final ClusterConfig cluster;
   private final ServiceProxy proxy;
+  private final GroupHealth health;
 
   private GroupRoutes(ClusterConfig cluster, ServiceProxy proxy) {
     this.cluster = cluster;
     this.proxy = proxy;
+    health = new GroupHealth(proxy);
   }
 
   /** {@code /v1/group} and {@code /health}. */
@@ -82,7 +82,7 @@ public final class GroupRoutes {
                             throw Problem.notExecuted(
                                 503,
                                 "unavailable",
-                                "Too few replicas answer, or they are stuck or have diverged.");
+                                "Too few replicas answer, vote and execute. See /v1/group or 'lockstep status'.");
                           }
                           return Response.json(new Health(true));
                         }));
@@ -90,8 +90,7 @@ public final class GroupRoutes {
 
   private Group ask() {
     try {
-      Map<Integer, CompletableFuture<Boolean>> unfit =
-          proxy.view().everybody().collect(Collectors.toMap(View.Member::replica, this::isUnfit));
+      CompletableFuture<SortedMap<Integer, List<String>>> unfit = health.unfit();
       Set<Integer> answering =
           new GroupManager(cluster, proxy, List.of())
               .answering(
@@ -100,10 +99,7 @@ public final class GroupRoutes {
       View view = proxy.view();
       boolean healthy =
           Quorum.isFormed(
-              view,
-              answering.stream()
-                  .filter(id -> !unfit.containsKey(id) || !unfit.get(id).join())
-                  .toList());
+              view, answering.stream().filter(id -> !unfit.join().containsKey(id)).toList());
       List<Member> members =
           view.everybody()
               .map(
@@ -114,7 +110,8 @@ public final class GroupRoutes {
                         contact.host() + ":" + contact.clientPort(),
                         view.contains(each.replica()) ? "member" : "learner",
                         each.weight(),
-                        answering.contains(each.replica()));
+                        answering.contains(each.replica()),
+                        unfit.join().getOrDefault(each.replica(), List.of()));
                   })
               .toList();
       return new Group(
@@ -123,21 +120,6 @@ public final class GroupRoutes {
       Thread.currentThread().interrupt();
       throw Problem.notExecuted(503, "unavailable", "The gateway is stopping.");
     }
-  }
-
-  /**
-   * A stuck or diverged replica refuses this query, and says why. One of an earlier release never
-   * does.
-   */
-  private CompletableFuture<Boolean> isUnfit(View.Member member) {
-    return proxy
-        .askOne(member.replica(), RulesQuery.QUESTION.array())
-        .orTimeout(1, TimeUnit.SECONDS)
-        .handle(
-            (answer, failure) ->
-                failure != null
-                    && Stream.of(RunningCommand.STUCK, RulesQuery.DIVERGED)
-                        .anyMatch(String.valueOf(failure.getMessage())::endsWith));
   }
 
   private @Nullable Integer leader() throws InterruptedException {

@@ -145,7 +145,7 @@ final class Assessment {
             .map(each -> states.get(each.replica()))
             .filter(state -> state == Picture.State.FAULTY || state == Picture.State.DIVERGED)
             .count();
-    int margin = margin(voting, liars);
+    int margin = Math.min(margin(voting, liars), reportedSpare());
     List<Picture.Replica> replicas =
         view.everybody()
             .map(
@@ -231,12 +231,18 @@ final class Assessment {
       return Picture.State.DIVERGED;
     } else if (!own.text("stuck").isEmpty()) {
       return Picture.State.STUCK;
+    } else if (own.has("disk_stalled")) {
+      return Picture.State.DISK_STALLED;
+    } else if (own.has("not_executing")) {
+      return Picture.State.NOT_EXECUTING;
     }
     return switch (own.text("state")) {
       case "running" ->
           running(own, view.contains(id) && seeing == 0 && others.size() > view.faults());
       case "changing_leader" ->
-          own.ids("connected").isEmpty() ? Picture.State.ISOLATED : Picture.State.CHANGING_LEADER;
+          own.ids("connected").isEmpty() || own.has("no_quorum")
+              ? Picture.State.ISOLATED
+              : Picture.State.CHANGING_LEADER;
       case "transferring" -> Picture.State.TRANSFERRING;
       case "learning" -> Picture.State.RECOVERING;
       default -> Picture.State.STOPPED;
@@ -244,14 +250,31 @@ final class Assessment {
   }
 
   private Picture.State running(Report own, boolean isUnseen) {
-    if (lag(own) >= FAR_BEHIND) {
+    if (lag(own) >= FAR_BEHIND || own.has("behind")) {
       return Picture.State.BEHIND;
-    } else if (own.text("clock").startsWith("its clock differs")) {
+    } else if (own.has("wrong_clock")
+        || (!own.status().has("conditions")
+            && own.metrics().getOrDefault("lockstep_clock_right", 1.0) == 0)) {
       return Picture.State.WRONG_CLOCK;
+    } else if (!own.status().path("healthy").asBoolean()) {
+      return Picture.State.ISOLATED;
+    } else if (isUnseen) {
+      return own.status().has("conditions") ? Picture.State.NOT_VOTING : Picture.State.ISOLATED;
     }
-    return isUnseen || !own.status().path("healthy").asBoolean()
-        ? Picture.State.ISOLATED
+    return own.status().path("degraded").asBoolean()
+        ? Picture.State.DEGRADED
         : Picture.State.HEALTHY;
+  }
+
+  /** The members also know of broken links between them. The f lowest figures may be lies. */
+  private int reportedSpare() {
+    return reportsOfMembers(view, reports).stream()
+        .filter(each -> each.status().path("counts").asBoolean() && each.status().has("spare"))
+        .mapToInt(each -> Math.max(0, each.status().path("spare").asInt()))
+        .sorted()
+        .skip(witnesses(roster, view) - 1)
+        .findFirst()
+        .orElse(Integer.MAX_VALUE);
   }
 
   private long lag(Report own) {

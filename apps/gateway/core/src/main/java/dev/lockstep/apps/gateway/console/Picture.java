@@ -24,6 +24,7 @@ record Picture(
   /** A replica's condition. */
   enum State {
     HEALTHY(true),
+    DEGRADED(true),
     /** It has no known admin endpoint, and the others report that it keeps up. */
     VOUCHED(true),
     CHANGING_LEADER(true),
@@ -33,6 +34,9 @@ record Picture(
     ISOLATED(false),
     WRONG_CLOCK(false),
     STUCK(false),
+    DISK_STALLED(false),
+    NOT_EXECUTING(false),
+    NOT_VOTING(false),
     DIVERGED(false),
     FAULTY(false),
     STOPPED(false),

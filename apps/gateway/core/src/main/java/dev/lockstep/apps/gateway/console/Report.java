@@ -77,6 +77,15 @@ record Report(JsonNode status, Map<String, Double> metrics, long nanos) {
     return ids(status.has("available") ? "available" : "connected");
   }
 
+  /** Each with the keys code, severity, message and remedy. Release 0.4 reports none. */
+  List<Report> conditions() {
+    return items("conditions").map(each -> new Report(each, Map.of(), nanos)).toList();
+  }
+
+  boolean has(String code) {
+    return conditions().stream().anyMatch(each -> each.text("code").equals(code));
+  }
+
   boolean isRunning() {
     return text("state").equals("running");
   }

@@ -91,6 +91,10 @@ final class Timeline {
           case TRANSFERRING -> "began a state transfer";
           case ISOLATED -> "reaches no quorum";
           case STUCK -> "is stuck in a command";
+          case DEGRADED -> "is degraded";
+          case DISK_STALLED -> "has a stalled disk";
+          case NOT_EXECUTING -> "executes nothing";
+          case NOT_VOTING -> "does not vote";
           case WRONG_CLOCK -> "has a wrong clock";
           case DIVERGED -> "has diverged";
           case FAULTY -> "was caught breaking the protocol";

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -22,6 +23,19 @@ import org.jspecify.annotations.Nullable;
 record Warning(boolean serious, String text, String remedy) {
   private static final double LOW_DISK_BYTES = 1L << 30;
   private static final double CERTIFICATE_SECONDS = 30 * 86_400;
+
+  /** Conditions that a state of the same replica shows already. */
+  private static final Set<String> STATES =
+      Set.of(
+          "stopped",
+          "changing_leader",
+          "transferring",
+          "recovering",
+          "no_quorum",
+          "behind",
+          "wrong_clock",
+          "service_stuck",
+          "diverged");
 
   static List<Warning> of(
       Picture picture,
@@ -58,6 +72,11 @@ record Warning(boolean serious, String text, String remedy) {
       }
       if (report != null) {
         addRemarks(all, name, report);
+        if (report.status().has("conditions")) {
+          all.addAll(ofConditions(name, report, picture));
+        } else {
+          addRemarksOfEarlierRelease(all, name, report);
+        }
       }
     }
     if (reports.values().stream().map(each -> each.text("version")).distinct().count() > 1) {
@@ -69,6 +88,31 @@ record Warning(boolean serious, String text, String remedy) {
     }
     all.sort(Comparator.comparing(each -> !each.serious));
     return all;
+  }
+
+  /** What the others say about a member adds nothing while its own state has a warning. */
+  private static List<Warning> ofConditions(String name, Report report, Picture picture) {
+    boolean isExplained =
+        picture.replicas().stream()
+            .filter(
+                each ->
+                    each.member()
+                        && each.id() != report.number("replica")
+                        && !report.available().contains(each.id()))
+            .noneMatch(each -> each.state().counts || each.state() == Picture.State.NOT_VOTING);
+    return report.conditions().stream()
+        .filter(each -> !STATES.contains(each.text("code")))
+        .filter(
+            each ->
+                !isExplained
+                    || !Set.of("member_unavailable", "too_few_voters").contains(each.text("code")))
+        .map(
+            each ->
+                new Warning(
+                    !each.text("severity").equals("warning"),
+                    name + " says: " + each.text("message") + ".",
+                    each.text("remedy")))
+        .toList();
   }
 
   private static Warning accused(Picture.Replica replica, SortedMap<Integer, String> accusers) {
@@ -122,7 +166,7 @@ record Warning(boolean serious, String text, String remedy) {
           case WRONG_CLOCK ->
               new Warning(
                   true,
-                  name + " has another time than the others, so it does not vote.",
+                  name + " has another time than the others, so it does not count.",
                   "Set its clock. No restart is needed.");
           case ISOLATED ->
               new Warning(
@@ -148,7 +192,15 @@ record Warning(boolean serious, String text, String remedy) {
                           transfer.path("piecesDone").asLong(),
                           transfer.path("pieces").asLong()),
                   "Wait. Stop no other member meanwhile.");
-          case HEALTHY, VOUCHED, CHANGING_LEADER, FAULTY -> null;
+          case HEALTHY,
+              DEGRADED,
+              DISK_STALLED,
+              NOT_EXECUTING,
+              NOT_VOTING,
+              VOUCHED,
+              CHANGING_LEADER,
+              FAULTY ->
+              null;
         });
   }
 
@@ -160,19 +212,30 @@ record Warning(boolean serious, String text, String remedy) {
               name + " has lost its votes, and too few members have kept theirs.",
               "Put the data back, or restore a backup with `lockstep restore`."));
     }
-    if (report.text("clock").startsWith("the group's time")) {
-      all.add(
-          new Warning(
-              false,
-              name + " says: " + report.text("clock"),
-              "Nothing. The group's time converges by itself."));
-    }
     if (!report.text("misplaced").isEmpty()) {
       all.add(
           new Warning(
               false,
               name + " says: " + report.text("misplaced"),
               "Give it the current `cluster.yaml`, and restart it."));
+    }
+    if (report.metrics().getOrDefault("lockstep_disk_free_bytes", LOW_DISK_BYTES)
+        < LOW_DISK_BYTES) {
+      all.add(
+          new Warning(
+              false,
+              name + " has less than 1 GiB of free disk space.",
+              "Free some space, or move `data/` to a larger disk while the replica is stopped."));
+    }
+  }
+
+  private static void addRemarksOfEarlierRelease(List<Warning> all, String name, Report report) {
+    if (!report.text("clock").isEmpty() && report.metric("lockstep_clock_right") > 0) {
+      all.add(
+          new Warning(
+              false,
+              name + " says: " + report.text("clock"),
+              "Nothing. The group's time converges by itself."));
     }
     report
         .texts("warnings")
@@ -183,14 +246,6 @@ record Warning(boolean serious, String text, String remedy) {
                         false,
                         name + " says: " + text,
                         "This comes from its service; see that application's page of the manual.")));
-    if (report.metrics().getOrDefault("lockstep_disk_free_bytes", LOW_DISK_BYTES)
-        < LOW_DISK_BYTES) {
-      all.add(
-          new Warning(
-              false,
-              name + " has less than 1 GiB of free disk space.",
-              "Free some space, or move `data/` to a larger disk while the replica is stopped."));
-    }
     if (report
             .metrics()
             .getOrDefault("lockstep_client_certificate_remaining_seconds", CERTIFICATE_SECONDS)

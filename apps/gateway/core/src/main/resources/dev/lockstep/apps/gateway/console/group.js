@@ -12,6 +12,10 @@ const STATES = {
   TRANSFERRING: ['Fetching state', 'busy', 'busy'],
   ISOLATED: ['No quorum in reach', 'warn', 'warn'],
   WRONG_CLOCK: ['Wrong clock', 'warn', 'warn'],
+  DEGRADED: ['Degraded', 'warn', 'warn'],
+  NOT_VOTING: ['Not voting', 'warn', 'warn'],
+  NOT_EXECUTING: ['Not executing', 'warn', 'warn'],
+  DISK_STALLED: ['Disk stalled', 'warn', 'bad'],
   STUCK: ['Stuck', 'warn', 'bad'],
   DIVERGED: ['Diverged', 'warn', 'bad'],
   FAULTY: ['Byzantine', 'warn', 'bad'],
@@ -20,7 +24,7 @@ const STATES = {
 };
 
 const votes = replica =>
-  replica.member && ['HEALTHY', 'VOUCHED', 'CHANGING_LEADER'].includes(replica.state);
+  replica.member && ['HEALTHY', 'DEGRADED', 'VOUCHED', 'CHANGING_LEADER'].includes(replica.state);
 
 function verdict(group) {
   const members = group.replicas.filter(replica => replica.member);
@@ -37,7 +41,7 @@ function verdict(group) {
     return ['bad', 'bad', 'No quorum', 'The group orders nothing until more members are back.'];
   } else if (group.leader === undefined) {
     return ['view', 'busy', 'Changing leader', `Calls wait for a moment. ${room}`];
-  } else if (missing > 0) {
+  } else if (missing > 0 || group.margin < group.fullMargin || members.some(replica => replica.state === 'DEGRADED')) {
     return ['warn', 'warn', 'Serving, but degraded', room];
   }
   return ['good', 'good', 'Healthy', room];

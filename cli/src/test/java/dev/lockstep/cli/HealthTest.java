@@ -1,0 +1,55 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.replica.Condition;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+
+/** The commands and the manual rest on the conditions that the replicas find. */
+class HealthTest extends KvGroupTest {
+  @Test
+  void theManualListsEveryCondition() throws Exception {
+    String page = Files.readString(Path.of("../docs/operate/health.md"));
+    assertThat(Condition.Code.values())
+        .allMatch(
+            code ->
+                page.contains(
+                    ("| `" + code + "` | " + code.severity() + " |").toLowerCase(Locale.ROOT)));
+  }
+
+  @Test
+  void nothingCountsOnAnIdleReplicaThatCannotWrite() throws Exception {
+    start("--crash-only --replicas 3", 1000);
+    Files.createDirectory(group.path("g/replica-2/data/probe.tmp"));
+    TestGroup.await(
+        "the others know",
+        () ->
+            group.json("status @g").at("/replicas/0/available").toString().equals("[1]")
+                && group.run("status @g").out().contains("[disk_stalled]"));
+    assertThat(group.run("status @g").out())
+        .contains("2 of 3 replicas healthy", "Members to spare: 0.");
+    assertThat(group.refused("roll @g --timeout 1")).contains("replicas [2]");
+    assertThat(group.refused("view @g --timeout 3 remove 1 --faults 0"))
+        .contains("replica 2 (disk_stalled)");
+    group.ok("view @g remove 2 --faults 0");
+  }
+
+  @Test
+  void aFullQuotaShowsAndBlocksNoRemedy() throws Exception {
+    start("--replicas 1", 1000);
+    write(30, 90_000);
+    group.ok("kv @g quota 2MiB");
+    Commands.Output status = group.run("status @g");
+    assertThat(status.out()).contains("DEGRADED", "[quota_full]");
+    assertThat(status.code()).isOne();
+    assertThat(group.json("status @g").at("/replicas/0/healthy").asBoolean()).isTrue();
+    group.ok("roll @g");
+    group.ok("kv @g quota 20MiB");
+    group.ok("status @g");
+  }
+}

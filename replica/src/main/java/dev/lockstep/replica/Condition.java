@@ -1,0 +1,108 @@
+package dev.lockstep.replica;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.util.Locale;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Something that is wrong with a replica or its group.
+ *
+ * @param message for people, as a sentence without a full stop; programs use the code
+ */
+@NullMarked
+public record Condition(Code code, String message) {
+  /** What a condition costs. */
+  public enum Severity {
+    /** It deserves a look. */
+    WARNING,
+    /**
+     * Clients or data are affected. The replica stays ready, because all replicas may share the
+     * condition.
+     */
+    DEGRADED,
+    /** The replica is not ready. */
+    UNAVAILABLE
+  }
+
+  /** The kinds of conditions. Later releases may add some. */
+  public enum Code {
+    STOPPED(
+        Severity.UNAVAILABLE,
+        "Restart it. If it stops again for the same reason, leave it down and fix the cause."),
+    CHANGING_LEADER(
+        Severity.UNAVAILABLE, "Wait. If it lasts, bring back the members that are missing."),
+    TRANSFERRING(Severity.UNAVAILABLE, "Wait. Stop no other member meanwhile."),
+    RECOVERING(Severity.UNAVAILABLE, "Wait. Stop no other member meanwhile."),
+    NO_QUORUM(
+        Severity.UNAVAILABLE,
+        "Start the members that are down, and check the network between them."),
+    BEHIND(
+        Severity.UNAVAILABLE,
+        "It catches up by itself. If it does not, check its disk, CPU and network."),
+    WRONG_CLOCK(Severity.UNAVAILABLE, "Set its clock. No restart is needed."),
+    DISK_STALLED(
+        Severity.UNAVAILABLE, "Check or replace its disk. Stop no other member meanwhile."),
+    SERVICE_STUCK(
+        Severity.UNAVAILABLE,
+        "'lockstep status DIR' shows the stack. Deploy a fix with 'lockstep roll DIR --classpath JAR'."),
+    DIVERGED(Severity.UNAVAILABLE, "See 'Replicas that differ' in the manual."),
+    NOT_EXECUTING(
+        Severity.DEGRADED,
+        "If a long command is expected, wait. Otherwise take a thread dump with jstack."),
+    TOO_FEW_VOTERS(
+        Severity.DEGRADED,
+        "Repair the members that are unavailable. The group then goes on by itself."),
+    DISK_FULL(Severity.DEGRADED, "Delete data, or add space."),
+    STORAGE_DAMAGED(Severity.DEGRADED, "Keep all replicas running, and check this disk."),
+    QUOTA_FULL(
+        Severity.DEGRADED, "Delete data, or raise the quota with the service's 'quota' command."),
+    MEMBER_UNAVAILABLE(Severity.WARNING, "Run 'lockstep status' on that member's machine."),
+    LINK_BROKEN(Severity.WARNING, "Check the network between them."),
+    LINK_POOR(Severity.WARNING, "Check that link for packet loss and congestion."),
+    QUOTA_NEAR(
+        Severity.WARNING, "Delete data, or raise the quota with the service's 'quota' command."),
+    STORE_TOO_LARGE(Severity.WARNING, "Add space, or lower the quota."),
+    TIME_AHEAD(Severity.WARNING, "Nothing. The group's time converges by itself."),
+    RESULTS_VARY(Severity.WARNING, "Make the service deterministic, or implement VaryingReplies."),
+    CERTIFICATE_EXPIRING(Severity.WARNING, "Renew it with 'lockstep client-cert'."),
+    SERVICE_WARNING(Severity.WARNING, "See that application's page of the manual.");
+
+    private final Severity severity;
+    private final String remedy;
+
+    Code(Severity severity, String remedy) {
+      this.severity = severity;
+      this.remedy = remedy;
+    }
+
+    public Severity severity() {
+      return severity;
+    }
+
+    public String remedy() {
+      return remedy;
+    }
+
+    Condition because(String message) {
+      return new Condition(this, message);
+    }
+
+    /** Whether it keeps the replica from voting or from answering clients. */
+    boolean disables() {
+      return severity == Severity.UNAVAILABLE || this == NOT_EXECUTING;
+    }
+  }
+
+  /** As in JSON and in metrics. */
+  static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+
+  void addTo(ArrayNode json) {
+    json.addObject()
+        .put("code", label(code))
+        .put("severity", label(code.severity))
+        .put("message", message)
+        .put("remedy", code.remedy);
+  }
+}

@@ -1,0 +1,63 @@
+package dev.lockstep.replica;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/** The histograms that tell a slow disk, link and service apart. Any thread. */
+@NullMarked
+final class Latencies {
+  /** From 0.1 ms to 13 s, each twice the last. */
+  private static final Duration[] BUCKETS =
+      IntStream.range(0, 18)
+          .mapToObj(step -> Duration.ofNanos(100_000L << step))
+          .toArray(Duration[]::new);
+
+  private final CompositeMeterRegistry registry = new CompositeMeterRegistry();
+  private final Timer sync = histogram("lockstep.log.sync", "Time of one sync of the log");
+  private final Timer execution =
+      histogram("lockstep.execution", "Time in which the service executed one batch");
+  private final Map<Integer, Timer> roundTrips = new ConcurrentHashMap<>();
+
+  void bindTo(MeterRegistry target, int[] replicas) {
+    registry.add(target);
+    IntStream.of(replicas).forEach(this::roundTrip);
+  }
+
+  private Timer histogram(String name, String description, String... tags) {
+    return Timer.builder(name)
+        .description(description)
+        .tags(tags)
+        .serviceLevelObjectives(BUCKETS)
+        .register(registry);
+  }
+
+  private Timer roundTrip(int peer) {
+    return roundTrips.computeIfAbsent(
+        peer,
+        id ->
+            histogram(
+                "lockstep.peer.round.trip",
+                "Time in which a peer answered a probe",
+                "peer",
+                id.toString()));
+  }
+
+  void onSynced(long nanos) {
+    sync.record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  void onExecuted(long nanos) {
+    execution.record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  void onRoundTrip(int peer, long micros) {
+    roundTrip(peer).record(micros, TimeUnit.MICROSECONDS);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.protocol.message.Signals;
+import dev.lockstep.protocol.replica.CoreStatus;
+import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.replica.Condition.Code;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Keeps the evidence about the other members, and finds the conditions of the group. On the
+ * protocol loop.
+ */
+@NullMarked
+final class MemberWatch {
+  private final int self;
+  private final ProtocolLoop protocol;
+  private final IntPredicate isOutvoted;
+  private final IntPredicate isLinkPoor;
+  private final SortedMap<Integer, MemberEvidence> members = new TreeMap<>();
+  private final Streak linksBroken = new Streak();
+  private final Streak tooFew = new Streak();
+  private boolean wasLevel;
+
+  MemberWatch(int self, ProtocolLoop protocol, IntPredicate isOutvoted, IntPredicate isLinkPoor) {
+    this.self = self;
+    this.protocol = protocol;
+    this.isOutvoted = isOutvoted;
+    this.isLinkPoor = isLinkPoor;
+  }
+
+  private Map<Integer, MemberEvidence.Sight> sights(Replica core) {
+    CoreStatus own = core.status();
+    List<Integer> connected = protocol.connected();
+    Map<Integer, MemberEvidence.Sight> sights = new TreeMap<>();
+    for (int id : core.peers()) {
+      if (id != self && own.view().contains(id)) {
+        sights.put(
+            id,
+            new MemberEvidence.Sight(
+                connected.contains(id), core.inspect().peer(id), own, isOutvoted.test(id)));
+      }
+    }
+    members.keySet().retainAll(sights.keySet());
+    return sights;
+  }
+
+  private MemberEvidence evidence(int id) {
+    return members.computeIfAbsent(id, any -> new MemberEvidence());
+  }
+
+  /** Returns the {@link Signals} of this replica's links. */
+  long look(Replica core, boolean countsItself) {
+    Map<Integer, MemberEvidence.Sight> sights = sights(core);
+    sights.forEach((id, sight) -> evidence(id).look(sight, wasLevel, isLinkPoor.test(id)));
+    wasLevel =
+        countsItself
+            && core.inspect().highestHeard() <= core.lastDelivered() + core.view().window();
+    Voters voters = voters(core);
+    linksBroken.look(!voters.brokenLinks().isEmpty());
+    tooFew.look(voters.reachesQuorum() && voters.spare(countsItself) < 0);
+    return sights.keySet().stream()
+        .filter(id -> !voters.answering().contains(id))
+        .mapToLong(Signals::noLinkTo)
+        .reduce(0, (one, other) -> one | other);
+  }
+
+  Voters voters(Replica core) {
+    List<Integer> answering = new ArrayList<>();
+    SortedMap<Integer, Long> available = new TreeMap<>();
+    SortedMap<Integer, String> missing = new TreeMap<>();
+    sights(core)
+        .forEach(
+            (id, sight) -> {
+              Optional<String> fault = evidence(id).fault(sight);
+              if (evidence(id).answers(sight)) {
+                answering.add(id);
+              }
+              if (fault.isEmpty()) {
+                available.put(id, sight.peer().signals());
+              } else if (evidence(id).isLongUnavailable()) {
+                missing.put(id, fault.get());
+              }
+            });
+    return new Voters(self, core.view(), answering, available, missing);
+  }
+
+  List<Condition> conditions(Replica core) {
+    Voters voters = voters(core);
+    List<Condition> all = new ArrayList<>();
+    if (!voters.reachesQuorum()) {
+      all.add(
+          Code.NO_QUORUM.because(
+              "it reaches "
+                  + (voters.answering().isEmpty()
+                      ? "no other member"
+                      : "only replicas " + voters.answering())));
+    } else if (tooFew.isLasting()) {
+      all.add(Code.TOO_FEW_VOTERS.because("too few members can vote and execute"));
+    }
+    voters
+        .missing()
+        .forEach(
+            (id, why) -> all.add(Code.MEMBER_UNAVAILABLE.because("replica " + id + " " + why)));
+    if (linksBroken.isLasting()) {
+      voters.brokenLinks().stream()
+          .limit(members.size())
+          .forEach(
+              link ->
+                  all.add(
+                      Code.LINK_BROKEN.because(
+                          "one of replicas " + link + " says that it does not reach the other")));
+    }
+    voters.answering().stream()
+        .filter(id -> evidence(id).isLinkPoor())
+        .forEach(
+            id ->
+                all.add(
+                    Code.LINK_POOR.because(
+                        "its link to replica " + id + " loses packets or is congested")));
+    return all;
+  }
+}

@@ -1,0 +1,52 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.api.ServiceWarnings;
+import dev.lockstep.api.StateSize;
+import dev.lockstep.network.CertificateWatch;
+import dev.lockstep.replica.Condition.Code;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The conditions that never make a replica unready: those of its space, its certificates and its
+ * service. Any thread.
+ */
+@NullMarked
+record Remarks(
+    ServiceReplica.Builder given,
+    CertificateWatch certificates,
+    ReplicaWatch store,
+    StorageCare care,
+    ServiceWatch service) {
+  /** Those that {@code /status} also lists as {@code warnings}. */
+  static final Set<Code> WARNINGS =
+      Set.of(
+          Code.CERTIFICATE_EXPIRING,
+          Code.STORE_TOO_LARGE,
+          Code.STORAGE_DAMAGED,
+          Code.DISK_FULL,
+          Code.RESULTS_VARY,
+          Code.SERVICE_WARNING);
+
+  List<Condition> all() {
+    List<Condition> all = new ArrayList<>(care.conditions());
+    certificates.warnings().forEach(text -> all.add(Code.CERTIFICATE_EXPIRING.because(text)));
+    store.warnings().forEach(text -> all.add(Code.STORE_TOO_LARGE.because(text)));
+    service.warnings().forEach(text -> all.add(Code.RESULTS_VARY.because(text)));
+    try {
+      if (given.innermost() instanceof StateSize state) {
+        Health.ofQuota(state, given.cluster.view().limits().requestBytes()).ifPresent(all::add);
+      }
+      if (given.service instanceof ServiceWarnings own) {
+        own.warnings().forEach(text -> all.add(Code.SERVICE_WARNING.because(text)));
+      }
+    } catch (RuntimeException ofTheService) {
+      all.add(
+          Code.SERVICE_WARNING.because(
+              "its service cannot report its size or its warnings: " + ofTheService));
+    }
+    return all;
+  }
+}

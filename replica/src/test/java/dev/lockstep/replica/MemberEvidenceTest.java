@@ -1,0 +1,53 @@
+package dev.lockstep.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.protocol.message.Signals;
+import dev.lockstep.protocol.replica.CoreStatus;
+import dev.lockstep.protocol.replica.PeerStatus;
+import dev.lockstep.protocol.replica.transfer.TransferStatus;
+import dev.lockstep.protocol.view.View;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+class MemberEvidenceTest {
+  private static final View VIEW =
+      ClusterConfig.builder("g").local(ClusterKeys.generate(4)).build().view();
+
+  /**
+   * The fault of a peer after 15 s, in which this replica delivers so many instances between two
+   * looks.
+   */
+  private static String after(int instances, LongFunction<PeerStatus> atInstance) {
+    MemberEvidence evidence = new MemberEvidence();
+    String fault = "";
+    for (int look = 0; look < 30; look++) {
+      long at = 100 + look * instances;
+      CoreStatus own =
+          new CoreStatus(VIEW, 0, true, at, false, false, true, 0, 0, 0, TransferStatus.NONE);
+      MemberEvidence.Sight sight = new MemberEvidence.Sight(true, atInstance.apply(at), own, false);
+      evidence.look(sight, true, false);
+      fault = evidence.fault(sight).orElse("");
+    }
+    assertThat(evidence.isLongUnavailable()).isEqualTo(!fault.isEmpty());
+    return fault;
+  }
+
+  @Test
+  void aMemberCountsWhileItIsIdleOrALittleLate() {
+    assertThat(after(0, at -> new PeerStatus(300_000, true, 0, 0, at, 0))).isEmpty();
+    assertThat(after(20, at -> new PeerStatus(0, true, at / 50, 0, at - 50, 0))).isEmpty();
+  }
+
+  @Test
+  void followingIsNotEnough() {
+    assertThat(after(20, at -> new PeerStatus(0, true, 0, 0, at, 0))).contains("has not voted");
+    assertThat(after(0, at -> new PeerStatus(0, false, 0, 0, at, 0))).contains("does not answer");
+    assertThat(after(0, at -> new PeerStatus(0, true, 0, 0, at - 1, 0))).contains("behind");
+    assertThat(after(0, at -> new PeerStatus(0, true, 0, 1, at, 0))).contains("another leader");
+    assertThat(after(0, at -> new PeerStatus(0, true, 0, 0, at, Signals.FAULTY)))
+        .contains("cannot vote");
+  }
+}

@@ -1,0 +1,84 @@
+package dev.lockstep.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** What {@code lockstep status} says about the conditions that the replicas report. */
+@NullMarked
+final class HealthLines {
+  /** The command has fuller lines for these. */
+  private static final Set<String> DETAILED = Set.of("stopped", "transferring", "service_stuck");
+
+  private HealthLines() {}
+
+  /**
+   * The lowest figure among the replicas that count themselves. One that is cut off sees too
+   * little.
+   */
+  static OptionalInt spare(List<ObjectNode> rows) {
+    return rows.stream()
+        .filter(row -> row.has("spare") && row.path("counts").asBoolean())
+        .mapToInt(row -> row.path("spare").asInt())
+        .min();
+  }
+
+  static List<String> of(List<ObjectNode> rows) {
+    Map<String, List<String>> reporters = new LinkedHashMap<>();
+    for (ObjectNode row : rows) {
+      sentences(row)
+          .forEach(
+              text ->
+                  reporters
+                      .computeIfAbsent(text, any -> new ArrayList<>())
+                      .add(row.path("replica").asText()));
+    }
+    List<String> lines = new ArrayList<>();
+    reporters.forEach(
+        (text, ids) ->
+            lines.add(
+                Text.printable(
+                    (ids.size() == 1 ? "Replica " : "Replicas ")
+                        + String.join(", ", ids)
+                        + ": "
+                        + text)));
+    spare(rows)
+        .ifPresent(
+            spare ->
+                lines.add(
+                    spare < 0
+                        ? "The members that can vote are NO QUORUM."
+                        : "Members to spare: " + spare + "."));
+    return lines;
+  }
+
+  private static List<String> sentences(JsonNode row) {
+    List<String> all = new ArrayList<>();
+    for (JsonNode each : row.path("conditions")) {
+      if (!DETAILED.contains(each.path("code").asText())) {
+        all.add(
+            "%s. %s [%s]"
+                .formatted(
+                    each.path("message").asText(),
+                    each.path("remedy").asText(),
+                    each.path("code").asText()));
+      }
+    }
+    if (row.path("misplaced").isTextual()) {
+      all.add(row.path("misplaced").asText() + ".");
+    }
+    if (!row.has("conditions")) { // an earlier release
+      if (row.path("clock").isTextual()) {
+        all.add(row.path("clock").asText() + ".");
+      }
+      row.path("warnings").forEach(text -> all.add(text.asText() + "."));
+    }
+    return all;
+  }
+}
