@@ -136,7 +136,7 @@ public final class Replica {
     }
     if (state.kind() == StartState.Kind.INTACT) {
       parts.reads.start();
-      parts.grants.onRestored(self, promise);
+      parts.grants.onRestored(self, promise, parts.genesis::isOfThisGeneration);
     }
     if (mayHaveLed(state.kind())) {
       parts.proposer.abdicate("it was this replica before its restart");

@@ -68,6 +68,16 @@ final class LeaseMutants {
                   }
                 })
             .huntedIn(STALE),
+        Mutants.breaks("lease-ends-by-status", "any STATUS of the leader ends its lease")
+            .in(
+                LeaseRule.class,
+                new LeaseRule() {
+                  @Override
+                  public boolean isGivenUp(long leased, long asked) {
+                    return true;
+                  }
+                })
+            .huntedIn(STALE),
         Mutants.breaks("lease-forgotten", "a restarted follower testifies at once")
             .in(
                 LeaseRule.class,

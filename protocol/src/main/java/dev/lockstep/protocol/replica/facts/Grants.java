@@ -8,6 +8,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,7 +40,12 @@ public final class Grants {
   private long restartedAt = LONG_AGO;
 
   /** The earlier process granted no lease of a higher regency. */
-  private long promisedBefore = Long.MAX_VALUE;
+  private long promisedBefore;
+
+  /**
+   * The instances whose regencies can be compared with that promise. None without an intact log.
+   */
+  private LongPredicate isComparable = instance -> false;
 
   /** When the last possible holder of its leases was known to have given up. */
   private long freedAt = Long.MAX_VALUE;
@@ -60,7 +66,9 @@ public final class Grants {
   /**
    * The log is intact, and holds this promise. This replica's own leases ended with its process.
    */
-  public void onRestored(int self, long promise) {
+  public void onRestored(int self, long promise, LongPredicate isOfThisGeneration) {
+    isComparable = isOfThisGeneration; // a restore counts regencies from 0 again
+
     promisedBefore = promise;
     onAsked(self, Long.MAX_VALUE);
   }
@@ -82,7 +90,7 @@ public final class Grants {
   private boolean haveAllGivenUp() {
     View view = views.newest();
     Certificate last = log.last() < view.firstInstance() ? null : log.certificateOrNull(log.last());
-    if (last == null || promisedBefore == Long.MAX_VALUE) {
+    if (last == null || !isComparable.test(log.last())) {
       return false;
     }
     for (long regency = Math.max(last.regency(), promisedBefore - view.size());

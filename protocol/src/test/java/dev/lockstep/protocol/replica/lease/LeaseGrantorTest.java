@@ -90,4 +90,23 @@ class LeaseGrantorTest {
     facts.grants.onRestart();
     assertThat(facts.grants.areBinding()).isFalse();
   }
+
+  private boolean bindsAfterRestart(long promise, boolean isSameGeneration, int asker, long asked) {
+    facts = new PartFixture(1, VIEW);
+    facts.append();
+    facts.grants.onRestart();
+    facts.grants.onRestored(1, promise, instance -> isSameGeneration);
+    facts.grants.onAsked(asker, asked);
+    return facts.grants.areBinding();
+  }
+
+  @Test
+  void aRestartBindsUntilEveryPossibleHolderHasGivenUp() {
+    assertThat(bindsAfterRestart(0, true, 0, 1)).isFalse();
+    assertThat(bindsAfterRestart(1, true, 0, 1)).as("it led regency 1 itself").isFalse();
+    assertThat(bindsAfterRestart(0, true, 0, 0)).isTrue();
+    assertThat(bindsAfterRestart(0, true, 2, 1)).isTrue();
+    assertThat(bindsAfterRestart(2, true, 0, 3)).as("replica 2 may hold one").isTrue();
+    assertThat(bindsAfterRestart(0, false, 0, 1)).as("no decision since a restore").isTrue();
+  }
 }
