@@ -220,7 +220,7 @@ final class Dialer {
                 channel.pipeline().addLast(attempt.connection);
               }
             })
-        .connect(new InetSocketAddress(address, endpoint.port()))
+        .connect(new InetSocketAddress(FreshNames.named(endpoint.host(), address), endpoint.port()))
         .addListener(
             future -> {
               if (!future.isSuccess()) {

@@ -3,6 +3,7 @@ package dev.lockstep.network;
 import io.netty.resolver.HostsFileEntriesProvider;
 import java.io.File;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -53,5 +54,17 @@ final class FreshNames {
     return Stream.of(file.ipv4Entries(), file.ipv6Entries())
         .flatMap(entries -> entries.getOrDefault(host.toLowerCase(Locale.ROOT), List.of()).stream())
         .toArray(InetAddress[]::new);
+  }
+
+  /** The address with the name as the operator wrote it, for the log. */
+  static InetAddress named(String host, InetAddress address) {
+    try {
+      return address.isLinkLocalAddress()
+              || !address.toString().regionMatches(true, 0, host, 0, host.length())
+          ? address
+          : InetAddress.getByAddress(host, address.getAddress());
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("an address has a valid length", e);
+    }
   }
 }

@@ -31,6 +31,7 @@ final class Link {
 
   private final Owner owner;
   private final Endpoint endpoint;
+  private final LinkQuality quality = new LinkQuality();
 
   /** Null if it is the other one who dials. */
   private final Dialer dialerOrNull;
@@ -121,6 +122,7 @@ final class Link {
 
   /** Queues a message, or drops and counts it. */
   void send(byte[] message) {
+    quality.onSent(message.length);
     if (connectionOrNull == null) {
       owner.counters.count(Event.DROPPED_UNCONNECTED, endpoint.replica());
     } else if (!connectionOrNull.send(message)) {
@@ -140,8 +142,8 @@ final class Link {
         && versions.contains(connectionOrNull.channel().attr(VERSION).get());
   }
 
-  boolean isStruggling() {
-    return connectionOrNull != null && StalledSockets.isStruggling(connectionOrNull);
+  boolean isPoor() {
+    return connectionOrNull != null && quality.isPoor(connectionOrNull);
   }
 
   void flush() {

@@ -103,9 +103,9 @@ final class Links {
     return link != null && link.speaks(versions);
   }
 
-  boolean isStruggling(int replica) {
+  boolean isPoor(int replica) {
     Link link = links.get(replica);
-    return link != null && link.isStruggling();
+    return link != null && link.isPoor();
   }
 
   void broadcast(byte[] message) {

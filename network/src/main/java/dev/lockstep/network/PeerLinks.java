@@ -204,9 +204,12 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /** Whether the link loses packets or is congested at this moment, as far as the system tells. */
-  public boolean isStruggling(int replica) {
-    return links.isStruggling(replica);
+  /**
+   * Whether the link has lost packets since the last call or is congested, as far as the system
+   * tells.
+   */
+  public boolean isPoor(int replica) {
+    return links.isPoor(replica);
   }
 
   /** Whether the replica is connected in one of these versions. */

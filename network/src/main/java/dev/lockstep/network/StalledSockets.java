@@ -1,7 +1,6 @@
 package dev.lockstep.network;
 
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.epoll.EpollTcpInfo;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,21 +14,7 @@ final class StalledSockets {
   private static final long LOOK_MILLIS = 1_000;
   private static final int RETRANSMISSIONS = 4;
 
-  /** More than any distance on earth explains. */
-  private static final long CONGESTED_MICROS = 700_000;
-
   private StalledSockets() {}
-
-  /**
-   * Whether TCP is repeating data after a timeout, or has a long queue. A busy JVM causes neither.
-   */
-  static boolean isStruggling(Connection connection) {
-    if (connection.channel() instanceof EpollSocketChannel socket && socket.isActive()) {
-      EpollTcpInfo tcp = socket.tcpInfo();
-      return tcp.retransmits() > 0 || tcp.rtt() > CONGESTED_MICROS;
-    }
-    return false;
-  }
 
   /** Looks until the connection ends, on whichever loop it is. */
   static void watch(Connection connection) {

@@ -16,7 +16,7 @@ final class MemberEvidence {
   private static final int MISSED_VOTES = 16;
 
   /** Of the last 32 looks. */
-  private static final int POOR_LOOKS = 4;
+  private static final int POOR_LOOKS = 10;
 
   private static final long SILENT_MICROS = 1_000_000;
 

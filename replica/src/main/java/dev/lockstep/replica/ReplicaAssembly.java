@@ -167,8 +167,7 @@ final class ReplicaAssembly {
               networkCounters);
       peers = care.links(network);
       MemberWatch members =
-          new MemberWatch(
-              self, protocol, serviceWatch.divergence()::isOutvoted, peers::isStruggling);
+          new MemberWatch(self, protocol, serviceWatch.divergence()::isOutvoted, peers::isPoor);
       Health health = new Health(self, members, log, care.probe(), serviceWatch);
       status = new StatusReport(given, protocol, routes, executor, serviceWatch, health, failStop);
       contacts =

@@ -25,8 +25,11 @@ record HealthAudit(HostedLockstep group, SoftAssertions checks) {
   /** Returns how long that took. Without a quorum nothing flows, so a thin link cannot show. */
   long awaitCauses(Map<Integer, HostFault> faults, long since) throws InterruptedException {
     List<HostFault> hidden = new ArrayList<>(faults.values());
-    while (!hidden.isEmpty() && HostedGroup.now() - since < SHOWS_WITHIN_MILLIS) {
+    while (!hidden.isEmpty()) {
       Set<String> shown = codes();
+      if (HostedGroup.now() - since > SHOWS_WITHIN_MILLIS) {
+        break;
+      }
       hidden.removeIf(
           fault ->
               fault.causes.isEmpty()
