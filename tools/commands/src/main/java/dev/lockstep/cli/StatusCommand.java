@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.cli.cluster.HealthLines;
 import dev.lockstep.cli.cluster.ReplicaVersions;
 import dev.lockstep.cli.cluster.ServiceCodeLines;
 import dev.lockstep.cli.options.ClusterArgument;

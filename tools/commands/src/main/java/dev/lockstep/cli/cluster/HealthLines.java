@@ -1,7 +1,8 @@
-package dev.lockstep.cli;
+package dev.lockstep.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.cli.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** What {@code lockstep status} says about the conditions that the replicas report. */
 @NullMarked
-final class HealthLines {
+public final class HealthLines {
   /** The command has fuller lines for these. */
   private static final Set<String> DETAILED = Set.of("stopped", "transferring", "service_stuck");
 
@@ -22,14 +23,14 @@ final class HealthLines {
    * The lowest figure among the replicas that count themselves. One that is cut off sees too
    * little.
    */
-  static OptionalInt spare(List<ObjectNode> rows) {
+  public static OptionalInt spare(List<ObjectNode> rows) {
     return rows.stream()
         .filter(row -> row.has("spare") && row.path("counts").asBoolean())
         .mapToInt(row -> row.path("spare").asInt())
         .min();
   }
 
-  static List<String> of(List<ObjectNode> rows) {
+  public static List<String> of(List<ObjectNode> rows) {
     Map<String, List<String>> reporters = new LinkedHashMap<>();
     for (ObjectNode row : rows) {
       sentences(row)
