@@ -75,6 +75,24 @@ class SelfRepairTest extends KvGroupTest {
         .doesNotContain("replica 3: its votes");
   }
 
+  @Test
+  @Tag("slow")
+  void decisionsOfPastViewsComeBackWhenAllFoundersHaveLeft() throws Exception {
+    start("", 100_000);
+    write(10, 10);
+    for (int id = 0; id < 4; id++) {
+      group.ok("view @g replace " + id);
+    }
+    group.ok("down @g");
+    for (int id = 4; id < 8; id++) {
+      flip(files(data(id), ".*seg").get(0), "key-000" + id);
+    }
+    group.ok("up @g");
+    assertAllIsThere();
+    assertThat(logged()).contains("seg is damaged");
+    group.ok("log @g/replica-4 verify");
+  }
+
   /** Those that all replicas have. */
   private List<String> sharedPieces() throws IOException {
     return files(data(0) + "/pieces", "\\w+").stream()

@@ -152,13 +152,13 @@ class GoldenFilesTest {
   @Test
   void aLaterVersionIsRefusedWithASentence() throws Exception {
     byte[] header = writtenHeader();
-    header[11] = 2;
+    header[11] = 3;
     int end = header.length - 4;
     ByteBuffer.wrap(header).putInt(end, Frame.crc(header, 0, end));
     disk.put(directory.resolve(LogHeader.NAME), header);
     assertThatThrownBy(
             () -> ReplicaLog.open(disk, directory, LogFixture.MEMORY, new TestListener()))
         .isInstanceOf(LogException.class)
-        .hasMessageContaining("has format version 2, but this program reads version 1");
+        .hasMessageContaining("has format version 3, but this program reads version 1 to 2");
   }
 }
