@@ -1,6 +1,5 @@
 package dev.lockstep.cli;
 
-
 import dev.lockstep.cli.fixtures.ManualPage;
 import java.io.IOException;
 import java.util.ArrayList;
