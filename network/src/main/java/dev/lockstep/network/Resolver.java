@@ -55,14 +55,18 @@ final class Resolver {
         () -> {
           InetAddress[] fresh =
               addressesOf(FreshNames.spelling(host, System.nanoTime() / 1_000_000));
-          fresh = fresh.length > 0 ? fresh : FreshNames.inHostsFile(host);
+          fresh = fresh.length > 0 ? fresh : addressesOf(host, FreshNames::inHostsFile);
           found.accept(fresh.length > 0 ? fresh : addressesOf(host));
         });
   }
 
   private InetAddress[] addressesOf(String host) {
+    return addressesOf(host, names);
+  }
+
+  private InetAddress[] addressesOf(String host, Names source) {
     try {
-      return names.addressesOf(host);
+      return source.addressesOf(host);
     } catch (UnknownHostException e) {
       LOG.debug("{}: {} is unknown", owner, host);
     } catch (RuntimeException e) {
