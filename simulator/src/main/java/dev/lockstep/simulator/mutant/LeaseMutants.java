@@ -68,16 +68,7 @@ final class LeaseMutants {
                   }
                 })
             .huntedIn(STALE),
-        Mutants.breaks("lease-ends-by-status", "any STATUS of the leader ends its lease")
-            .in(
-                LeaseRule.class,
-                new LeaseRule() {
-                  @Override
-                  public boolean isGivenUp(long leased, long asked) {
-                    return true;
-                  }
-                })
-            .huntedIn(STALE),
+        endedByStatus(),
         Mutants.breaks("lease-forgotten", "a restarted follower testifies at once")
             .in(
                 LeaseRule.class,
@@ -120,5 +111,18 @@ final class LeaseMutants {
                   }
                 })
             .huntedIn(STALE));
+  }
+
+  private static Mutant endedByStatus() {
+    return Mutants.breaks("lease-ends-by-status", "any STATUS of the leader ends its lease")
+        .in(
+            LeaseRule.class,
+            new LeaseRule() {
+              @Override
+              public boolean isGivenUp(long leased, long asked) {
+                return true;
+              }
+            })
+        .huntedIn(STALE);
   }
 }
