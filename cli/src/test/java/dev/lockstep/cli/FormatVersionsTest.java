@@ -20,7 +20,7 @@ class FormatVersionsTest {
     "`service.yaml`, config.ServiceRecord",
     "backup folder, cli.backup.BackupManifest",
     "`views`, config.KnownViews",
-    "`log.header`, storage.LogHeader",
+    "`log.header`, storage.LogHeader#REPAIRED_VERSION",
     "segment, storage.SegmentHeader",
     "checkpoint file, storage.CheckpointFile#SHARED_VERSION",
     "manifest, storage.CheckpointManifest",
