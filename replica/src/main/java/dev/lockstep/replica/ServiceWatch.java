@@ -32,6 +32,7 @@ final class ServiceWatch {
   private final ServiceExecutor executor;
   private final ServiceVersions versions;
   private final DivergenceWatch divergence;
+  private final boolean isUpgraded;
   private volatile long lastExecuted;
   private volatile boolean ended;
 
@@ -57,6 +58,7 @@ final class ServiceWatch {
                     given.acceptedCode,
                     onFatal))
             : Optional.empty();
+    isUpgraded = given.settings.data().filter(CommandMarker::exists).isEmpty();
     CommandMarker marker = openMarker(given.settings);
     commands =
         new CommandWatch(
@@ -100,6 +102,9 @@ final class ServiceWatch {
     Optional<String> refusal = versions.refusal(given.settings.id(), given.cluster, found);
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
+    }
+    if (isUpgraded) {
+      core.onUpgraded();
     }
     executor.startIn(versions, ServiceVersions.of(found.checkpoint(), given.cluster.view()));
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);

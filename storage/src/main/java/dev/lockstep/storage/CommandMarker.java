@@ -50,6 +50,11 @@ public final class CommandMarker {
     return new CommandMarker(ByteBuffer.allocate(BYTES));
   }
 
+  /** Whether a release after 0.4 has run in this directory. */
+  public static boolean exists(Path directory) {
+    return Files.exists(directory.resolve(FILE));
+  }
+
   /** Replaces what an earlier process left. The lock of the directory's log must be held. */
   public static CommandMarker create(Path directory) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(directory.resolve(FILE).toFile(), "rw")) {

@@ -308,6 +308,11 @@ public final class Replica {
     voice.onDroppedVotes(instance);
   }
 
+  /** Before the start: the earlier process may have been one of release 0.4 (RULES 47). */
+  public void onUpgraded() {
+    parts.grants.onUpgraded();
+  }
+
   /** Sets {@link Signals#FAULTY} and {@link Signals#LINKS}, which the host judges. */
   public void onHealth(long signals) {
     parts.peers.signal(Signals.FAULTY | Signals.LINKS, false);
