@@ -83,6 +83,11 @@ final class BatchChooser {
     return request != null && request.isReady() && !request.inFlight ? request : null;
   }
 
+  void moveToEnd(ClientQueue queue) {
+    remove(queue);
+    line.add(queue.turn);
+  }
+
   void remove(ClientQueue queue) {
     line.remove(queue.turn);
     late.remove(queue.lateTurn);
@@ -103,10 +108,7 @@ final class BatchChooser {
       served.forEach(this::remove);
     }
     chooseFrom(line, nowMicros, batch, over, served);
-    for (ClientQueue queue : served) {
-      remove(queue);
-      line.add(queue.turn);
-    }
+    served.forEach(this::moveToEnd);
     return batch.requests();
   }
 

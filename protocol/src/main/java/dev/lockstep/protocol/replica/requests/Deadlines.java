@@ -7,6 +7,7 @@ import dev.lockstep.protocol.state.Line;
 import dev.lockstep.protocol.view.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * How long requests wait for the leader (RULES 10, 36): when one waits too long, it is passed on to
@@ -180,6 +181,11 @@ final class Deadlines {
   /** This replica's service held a decision back for so long, which is not the leader's doing. */
   void excuse(long micros) {
     excusedMicros += micros;
+  }
+
+  /** The longest wait first. */
+  void forEachWaiting(Consumer<ClientQueue> action) {
+    waits.forEach(wait -> action.accept(wait.queue));
   }
 
   /** All waiting starts anew. */

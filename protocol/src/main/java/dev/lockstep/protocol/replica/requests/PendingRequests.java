@@ -432,5 +432,6 @@ final class PendingRequests {
     index.all().forEach(request -> request.inFlight = false);
     deadlines.restart(nowMicros);
     queues.values().forEach(chooser::makeAllAvailable);
+    deadlines.forEachWaiting(chooser::moveToEnd);
   }
 }

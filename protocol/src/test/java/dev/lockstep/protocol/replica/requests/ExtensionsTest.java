@@ -181,4 +181,13 @@ class ExtensionsTest {
 
     assertThat(fixture.propose()).startsWith(last.get(2));
   }
+
+  @Test
+  void aNewLeaderServesTheLongestWaitFirst() {
+    List<Request> first = offered(session(new ClientId(1, 1), PORTION + 1));
+    List<Request> second = offered(session(new ClientId(1, 2), 1));
+    fixture.deliver(++now, part(first, 0, PORTION).toArray(Request[]::new));
+    fixture.pool.restartTimers(now);
+    assertThat(fixture.propose(now)).containsExactly(second.get(0), first.get(PORTION));
+  }
 }
