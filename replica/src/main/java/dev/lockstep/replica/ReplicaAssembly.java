@@ -19,6 +19,7 @@ import dev.lockstep.storage.CheckpointStore;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -77,8 +78,7 @@ final class ReplicaAssembly {
   /** Null if there is no admin endpoint. */
   private AdminServer admin;
 
-  /** Null until somebody wants the replica to be closed. */
-  private Thread releasing;
+  private final Closing closing;
 
   /**
    * Makes the parts, and opens what is on the disk; nothing runs yet.
@@ -99,6 +99,7 @@ final class ReplicaAssembly {
             cluster.everybody().mapToInt(ClusterConfig.Member::id).sorted().toArray());
 
     failStop = new FailStop(self, this::silence);
+    closing = new Closing(failStop, Duration.ofSeconds(3 * END_SECONDS));
     threads = new ReplicaThreads(self, failStop);
     EventLoop loop = threads.protocolLoop();
     space = FreeSpace.of(settings, given.service);
@@ -383,29 +384,7 @@ final class ReplicaAssembly {
    * itself does not wait, since all is waiting for that one.
    */
   void release() {
-    Thread ending;
-    synchronized (this) {
-      if (releasing == null) {
-        failStop.closed();
-        releasing = new Thread(this::releaseParts, threads.name("close"));
-        releasing.start();
-      }
-      ending = releasing;
-    }
-    if (failStop.isOwn(Thread.currentThread())) {
-      return;
-    }
-    boolean interrupted = false;
-    while (ending.isAlive()) {
-      try {
-        ending.join();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    closing.run(threads.name("close"), this::releaseParts);
   }
 
   /**
