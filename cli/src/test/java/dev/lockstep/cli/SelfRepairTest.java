@@ -91,6 +91,7 @@ class SelfRepairTest extends KvGroupTest {
     assertAllIsThere();
     assertThat(logged()).contains("seg is damaged");
     group.ok("log @g/replica-4 verify");
+    TestGroup.await("health", () -> group.run("status @g").out().contains("Members to spare: 1."));
   }
 
   /** Those that all replicas have. */

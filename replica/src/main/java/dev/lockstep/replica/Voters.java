@@ -4,7 +4,6 @@ import dev.lockstep.protocol.message.Signals;
 import dev.lockstep.protocol.view.QuorumRule;
 import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
-import dev.lockstep.protocol.view.VoteSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -68,34 +67,21 @@ record Voters(
   }
 
   boolean reachesQuorum() {
-    return votes(answering, true).isVoteQuorum();
+    return spareOf(answering, true) >= 0;
   }
 
   /** How many more members may stop, whichever they are; -1 if those that count are no quorum. */
   int spare(boolean countsItself) {
-    if (!votes(available.keySet(), countsItself).isVoteQuorum()) {
-      return -1;
-    }
-    VoteSet left = votes(working(), countsItself);
-    List<View.Member> heaviestFirst =
-        view.members().stream()
-            .filter(member -> left.contains(member.replica()))
-            .sorted(Comparator.comparingInt(member -> -member.weight()))
-            .toList();
-    int spare = 0;
-    for (View.Member member : heaviestFirst) {
-      left.remove(member.replica());
-      spare += left.isVoteQuorum() ? 1 : 0;
-    }
-    return spare;
+    return spareOf(available.keySet(), countsItself) < 0
+        ? -1
+        : Math.max(0, spareOf(working(), countsItself));
   }
 
-  private VoteSet votes(Collection<Integer> others, boolean withItself) {
-    VoteSet votes = new QuorumSystem(view, QuorumRule.STANDARD).none();
-    others.forEach(votes::add);
+  private int spareOf(Collection<Integer> others, boolean withItself) {
+    List<Integer> all = new ArrayList<>(others);
     if (withItself) {
-      votes.add(self);
+      all.add(self);
     }
-    return votes;
+    return new QuorumSystem(view, QuorumRule.STANDARD).spare(all);
   }
 }

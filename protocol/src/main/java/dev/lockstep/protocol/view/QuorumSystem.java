@@ -2,6 +2,8 @@ package dev.lockstep.protocol.view;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 
@@ -169,5 +171,19 @@ public final class QuorumSystem implements Quorums, InstanceQuorums {
     public boolean isInstall() {
       return QuorumSystem.this.isInstall(mask);
     }
+  }
+
+  /** How many of these replicas may stop, whichever they are; -1 if they are no vote quorum. */
+  public int spare(Collection<Integer> replicas) {
+    VoteSet votes = none();
+    List<View.Member> lightestFirst = new ArrayList<>(view.members());
+    lightestFirst.removeIf(member -> !replicas.contains(member.replica()));
+    lightestFirst.sort(Comparator.comparingInt(View.Member::weight));
+    int spare = -1;
+    for (View.Member member : lightestFirst) {
+      votes.add(member.replica());
+      spare += votes.isVoteQuorum() ? 1 : 0;
+    }
+    return spare;
   }
 }

@@ -2,8 +2,9 @@ package dev.lockstep.apps.gateway.console;
 
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.launch.Quorum;
+import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.protocol.view.View;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -180,20 +181,9 @@ final class Assessment {
         replicas);
   }
 
-  /** Takes the heaviest members away first. No more than f may lie, however large the quorum is. */
+  /** No more than f may lie, however large the quorum is. */
   private int margin(List<Integer> voting, long liars) {
-    List<Integer> left =
-        new ArrayList<>(
-            view.members().stream()
-                .sorted(Comparator.comparingInt(View.Member::weight))
-                .map(View.Member::replica)
-                .filter(voting::contains)
-                .toList());
-    int margin = -1;
-    while (!left.isEmpty() && Quorum.isFormed(view, left)) {
-      left.remove(left.size() - 1);
-      margin++;
-    }
+    int margin = new QuorumSystem(view, QuorumRule.STANDARD).spare(voting);
     return view.byzantine() ? (int) Math.min(margin, Math.max(0, view.faults() - liars)) : margin;
   }
 
