@@ -52,4 +52,14 @@ class HealthTest extends KvGroupTest {
     group.ok("kv @g quota 20MiB");
     group.ok("status @g");
   }
+
+  @Test
+  void aRestoreNoticesAReplicaThatRunsWithoutItsFiles() throws Exception {
+    start("--replicas 1", 1000);
+    group.ok("backup @g/replica-0 @b");
+    group.copy("g", "copy");
+    Files.move(group.path("copy/replica-0/data"), group.path("old"));
+    Files.deleteIfExists(group.path("copy/replica-0/replica.pid"));
+    assertThat(group.refused("restore @b @copy --forget-later-decisions")).contains("is running");
+  }
 }

@@ -267,7 +267,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));
       LocalReplica local = new LocalReplica(replica);
-      if (local.process().isPresent() || local.isInUse()) {
+      if (local.process().isPresent() || local.isInUse() || local.ask().statusOrNull() != null) {
         throw new IOException(
             "replica " + id + " is running; stop all replicas of the group first");
       }
