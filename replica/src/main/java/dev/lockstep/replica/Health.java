@@ -42,7 +42,7 @@ final class Health {
   private final Streak unsynced = new Streak();
   private final Streak probing = new Streak();
   private final Streak unexecuted = new Streak();
-  private final Streak behind = new Streak();
+  private final Lag lag = new Lag(System::nanoTime);
   private final Set<Code> logged = new TreeSet<>();
 
   Health(int self, MemberWatch members, VoteLog log, DiskProbe probe, ServiceWatch service) {
@@ -69,7 +69,7 @@ final class Health {
     unsynced.lookAt(log.awaited());
     probing.lookAt(probe.awaited());
     unexecuted.lookAt(core.inspect().executing());
-    behind.lookBehind(core.lastDelivered(), core.inspect().highestHeard());
+    lag.look(core.lastDelivered(), core.inspect().highestHeard(), counts(conditions));
     Set<Code> codes = conditions.stream().map(Condition::code).collect(Collectors.toSet());
     // The peers see the other conditions for themselves.
     boolean isFaulty =
@@ -102,14 +102,11 @@ final class Health {
   /** The replica's own conditions. Any thread. */
   List<Condition> own(ReplicaStatus now) {
     List<Condition> all = new ArrayList<>(ofState(now).stream().toList());
-    boolean isBehind =
-        now.lag() >= ReplicaStatus.FAR_BEHIND || (now.lag() > 0 && behind.isLasting());
-    if (isBehind) {
-      all.add(Code.BEHIND.because("it is " + now.lag() + " instances behind"));
-    }
+    Optional<String> behind = lag.reason(now.lag(), !now.hasRightClock());
+    behind.map(Code.BEHIND::because).ifPresent(all::add);
     // The peers' clocks seem slow while their heartbeats queue behind the decisions that it
     // fetches.
-    if (now.clockRemarkOrNull() != null && !isBehind) {
+    if (now.clockRemarkOrNull() != null && behind.isEmpty()) {
       all.add(
           (now.hasRightClock() ? Code.TIME_AHEAD : Code.WRONG_CLOCK)
               .because(now.clockRemarkOrNull()));
