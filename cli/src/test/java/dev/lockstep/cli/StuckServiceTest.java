@@ -98,7 +98,7 @@ class StuckServiceTest extends GroupTest {
     assertThat(get(2, "/live")).isEqualTo(200);
     Commands.Output status = group.run("status @g");
     assertThat(status.code()).isOne();
-    assertThat(status.out()).contains("is stuck in", "shop.Shop.execute");
+    assertThat(status.out()).contains("is stuck in", "shop.Shop.execute", "[service_stuck]");
     assertThat(group.log()).content().contains("is stuck in", "shop.Shop.execute");
     Shop.build(group, "v2", Shop.ANY_STEP);
     group.ok("roll @g --classpath @v2");

@@ -44,7 +44,7 @@ public record Condition(Code code, String message) {
         Severity.UNAVAILABLE, "Check or replace its disk. Stop no other member meanwhile."),
     SERVICE_STUCK(
         Severity.UNAVAILABLE,
-        "'lockstep status DIR' shows the stack. Deploy a fix with 'lockstep roll DIR --classpath JAR'."),
+        "Its log has the stack. Deploy a fix with 'lockstep roll DIR --classpath JAR'."),
     DIVERGED(Severity.UNAVAILABLE, "See 'Replicas that differ' in the manual."),
     NOT_EXECUTING(
         Severity.DEGRADED,

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The histograms that tell a slow disk, link and service apart. Any thread. */
 @NullMarked
@@ -20,13 +21,14 @@ final class Latencies {
           .toArray(Duration[]::new);
 
   private final CompositeMeterRegistry registry = new CompositeMeterRegistry();
-  private final Timer sync = histogram("lockstep.log.sync", "Time of one sync of the log");
-  private final Timer execution =
-      histogram("lockstep.execution", "Time in which the service executed one batch");
+  private volatile @Nullable Timer sync;
+  private volatile @Nullable Timer execution;
   private final Map<Integer, Timer> roundTrips = new ConcurrentHashMap<>();
 
   void bindTo(MeterRegistry target, int[] replicas) {
     registry.add(target);
+    sync = histogram("lockstep.log.sync", "Time of one sync of the log");
+    execution = histogram("lockstep.execution", "Time in which the service executed one batch");
     IntStream.of(replicas).forEach(this::roundTrip);
   }
 
@@ -50,14 +52,20 @@ final class Latencies {
   }
 
   void onSynced(long nanos) {
-    sync.record(nanos, TimeUnit.NANOSECONDS);
+    record(sync, nanos);
   }
 
   void onExecuted(long nanos) {
-    execution.record(nanos, TimeUnit.NANOSECONDS);
+    record(execution, nanos);
   }
 
   void onRoundTrip(int peer, long micros) {
     roundTrip(peer).record(micros, TimeUnit.MICROSECONDS);
+  }
+
+  private static void record(@Nullable Timer timer, long nanos) {
+    if (timer != null) {
+      timer.record(nanos, TimeUnit.NANOSECONDS);
+    }
   }
 }

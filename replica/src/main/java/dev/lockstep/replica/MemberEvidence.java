@@ -66,7 +66,7 @@ final class MemberEvidence {
             () ->
                 isMute
                     ? Optional.of(
-                        "has not voted on the latest instances; check its disk, and that clients reach it")
+                        "has not voted on the latest instances; check its disk, and that clients reach it. The next write tests it again")
                     : Optional.empty());
   }
 

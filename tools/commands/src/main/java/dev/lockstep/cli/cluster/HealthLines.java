@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class HealthLines {
   /** The command has fuller lines for these. */
-  private static final Set<String> DETAILED = Set.of("stopped", "transferring", "service_stuck");
+  private static final Set<String> DETAILED = Set.of("stopped", "transferring");
 
   private HealthLines() {}
 
@@ -59,10 +59,12 @@ public final class HealthLines {
     return lines;
   }
 
-  private static List<String> sentences(JsonNode row) {
+  static List<String> sentences(JsonNode row) {
     List<String> all = new ArrayList<>();
     for (JsonNode each : row.path("conditions")) {
-      if (!DETAILED.contains(each.path("code").asText())) {
+      if (each.path("code").asText().equals("service_stuck")) {
+        all.add(each.path("remedy").asText() + " [service_stuck]");
+      } else if (!DETAILED.contains(each.path("code").asText())) {
         all.add(
             "%s. %s [%s]"
                 .formatted(

@@ -8,6 +8,7 @@ import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.Text;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
@@ -228,7 +229,8 @@ public final class RollCommand implements Callable<Integer> {
               isQuorum));
     }
     if (!processes.down(all, KILL_STUCK_AFTER) || !processes.up(all, Duration.ofSeconds(timeout))) {
-      throw new CommandFailure("the stuck replicas did not become ready. See 'lockstep status'");
+      throw new CommandFailure(
+          "the stuck replicas did not become ready. They execute an ordered command or read again at each start, so the code needs a fix. See 'lockstep status'");
     }
     return stuck;
   }
@@ -256,6 +258,10 @@ public final class RollCommand implements Callable<Integer> {
         return now;
       }
       if (System.nanoTime() > deadline) {
+        if (answer.statusOrNull() != null) {
+          HealthLines.sentences(answer.statusOrNull())
+              .forEach(each -> say("replica %d: %s", replica.id(), Text.printable(each)));
+        }
         throw new CommandFailure(
             now == null
                 ? "replica " + replica.id() + " is running but not ready. See 'lockstep status'"
