@@ -46,6 +46,11 @@ final class Deadlines {
   /** All time so far in which this replica's own service held deliveries back. */
   private long excusedMicros;
 
+  private long restartedAt;
+
+  /** What was forwarded before this time went to an earlier leader than one that serves (F78). */
+  private long forwardsCountFrom;
+
   Deadlines(
       RequestRule rule, ProgressRule progress, Vouches vouches, Review review, Limits limits) {
     this.rule = rule;
@@ -145,6 +150,7 @@ final class Deadlines {
     if (!waits.contains(wait.place) || wait.since == nowMicros) {
       return;
     }
+    forwardsCountFrom = restartedAt;
     long work = Math.min(portions.of(request), Portions.ONE - wait.served);
     wait.served += work;
     wait.servedAt = nowMicros;
@@ -190,6 +196,7 @@ final class Deadlines {
 
   /** All waiting starts anew. */
   void restart(long nowMicros) {
+    restartedAt = nowMicros;
     waits.forEach(wait -> reset(wait, nowMicros));
     lastCredit = 0;
   }
@@ -227,7 +234,7 @@ final class Deadlines {
       if (review.isDropped(head, nowMicros)) {
         continue;
       }
-      boolean wasForwarded = head.forwardedAtMicros >= 0;
+      boolean wasForwarded = head.forwardedAtMicros >= forwardsCountFrom;
       if (!wasForwarded || vouches.mayStop(head)) {
         boolean isTrickle =
             Math.max(wait.servedAt, headProgressMicros) > limit(wait, timeoutMicros);

@@ -16,6 +16,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A leader earns time by work only (RULES 36). A batch holds 1,024 requests, so a portion is 64.
@@ -189,5 +191,18 @@ class ExtensionsTest {
     fixture.deliver(++now, part(first, 0, PORTION).toArray(Request[]::new));
     fixture.pool.restartTimers(now);
     assertThat(fixture.propose(now)).containsExactly(second.get(0), first.get(PORTION));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewLeaderThatServesGetsBothTimeouts(boolean serves) {
+    List<Request> queue = oneOfEach(2);
+    assertThat(fixture.pool.onDeadline(TIMEOUT, TIMEOUT).suspect()).isFalse();
+    fixture.pool.restartTimers(2 * TIMEOUT);
+    if (serves) {
+      fixture.deliver(2 * TIMEOUT + 1, queue.get(1));
+    }
+    assertThat(fixture.pool.onDeadline(3 * TIMEOUT, TIMEOUT).suspect()).isEqualTo(!serves);
+    assertThat(fixture.pool.onDeadline(4 * TIMEOUT, TIMEOUT).suspect()).isTrue();
   }
 }
