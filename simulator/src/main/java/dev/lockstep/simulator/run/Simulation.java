@@ -146,6 +146,8 @@ public final class Simulation {
         config.view().limits().authentication() == View.RequestAuthentication.VOUCHED
             || config.view().limits().batchRequests() <= 8;
     int byClients = costly ? 32 * config.clientAdversaries().size() : 0;
+    // Under overload each member may also find a correct leader slow (RULES 43).
+    int asSlow = config.view().limits().policy().deposesSlowLeader() ? config.view().size() : 0;
     return new CheckContext(
         config.view(),
         RunConfig.CLUSTER,
@@ -157,7 +159,7 @@ public final class Simulation {
         4 * config.cappedTimeout(),
         config.view().limits().policy().termMicros() > 0
             ? Integer.MAX_VALUE
-            : faulty + 4 + byClients + config.joiners());
+            : faulty + 4 + asSlow + byClients + config.joiners());
   }
 
   /** Gets what each message took that a correct replica handled. */
