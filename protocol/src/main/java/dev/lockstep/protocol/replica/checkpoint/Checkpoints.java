@@ -151,10 +151,15 @@ public final class Checkpoints implements DeliveryListener {
       return;
     }
     boolean own =
-        isTurn || (isAllowed && (hasServiceSwitched(instance) || extra.isWanted(instance)));
+        isTurn
+            || (isAllowed
+                && (hasServiceSwitched(instance)
+                    || extra.isWanted(instance)
+                    || (areTaken() && log.needsCheckpoint())));
     isForPeer = isAllowed && !own && !wanted && extra.charge(instance);
     if (own) {
       extra.onBegun(instance, isTurn);
+      log.onCheckpointBegun();
     } else if (!wanted && !isForPeer) {
       return;
     }
@@ -231,6 +236,7 @@ public final class Checkpoints implements DeliveryListener {
       extra.onHashed(made.instance, made.hash);
       out.count(Event.CHECKPOINTED);
       kept.put(checkpoint.instance(), made);
+      log.onCheckpoint(checkpoint.instance(), manifest.contentBytes());
       prune();
     }
     return made.hash;

@@ -42,6 +42,9 @@ public final class DecisionLog {
 
   private record Proof(Digest header, Certificate certificate) {}
 
+  /** Without storage, the decisions after the newest checkpoint get at least so many bytes. */
+  private static final long LEAST_AFTER_CHECKPOINT = 16L << 20;
+
   private final Proof[] proofs;
   private final long budget;
   private final boolean stores;
@@ -60,6 +63,14 @@ public final class DecisionLog {
 
   /** What the decisions in {@link #ring} weigh, see {@link #weight}. */
   private long bytes;
+
+  /** The newest checkpoint, or the first one while that is being taken. */
+  private long checkpoint = Long.MAX_VALUE;
+
+  private long checkpointBytes;
+
+  /** What was appended since a checkpoint was last begun. */
+  private long uncoveredBytes;
 
   /**
    * @param window W
@@ -147,11 +158,37 @@ public final class DecisionLog {
     ring[index(last)] = entry;
     bytes += entry.bytes;
     long needed = stores ? last : firstAhead();
-    while (bytes > budget && first < needed) {
+    uncoveredBytes += entry.bytes;
+    while (bytes > (!stores && first > checkpoint ? budgetAfterCheckpoint() : budget)
+        && first < needed) {
       bytes -= ring[index(first)].bytes;
       ring[index(first)] = null;
       first++;
     }
+  }
+
+  private long budgetAfterCheckpoint() {
+    return Math.max(budget, Math.max(LEAST_AFTER_CHECKPOINT, checkpointBytes / 2));
+  }
+
+  /**
+   * Whether the newest checkpoint will soon lack the decisions that a peer needs to verify it
+   * (trace F79).
+   */
+  public boolean needsCheckpoint() {
+    return !stores && uncoveredBytes >= budgetAfterCheckpoint() / 2;
+  }
+
+  /** A checkpoint of the last instance is begun, and will be kept. */
+  public void onCheckpointBegun() {
+    uncoveredBytes = 0;
+    checkpoint = Math.min(checkpoint, last);
+  }
+
+  /** Peers can fetch this checkpoint now. */
+  public void onCheckpoint(long instance, long contentBytes) {
+    checkpointBytes = contentBytes;
+    checkpoint = instance;
   }
 
   /**
@@ -164,6 +201,8 @@ public final class DecisionLog {
     Arrays.fill(ring, null);
     Arrays.fill(proofs, null);
     bytes = 0;
+    uncoveredBytes = 0;
+    checkpoint = instance;
     last = instance;
     first = instance + 1;
     for (int i = 0; i < headers.size(); i++) {

@@ -129,4 +129,30 @@ class DecisionLogTest {
     assertThat(log.firstGivable()).isEqualTo(7);
     assertThat(log.entryOrNull(7)).isNotNull();
   }
+
+  /** Each decision weighs 512 bytes. */
+  private static void appendMebibytes(DecisionLog log, int count) {
+    for (int i = 0; i < count * 2048; i++) {
+      Batch batch = batch(log.last() + 1, 1);
+      log.append(batch, certificate(batch, 0), List.of());
+    }
+  }
+
+  @Test
+  void withoutStorageTheNewestCheckpointCanBeFollowed() {
+    DecisionLog log = new DecisionLog(1, 1, false);
+    appendMebibytes(log, 1);
+    long checkpoint = log.last();
+    log.onCheckpointBegun();
+    appendMebibytes(log, 7);
+    log.onCheckpoint(checkpoint, 100);
+    assertThat(log.needsCheckpoint()).isFalse();
+    appendMebibytes(log, 1);
+    assertThat(log.needsCheckpoint()).isTrue();
+    log.onCheckpointBegun();
+    appendMebibytes(log, 8);
+    assertThat(log.firstGivable()).isEqualTo(checkpoint + 1);
+    appendMebibytes(log, 1);
+    assertThat(log.firstGivable()).as("memory stays bounded").isGreaterThan(checkpoint + 1);
+  }
 }
