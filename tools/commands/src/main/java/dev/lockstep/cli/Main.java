@@ -25,6 +25,7 @@ import dev.lockstep.cli.setup.NewCommand;
 import dev.lockstep.cli.view.ViewCommand;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.launch.GroupException;
+import dev.lockstep.launch.LogRotation;
 import dev.lockstep.replica.BuildInfo;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
@@ -111,6 +112,7 @@ public final class Main implements Runnable {
     // This JVM is the command's own. The console's HTTP client must follow replicas to new
     // addresses too.
     System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
+    LogRotation.start();
     CommandLine command = commandLine(args);
     System.exit(areText(args, command) ? command.execute(args) : BAD_INPUT);
   }

@@ -54,6 +54,9 @@ public final class JvmLauncher implements Launcher {
     command.addAll(process.arguments());
     ProcessBuilder builder = new ProcessBuilder(command);
     place(process.folder().toAbsolutePath().normalize(), builder.environment());
+    builder
+        .environment()
+        .put(LogRotation.FILE_VARIABLE, process.logFile().toAbsolutePath().toString());
     ProcessHandle handle =
         builder
             .redirectInput(ProcessBuilder.Redirect.from(nothing()))

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads the output of a background process. The file is never truncated, so it may be large. */
+/** Reads the output of a background process. The file may be large. */
 @NullMarked
 public final class ProcessLog {
   private static final int TAIL_BYTES = 64 << 10;
