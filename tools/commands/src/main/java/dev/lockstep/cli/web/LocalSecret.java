@@ -1,6 +1,6 @@
 package dev.lockstep.cli.web;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.crypto.DurableMove;
 import java.io.IOException;
@@ -39,18 +39,46 @@ public final class LocalSecret {
         Files.delete(draft);
       }
     }
-    if (file.getFileSystem().supportedFileAttributeViews().contains("posix")
-        && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file))) {
-      throw new IOException(
-          file + " is open to other users; delete it, and a new secret is written");
+    String remedy = "delete it, and a new secret is written";
+    return read(file, OWNER_ONLY, remedy, remedy);
+  }
+
+  /**
+   * Reads a secret that the operator provides. Its group may read it, as with a Kubernetes Secret.
+   */
+  public static String given(Path file) throws IOException {
+    return read(
+        file,
+        PosixFilePermissions.fromString("rwxr-x---"),
+        "give it mode 0400 or 0440",
+        "'openssl rand -hex 24' makes them");
+  }
+
+  private static String read(
+      Path file, Set<PosixFilePermission> allowed, String ifOpen, String ifInvalid)
+      throws IOException {
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new IOException(file + " is not a file");
+    } else if (file.getFileSystem().supportedFileAttributeViews().contains("posix")
+        && !allowed.containsAll(Files.getPosixFilePermissions(file))) {
+      throw new IOException(file + " is open to other users; " + ifOpen);
     }
-    String secret = Files.size(file) > 1024 ? "" : Files.readString(file, ISO_8859_1).strip();
+    String text = Files.size(file) > 1024 ? "" : new String(Files.readAllBytes(file), UTF_8);
+    String secret = text.replace("\uFEFF", "").strip();
     if (!secret.matches("[\\w.~+/=-]{16,}")) {
       throw new IOException(
           file
-              + " must hold 16 to 1,000 letters and digits; delete it, and a new secret is written");
+              + " must hold 16 to 1,000 letters and digits on one line, in ASCII or UTF-8; "
+              + ifInvalid);
     }
     return secret;
+  }
+
+  /** Throws unless a secret can be written into the folder, and names the option that avoids it. */
+  public static void requireWritable(Path folder, String option) throws IOException {
+    if (!Files.isWritable(folder)) {
+      throw new IOException(folder + " is read-only; give the secret with " + option);
+    }
   }
 
   /** Replaces a file with a line that contains a secret. */

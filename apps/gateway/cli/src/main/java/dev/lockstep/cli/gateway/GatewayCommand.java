@@ -90,6 +90,12 @@ final class GatewayCommand implements Callable<Integer> {
       description = "A further name by which callers reach it. May be repeated.")
   private List<String> hostNames = new ArrayList<>();
 
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "Read the token from this file, and write none into the client's folder.")
+  private @Nullable Path givenToken;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -106,10 +112,16 @@ final class GatewayCommand implements Callable<Integer> {
     try (Connector.Connection connection =
         Connector.overNetwork(directory, Duration.ofSeconds(timeout))) {
       GatewayRoutes served = GatewayRoutes.of(directory, connection.invoker(), service);
-      Path tokenFile = served.folder().resolve("gateway.token");
+      Path tokenFile = givenToken != null ? givenToken : served.folder().resolve("gateway.token");
       Path headerFile = served.folder().resolve("gateway.header");
-      String token = LocalSecret.in(tokenFile);
-      LocalSecret.write(headerFile, "Authorization: Bearer " + token);
+      String token;
+      if (givenToken != null) {
+        token = LocalSecret.given(givenToken);
+      } else {
+        LocalSecret.requireWritable(served.folder(), "--token-file");
+        token = LocalSecret.in(tokenFile);
+        LocalSecret.write(headerFile, "Authorization: Bearer " + token);
+      }
       try (Gateway gateway =
           new Gateway(access(token), BuildInfo.version(), served.commandBytes(), served.routes())) {
         PrintWriter out = spec.commandLine().getOut();
@@ -117,9 +129,11 @@ final class GatewayCommand implements Callable<Integer> {
           out.println(
               "No replica here names the group's service; give --service for its own routes.");
         }
-        out.printf(
-            "The gateway listens on %s. Its token is in %s. Try:%n", gateway.address(), tokenFile);
-        out.printf("  curl -H @%s %s/health%n", headerFile, gateway.address());
+        out.printf("The gateway listens on %s. Its token is in %s.", gateway.address(), tokenFile);
+        out.println(
+            givenToken != null
+                ? ""
+                : " Try:%n  curl -H @%s %s/health".formatted(headerFile, gateway.address()));
         out.flush();
         serving.await();
       }

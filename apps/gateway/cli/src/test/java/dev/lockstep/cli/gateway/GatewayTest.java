@@ -17,9 +17,12 @@ import dev.lockstep.cli.fixtures.ServingCommand;
 import dev.lockstep.cli.fixtures.TestGroup;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URLConnection;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -394,5 +397,26 @@ class GatewayTest extends GroupTest {
         assertThat(command.output()).contains("GatewayApplication").doesNotContain("] io.vertx.");
       }
     }
+  }
+
+  @Test
+  void aGivenTokenLeavesTheClientsFolderAlone() throws Exception {
+    group.init("--replicas 1");
+    Path token = Files.writeString(group.path("token"), "\uFEFF" + "a".repeat(20) + "\r\n");
+    Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("r--r--r--"));
+    assertThat(group.refused("gateway @g --token-file @token")).contains("0440");
+    Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("r--r-----"));
+    try (ServingCommand gateway =
+        ServingCommand.onThread(
+            group.path(""),
+            group.arguments("gateway @g --listen 127.0.0.1:0 --token-file @token"))) {
+      URLConnection call =
+          URI.create(gateway.await("listens on (\\S+)\\. ") + "/openapi.json")
+              .toURL()
+              .openConnection();
+      call.setRequestProperty("Authorization", "Bearer " + "a".repeat(20));
+      assertThat(call.getHeaderField(0)).contains("200");
+    }
+    assertThat(group.path("g/client")).isDirectoryNotContaining("glob:**/gateway.*");
   }
 }

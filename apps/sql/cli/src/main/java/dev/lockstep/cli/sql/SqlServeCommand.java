@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -55,6 +56,12 @@ final class SqlServeCommand implements Callable<Integer> {
       description = "How long a statement may take (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Read the password from this file, and write none into the client's folder.")
+  private @Nullable Path givenPassword;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -75,11 +82,18 @@ final class SqlServeCommand implements Callable<Integer> {
 
   private void serve(Serving serving) throws IOException, InterruptedException {
     ClientDirectory folder = ClientFolders.open(directory);
-    Path passwordFile = folder.path().resolve("sql.password");
+    Path passwordFile =
+        givenPassword != null ? givenPassword : folder.path().resolve("sql.password");
     Path passFile = folder.path().resolve("sql.pgpass");
     try (SqlClient client = SqlClient.open(folder.path())) {
-      String password = LocalSecret.in(passwordFile);
-      LocalSecret.write(passFile, "127.0.0.1:*:*:*:%s\nlocalhost:*:*:*:%1$s".formatted(password));
+      String password;
+      if (givenPassword != null) {
+        password = LocalSecret.given(givenPassword);
+      } else {
+        LocalSecret.requireWritable(folder.path(), "--password-file");
+        password = LocalSecret.in(passwordFile);
+        LocalSecret.write(passFile, "127.0.0.1:*:*:*:%s\nlocalhost:*:*:*:%1$s".formatted(password));
+      }
       spec.commandLine()
           .getErr()
           .println("Waiting for the replicas; 'lockstep sql up' starts them.");
@@ -96,7 +110,9 @@ final class SqlServeCommand implements Callable<Integer> {
         out.printf(
             "The front listens on 127.0.0.1:%d. Its password is in %s. Try:%n",
             server.port(), passwordFile);
-        out.printf("  PGPASSFILE=%s psql -h 127.0.0.1 -p %d%n", passFile, server.port());
+        out.printf(
+            "  %spsql -h 127.0.0.1 -p %d%n",
+            givenPassword != null ? "" : "PGPASSFILE=" + passFile + " ", server.port());
         out.flush();
         serving.await();
       }
