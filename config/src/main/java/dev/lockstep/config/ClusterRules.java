@@ -37,8 +37,8 @@ final class ClusterRules {
   private static final long MAX_CHECKPOINT_PERIOD = 1_000_000_000;
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
 
-  /** The old one, the new one, and two more. */
-  private static final int MAX_AUTHORITIES = 4;
+  /** Each organisation that founds a Fabric service brings one. */
+  private static final int MAX_AUTHORITIES = 16;
 
   private static final int MAX_PORT = 65_535;
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]{1,253}");

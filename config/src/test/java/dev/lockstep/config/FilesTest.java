@@ -493,4 +493,13 @@ class FilesTest {
         .hasMessageContaining(sentence)
         .satisfies(e -> assertThat(e.getMessage()).hasLineCount(1));
   }
+
+  @Test
+  void sevenOrganisationsCanBringAnAuthorityEach() throws Exception {
+    create();
+    for (int i = 1; i < 7; i++) {
+      ClusterDirectory.open(path()).renewAuthority();
+    }
+    assertThat(ClusterDirectory.open(path()).cluster().clientAuthorities()).hasSize(7);
+  }
 }
