@@ -144,19 +144,15 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void otherKindsOfFoldersAreLeftToTheirCommands() throws Exception {
+  void otherKindsOfFoldersRunNoOtherService() throws Exception {
     init();
-    Files.createFile(cluster().resolve("replica-0/node.yaml"));
-    for (String command : new String[] {"up", "down"}) {
-      Result refused = run(command, dir());
+    for (String mark : new String[] {"replica-0/node.yaml", "sql.yaml"}) {
+      Files.createFile(cluster().resolve(mark));
+      Result refused = run("up", dir(), "--service", "kv");
       assertThat(refused.code).isEqualTo(2);
-      assertThat(refused.err).contains("use 'lockstep fabric " + command);
+      assertThat(refused.err).contains("leave --service out");
+      Files.delete(cluster().resolve(mark));
     }
-    Files.delete(cluster().resolve("replica-0/node.yaml"));
-    Files.createFile(cluster().resolve("sql.yaml"));
-    Result refused = run("up", dir());
-    assertThat(refused.code).isEqualTo(2);
-    assertThat(refused.err).contains("use 'lockstep sql up'");
   }
 
   /** Ids are used again: the file of a replica that is gone may name another's process. */

@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.lockstep.cli.cluster.OwnedFolder;
 import dev.lockstep.cli.web.GroupPage;
 import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.config.ClusterDirectory;
@@ -25,14 +26,16 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Application {
-  /** The core commands that must not work on an application's folder as on any other. */
+  /** The core commands that an application may refuse. */
   enum CoreCommand {
     UP,
     DOWN,
     ROLL,
     REPLICA,
     /** {@code kv} and {@code map}. */
-    CLIENT
+    CLIENT,
+    /** {@code view add} and {@code view replace}, where they start the new replica. */
+    JOIN
   }
 
   /** The name of the subcommand, such as {@code sql}. Must not load the command's classes. */
@@ -62,7 +65,12 @@ public interface Application {
   default void afterStatus(
       ClusterDirectory directory, List<? extends JsonNode> statuses, PrintWriter out) {}
 
-  /** Whether this is a cluster folder of the application, or a replica or client folder in one. */
+  /**
+   * Whether this is a cluster folder of the application, or a replica or client folder in one.
+   *
+   * @deprecated implement {@link #extension}, or {@link #extensionIn}
+   */
+  @Deprecated
   default boolean owns(Path folder) throws IOException {
     return false;
   }
@@ -78,7 +86,10 @@ public interface Application {
   /**
    * The command that runs a replica in a folder that this application {@link #owns}, if {@code view
    * add} and {@code view replace} are to start it with that instead of {@code lockstep replica}.
+   *
+   * @deprecated implement {@link GroupExtension#nodes}
    */
+  @Deprecated
   default Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand() {
     return Optional.empty();
   }
@@ -91,6 +102,16 @@ public interface Application {
    */
   default Optional<GroupExtension> extension(Map<String, String> parameters) {
     return Optional.empty();
+  }
+
+  /**
+   * As {@link #extension}, for an application that marks its groups with a file and not with a
+   * parameter.
+   *
+   * @param folder of a cluster, a replica or a client
+   */
+  default Optional<GroupExtension> extensionIn(Path folder) throws IOException {
+    return owns(folder) ? Optional.of(new OwnedFolder(this)) : Optional.empty();
   }
 
   /**
@@ -127,13 +148,15 @@ public interface Application {
    * refuses every command, because another service would corrupt the application's state.
    *
    * @throws IOException to refuse, with a message that names the command to use instead
+   * @deprecated implement {@link GroupExtension#checkCommand}
    */
+  @Deprecated
   default void checkUse(CoreCommand command, Path folder) throws IOException {
     String instead =
         switch (command) {
           case UP -> "up";
           case DOWN -> "down";
-          case ROLL, REPLICA, CLIENT -> "--help";
+          case ROLL, REPLICA, CLIENT, JOIN -> "--help";
         };
     throw new IOException(
         "%s belongs to the application '%s'; use 'lockstep %s %s'"

@@ -1,11 +1,15 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cli.cluster.LedgeredExtension;
+import dev.lockstep.cli.cluster.NodeProcesses;
+import dev.lockstep.cli.cluster.OwnedFolder;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.launch.ReplicaProcesses;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -31,24 +35,60 @@ public final class Applications {
     return ALL;
   }
 
-  /** Lets the application that owns a folder, if any, refuse a core command. */
+  /** Lets the application of a folder, if any, refuse a core command. */
   public static void checkUse(Application.CoreCommand command, Path folder) throws IOException {
-    for (Application application : ALL) {
-      if (application.owns(folder)) {
-        application.checkUse(command, folder);
-      }
+    Optional<GroupExtension> marked = markedIn(folder);
+    marked.orElseGet(() -> byParameters(folder)).checkCommand(command, folder);
+  }
+
+  /** A folder that cannot be read is left to the command, which may not need its parameters. */
+  private static GroupExtension byParameters(Path folder) {
+    Path own = folder.resolve("cluster.yaml");
+    try {
+      return extension(
+          ClusterDirectory.open(Files.exists(own) ? folder : folder.resolve("..")).cluster());
+    } catch (IOException e) {
+      return GroupExtension.NONE;
     }
   }
 
-  /** See {@link Application#replicaCommand}; empty if no application owns the folder. */
-  public static Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand(
-      Path folder) throws IOException {
+  private static Optional<GroupExtension> markedIn(Path folder) throws IOException {
     for (Application application : ALL) {
-      if (application.owns(folder)) {
-        return application.replicaCommand();
+      Optional<GroupExtension> found = application.extensionIn(folder);
+      if (found.isPresent()) {
+        return found;
       }
     }
     return Optional.empty();
+  }
+
+  /** The {@link GroupExtension#nodes} of a replica's group, also if its parameters are wrong. */
+  public static Optional<NodeProcesses> nodes(Path folder, ClusterConfig cluster)
+      throws IOException {
+    try {
+      return markedIn(folder).orElseGet(() -> extension(cluster.parameters())).nodes();
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** How a new member of a cluster folder is started; empty for {@code lockstep replica}. */
+  public static Optional<Function<ReplicaDirectory, ReplicaProcesses.Command>> replicaCommand(
+      Path folder) throws IOException {
+    GroupExtension extension = markedIn(folder).orElseGet(() -> byParameters(folder));
+    return extension instanceof OwnedFolder owned
+        ? owned.replicaCommand()
+        : extension
+            .nodes()
+            .map(
+                nodes ->
+                    replica -> new ReplicaProcesses.Command(nodes.of(replica).arguments(), null));
+  }
+
+  /** What applications add to the core commands for the group of this folder. */
+  public static GroupExtension extensionOf(ClusterDirectory directory) throws IOException {
+    GroupExtension named = extension(directory.cluster());
+    return named == GroupExtension.NONE ? markedIn(directory.path()).orElse(named) : named;
   }
 
   /** What applications add to the core commands for this group. */

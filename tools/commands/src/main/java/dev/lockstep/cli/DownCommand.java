@@ -1,11 +1,14 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,7 +55,13 @@ public final class DownCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     List<LocalReplica> replicas = chosen(LocalReplicas.toEnd(folder.open()));
-    List<ProcessSpec> processes = replicas.stream().map(LocalReplica::spec).toList();
+    List<ProcessSpec> processes =
+        new ArrayList<>(replicas.stream().map(LocalReplica::spec).toList());
+    Optional<NodeProcesses> nodes =
+        Applications.nodes(folder.open().path(), folder.open().cluster());
+    if (nodes.isPresent() && only == null) {
+      processes.addAll(nodes.get().companions(folder.open().path()));
+    }
     boolean all =
         BackgroundProcesses.printingTo(spec.commandLine().getOut())
             .down(processes, Duration.ofSeconds(timeout));

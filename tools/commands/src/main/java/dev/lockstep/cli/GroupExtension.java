@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ReplicaDirectory;
@@ -14,9 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * What an {@link Application} adds to the core commands, for a group whose parameters ask for it.
- */
+/** What an {@link Application} adds to the core commands, for one of its groups. */
 @NullMarked
 public interface GroupExtension {
   /** The parameter that {@code init --ledger} sets to 1. */
@@ -30,9 +29,34 @@ public interface GroupExtension {
     return Optional.empty();
   }
 
-  /** Whether that service can read a backup of its state on the heap into a store on disk. */
+  /** Empty if its replicas are those of {@code lockstep replica}. */
+  default Optional<NodeProcesses> nodes() {
+    return Optional.empty();
+  }
+
+  /**
+   * Called before a core command works on one of the group's folders.
+   *
+   * @throws IOException to refuse, with a message that names what to do instead
+   */
+  default void checkCommand(Application.CoreCommand command, Path folder) throws IOException {}
+
+  /** Whether {@code repair} may discard a replica's data and start it with the group's service. */
+  default boolean canRepair() {
+    return nodes().isEmpty();
+  }
+
+  /** A restore under rules version 2 or later raises the service's version to at least this. */
+  default int serviceVersionAfterRestore() {
+    return 1;
+  }
+
+  /**
+   * Whether a backup of its state on the heap can be read into a store on disk. A service of the
+   * user's choice must be able to as well.
+   */
   default boolean canMoveToDisk() {
-    return false;
+    return nodes().isEmpty() && service().orElse("kv").equals("kv");
   }
 
   /**

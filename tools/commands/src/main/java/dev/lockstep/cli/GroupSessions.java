@@ -16,7 +16,7 @@ public final class GroupSessions {
   /** Prints the session's progress, and hides failed dials until it is closed. */
   public static GroupSession open(ClusterDirectory directory, PrintWriter out, int timeoutSeconds)
       throws IOException, InterruptedException {
-    return open(directory, out, timeoutSeconds, Applications.extension(directory.cluster()));
+    return open(directory, out, timeoutSeconds, Applications.extensionOf(directory));
   }
 
   public static GroupSession open(

@@ -19,6 +19,7 @@ import dev.lockstep.storage.RunningCommand;
 import dev.lockstep.storage.StateCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -128,7 +129,13 @@ public final class LocalReplica {
 
   /** The replica as a process that is to be found or stopped. */
   ProcessSpec spec() {
-    return ReplicaProcesses.existing(directory);
+    try {
+      return Applications.nodes(directory.path(), directory.cluster())
+          .map(nodes -> nodes.of(directory))
+          .orElseGet(() -> ReplicaProcesses.existing(directory));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   Path log() {

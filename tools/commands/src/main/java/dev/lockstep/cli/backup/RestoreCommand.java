@@ -140,7 +140,7 @@ public final class RestoreCommand implements Callable<Integer> {
               + " that its first machine printed; to begin another one, add --new-generation");
     }
     plan.requireNothingUndone();
-    GroupExtension extension = Applications.extension(target.cluster());
+    GroupExtension extension = Applications.extensionOf(target);
     if (joinCode == null && plan.group().rulesVersion() == RulesVersion.FIRST) {
       warnOrRefuse(out, extension);
     }

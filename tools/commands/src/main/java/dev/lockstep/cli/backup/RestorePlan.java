@@ -1,8 +1,6 @@
 package dev.lockstep.cli.backup;
 
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
-import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.options.StoreKind;
 import dev.lockstep.cli.view.ViewDifference;
 import dev.lockstep.config.ClusterConfig;
@@ -118,23 +116,13 @@ final class RestorePlan {
           backup.path()
               + " holds a store on disk, which cannot move to the heap; use --store disk");
     }
-    if (movesToDisk() && !Applications.extension(target.cluster()).canMoveToDisk()) {
+    if (movesToDisk()) {
       String service =
           ServiceRecord.read(backup.path().resolve(Backup.STATE))
               .map(ServiceRecord::service)
               .orElse("");
-      boolean cannot = Services.names().contains(service) && !service.equals("kv");
-      // Of the other applications, only shards and those under a ledger can.
-      cannot |=
-          Applications.extension(target.cluster())
-                  .service()
-                  .filter(fixed -> !fixed.equals("kv"))
-                  .isPresent()
-              && !target.cluster().parameters().containsKey(GroupExtension.LEDGER);
-      for (Application application : Applications.all()) {
-        cannot |= application.owns(target.path());
-      }
-      if (cannot) {
+      if (!Applications.extensionOf(target).canMoveToDisk()
+          || (Services.names().contains(service) && !service.equals("kv"))) {
         throw new IOException(
             "this group's service cannot move its state to disk; leave out --store disk");
       }
@@ -272,6 +260,7 @@ final class RestorePlan {
       // After a switch, only the restore's own view tells replicas under which rules it happened.
       boolean same =
           !options.changeAnything()
+              && !group.raisesServiceVersion()
               && today().equals(backup.views().newest())
               && today().firstInstance() <= backup.instance() + 1
               && today().rulesVersion() == target.cluster().view().rulesVersion();

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.backup;
 
+import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.view.ViewDifference;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
@@ -12,6 +13,7 @@ import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.view.Extensions;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import dev.lockstep.storage.ReplicaLog;
@@ -41,6 +43,7 @@ final class RestoredGroup {
 
   private final Map<Integer, Bytes> ownerKeys = new HashMap<>();
   private final List<Integer> leaders;
+  private final int leastServiceVersion;
   private ViewChange group;
   private ClusterConfig cluster;
 
@@ -55,6 +58,10 @@ final class RestoredGroup {
         .flatMap(each -> each.view().everybody())
         .forEach(each -> everybody.add(Contact.of(each, target.cluster())));
     group = options.upgradesRules ? ViewChange.of(today).withUpgradedRules() : ViewChange.of(today);
+    leastServiceVersion =
+        group.rulesVersion() > RulesVersion.FIRST
+            ? Applications.extensionOf(target).serviceVersionAfterRestore()
+            : 1;
     for (String client : options.revoked) {
       group = group.withRevoked(target.clientId(client).bytes());
     }
@@ -199,6 +206,10 @@ final class RestoredGroup {
     leaders.replaceAll(id -> id == old ? made.replica() : id);
   }
 
+  boolean raisesServiceVersion() {
+    return leastServiceVersion > today.serviceVersion();
+  }
+
   /** The view that follows the backup's. */
   View view(Backup backup) {
     return new View(
@@ -215,6 +226,9 @@ final class RestoredGroup {
             group.managers(),
             group.revoked())
         .withRulesVersion(group.rulesVersion())
-        .raisedTo(Extensions.ofService(backup.views().at(backup.instance()).serviceVersion()));
+        .raisedTo(
+            Extensions.ofService(
+                Math.max(
+                    leastServiceVersion, backup.views().at(backup.instance()).serviceVersion())));
   }
 }

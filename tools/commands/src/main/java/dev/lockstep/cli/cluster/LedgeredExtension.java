@@ -2,6 +2,7 @@ package dev.lockstep.cli.cluster;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.client.ServiceProxy;
@@ -76,5 +77,15 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   public List<String> restoreWarnings() {
     return Stream.concat(ledger.restoreWarnings().stream(), inner.restoreWarnings().stream())
         .toList();
+  }
+
+  @Override
+  public boolean canMoveToDisk() {
+    return inner.canMoveToDisk();
+  }
+
+  @Override
+  public void checkCommand(Application.CoreCommand command, Path folder) throws IOException {
+    inner.checkCommand(command, folder);
   }
 }

@@ -1,7 +1,6 @@
 package dev.lockstep.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
@@ -127,13 +126,9 @@ public final class RepairCommand implements Callable<Integer> {
 
   /** A diverged replica's own code may be the cause, so another replica is the better model. */
   private ChosenService choose(LocalReplica model, ClusterDirectory directory) throws IOException {
-    for (Application application : Applications.all()) {
-      if (application.owns(directory.path())) {
-        throw new CommandFailure(
-            "a node of '"
-                + application.name()
-                + "' cannot be repaired in place; replace it with a new one");
-      }
+    if (!Applications.extensionOf(directory).canRepair()) {
+      throw new CommandFailure(
+          "a node of this application cannot be repaired in place; replace it with a new one");
     }
     ChosenService chosen = service.choose(model);
     chosen.requireLoadable();

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -85,6 +86,16 @@ public final class ReplicaCommand implements Callable<Integer> {
       out.print(opened.effective());
       out.flush();
       return 0;
+    }
+    Optional<NodeProcesses> nodes = Applications.nodes(directory, opened.cluster());
+    if (nodes.isPresent()) {
+      ServiceOptions.refuseAll(spec);
+      CommandLine own = spec.commandLine();
+      return new CommandLine(nodes.get().command())
+          .setOut(own.getOut())
+          .setErr(own.getErr())
+          .setExecutionExceptionHandler(own.getExecutionExceptionHandler())
+          .execute(directory.toAbsolutePath().toString());
     }
     if (System.getenv("LOCKSTEP_LOG") == null) {
       ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);

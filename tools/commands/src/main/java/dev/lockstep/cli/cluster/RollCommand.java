@@ -70,13 +70,19 @@ public final class RollCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = Quantities.Seconds.class,
       defaultValue = "60",
-      description = "How long to wait for each replica (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait for each replica (default: ${DEFAULT-VALUE}; longer for SQL and Fabric).")
   private int timeout;
 
   @Spec private CommandSpec spec;
 
   /** The roll may be meant to bring these a fix. One that diverges during the roll stops it. */
   private final Set<Integer> diverged = new HashSet<>();
+
+  /** Empty if the application has nodes of its own. */
+  private final Map<Integer, ChosenService> chosen = new HashMap<>();
+
+  private Optional<NodeProcesses> nodes = Optional.empty();
 
   /** Made by picocli. */
   RollCommand() {}
@@ -85,7 +91,49 @@ public final class RollCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClusterDirectory directory = folder.open();
     Applications.checkUse(Application.CoreCommand.ROLL, directory.path());
-    Map<Integer, ChosenService> chosen = new HashMap<>();
+    nodes = Applications.extensionOf(directory).nodes();
+    if (nodes.isPresent()) {
+      ServiceOptions.refuseAll(spec);
+      nodes.get().toStart(directory.path()); // checks their configuration
+      timeout =
+          spec.commandLine()
+              .getParseResult()
+              .matchedOptionValue("--timeout", nodes.get().startSeconds());
+    }
+    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
+    List<LocalReplica> replicas = running(directory);
+    replicas.removeAll(restartStuck(replicas, directory, processes));
+    if (!replicas.isEmpty()) {
+      restartInTurn(replicas, directory, processes);
+    }
+    if (nodes.isPresent()) {
+      restartCompanions(nodes.get().companions(directory.path()), processes);
+    }
+    return 0;
+  }
+
+  private void restartCompanions(List<ProcessSpec> all, LocalProcesses processes)
+      throws IOException, InterruptedException {
+    Duration patience = Duration.ofSeconds(timeout);
+    for (ProcessSpec each : all) {
+      if (BackgroundProcesses.find(each).isPresent()
+          && !(processes.stop(each, patience) && processes.up(List.of(each), patience))) {
+        throw new CommandFailure(each.name() + " did not restart; the others were left alone");
+      }
+    }
+  }
+
+  private ProcessSpec process(LocalReplica replica, boolean mustBeHealthy) {
+    return nodes.isPresent()
+        ? nodes.get().of(replica.directory())
+        : ReplicaProcesses.spec(
+            replica.directory(),
+            chosen.get(replica.id()).command(replica.directory()),
+            mustBeHealthy);
+  }
+
+  private List<LocalReplica> running(ClusterDirectory directory)
+      throws IOException, InterruptedException {
     List<LocalReplica> replicas = new ArrayList<>();
     // All mistakes are found before anything is stopped.
     for (LocalReplica replica : LocalReplicas.of(directory)) {
@@ -93,8 +141,10 @@ public final class RollCommand implements Callable<Integer> {
         say("replica %d: has left the group", replica.id());
       } else if (replica.process().isPresent()) {
         ReplicaDirectory.open(replica.folder()); // checks its keys
-        chosen.put(replica.id(), service.choose(replica));
-        chosen.get(replica.id()).requireLoadable();
+        if (nodes.isEmpty()) {
+          chosen.put(replica.id(), service.choose(replica));
+          chosen.get(replica.id()).requireLoadable();
+        }
         replicas.add(replica);
         if (replica.divergence().isFound()) {
           diverged.add(replica.id());
@@ -111,12 +161,15 @@ public final class RollCommand implements Callable<Integer> {
     if (replicas.isEmpty()) {
       throw new CommandFailure("no replica is running here; use 'lockstep up'");
     }
-    trial.require(replicas, replica -> chosen.get(replica.id()), spec.commandLine().getOut());
-    LocalProcesses processes = BackgroundProcesses.printingTo(spec.commandLine().getOut());
-    replicas.removeAll(restartStuck(replicas, chosen, directory, processes));
-    if (replicas.isEmpty()) {
-      return 0;
+    if (nodes.isEmpty()) {
+      trial.require(replicas, replica -> chosen.get(replica.id()), spec.commandLine().getOut());
     }
+    return replicas;
+  }
+
+  private void restartInTurn(
+      List<LocalReplica> replicas, ClusterDirectory directory, LocalProcesses processes)
+      throws IOException, InterruptedException {
     for (LocalReplica replica : replicas) {
       awaitRedundancy(replica, directory);
     }
@@ -130,12 +183,12 @@ public final class RollCommand implements Callable<Integer> {
       if (before.isEssential()) {
         say("replica %d: every quorum needs it, so clients wait while it restarts", replica.id());
       }
-      ProcessSpec process =
-          ReplicaProcesses.of(
-              replica.directory(), chosen.get(replica.id()).command(replica.directory()));
+      ProcessSpec process = process(replica, true);
       String code = fingerprint(replica);
       Optional<ServiceRecord> earlier =
-          replica.service().filter(each -> !each.equals(chosen.get(replica.id()).named()));
+          replica
+              .service()
+              .filter(each -> nodes.isEmpty() && !each.equals(chosen.get(replica.id()).named()));
       if (!processes.stop(process, Duration.ofSeconds(timeout))) {
         throw new CommandFailure("replica " + replica.id() + " does not stop");
       }
@@ -162,7 +215,6 @@ public final class RollCommand implements Callable<Integer> {
       }
       requireNoNewDivergence(replicas);
     }
-    return 0;
   }
 
   private static String fingerprint(LocalReplica replica) throws IOException {
@@ -205,10 +257,7 @@ public final class RollCommand implements Callable<Integer> {
    * stuck.
    */
   private List<LocalReplica> restartStuck(
-      List<LocalReplica> replicas,
-      Map<Integer, ChosenService> chosen,
-      ClusterDirectory directory,
-      LocalProcesses processes)
+      List<LocalReplica> replicas, ClusterDirectory directory, LocalProcesses processes)
       throws IOException, InterruptedException {
     List<LocalReplica> stuck = new ArrayList<>();
     for (LocalReplica replica : replicas) {
@@ -219,15 +268,9 @@ public final class RollCommand implements Callable<Integer> {
       }
     }
     // Replicas on other machines may stay stuck until their turn.
-    boolean isQuorum = Quorum.isFormed(directory.view(), List.copyOf(chosen.keySet()));
-    List<ProcessSpec> all = new ArrayList<>();
-    for (LocalReplica replica : stuck) {
-      all.add(
-          ReplicaProcesses.spec(
-              replica.directory(),
-              chosen.get(replica.id()).command(replica.directory()),
-              isQuorum));
-    }
+    boolean isQuorum =
+        Quorum.isFormed(directory.view(), replicas.stream().map(LocalReplica::id).toList());
+    List<ProcessSpec> all = stuck.stream().map(replica -> process(replica, isQuorum)).toList();
     if (!processes.down(all, KILL_STUCK_AFTER) || !processes.up(all, Duration.ofSeconds(timeout))) {
       throw new CommandFailure(
           "the stuck replicas did not become ready. They execute an ordered command or read again at each start, so the code needs a fix. See 'lockstep status'");

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** The options that say what is replicated, and what applies when they are left out. */
 public final class ServiceOptions {
@@ -73,6 +75,18 @@ public final class ServiceOptions {
               + " data; give --service once, and it is recorded");
     }
     return chosen(FOR_NEW_GROUPS, "");
+  }
+
+  /** For a group with {@link NodeProcesses}, whose service is not the operator's choice. */
+  static void refuseAll(CommandSpec command) {
+    for (String option :
+        List.of("--service", "--classpath", "--change-service", "--accept-changed-results")) {
+      if (command.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(
+            command.commandLine(),
+            "This group runs its application's own service; leave " + option + " out");
+      }
+    }
   }
 
   private static boolean anyHoldsMap(LocalReplica replica, List<LocalReplica> others)

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +51,8 @@ public final class UpCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = Quantities.Seconds.class,
       defaultValue = "60",
-      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait until all are ready (default: ${DEFAULT-VALUE}; longer for SQL and Fabric).")
   private int timeout;
 
   @Mixin private WanOptions wan;
@@ -63,6 +65,20 @@ public final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Applications.checkUse(Application.CoreCommand.UP, folder.open().path());
+    Optional<NodeProcesses> nodes = Applications.extensionOf(folder.open()).nodes();
+    return nodes.isPresent() ? start(nodes.get()) : startReplicas();
+  }
+
+  private int start(NodeProcesses nodes) throws IOException, InterruptedException {
+    ServiceOptions.refuseAll(spec);
+    List<ProcessSpec> processes = nodes.toStart(folder.open().path());
+    wan.apply(spec, folder.open().path(), processes);
+    int seconds =
+        spec.commandLine().getParseResult().matchedOptionValue("--timeout", nodes.startSeconds());
+    return BackgroundProcesses.up(processes, seconds, spec.commandLine().getOut()) ? 0 : NOT_ALL;
+  }
+
+  private int startReplicas() throws IOException, InterruptedException {
     List<LocalReplica> replicas = LocalReplicas.of(folder.open());
     // All mistakes are found before anything starts.
     Map<Integer, ChosenService> chosen = new HashMap<>();

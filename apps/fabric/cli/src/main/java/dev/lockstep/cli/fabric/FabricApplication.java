@@ -1,12 +1,14 @@
 package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.Application;
+import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,6 +29,12 @@ public final class FabricApplication implements Application {
   }
 
   @Override
+  public Optional<GroupExtension> extensionIn(Path folder) throws IOException {
+    return owns(folder) ? Optional.of(new FabricGroup()) : Optional.empty();
+  }
+
+  @Override
+  @SuppressWarnings("deprecation")
   public boolean owns(Path folder) throws IOException {
     if (FabricFolder.isNode(folder)) {
       return true;
@@ -44,27 +52,5 @@ public final class FabricApplication implements Application {
   @Override
   public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     return FabricProcesses.of(FabricFolder.open(clusterFolder));
-  }
-
-  @Override
-  public void checkUse(CoreCommand command, Path folder) throws IOException {
-    switch (command) {
-      case UP, ROLL -> throw refusal(folder, "up");
-      case DOWN -> throw refusal(folder, "down");
-      case REPLICA ->
-          throw new IOException(
-              folder
-                  + " is an ordering node's folder, and another service would corrupt its"
-                  + " state; use 'lockstep fabric node' or 'lockstep fabric up'");
-      default -> {
-        // The nodes reject the commands of other services.
-      }
-    }
-  }
-
-  private static IOException refusal(Path folder, String instead) {
-    return new IOException(
-        "%s is an ordering service's folder; use 'lockstep fabric %s %s'"
-            .formatted(folder, instead, folder));
   }
 }

@@ -97,7 +97,10 @@ final class FabricNodeCommand implements Callable<Integer> {
             reason -> reason);
     return Running.untilTheEnd(
         "node " + running.node().replica().id(),
-        running::close,
+        () -> {
+          running.node().replica().handOver();
+          running.close();
+        },
         failed,
         spec.commandLine().getErr());
   }

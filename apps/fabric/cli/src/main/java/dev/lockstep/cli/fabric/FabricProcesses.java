@@ -23,14 +23,9 @@ final class FabricProcesses {
 
   /** At least one: the nodes, then the frontends with processes of their own. */
   static List<ProcessSpec> of(FabricFolder folder) throws IOException {
-    List<Path> frontends = folder.frontends();
     List<ProcessSpec> processes = new ArrayList<>();
-    for (Path node : folder.nodes()) {
-      processes.add(spec(NODE, node, FabricFolder.hasFrontend(node) ? 2 : 1));
-    }
-    for (Path frontend : frontends) {
-      processes.add(spec("frontend", frontend, 1));
-    }
+    folder.nodes().forEach(each -> processes.add(node(each)));
+    processes.addAll(frontends(folder));
     if (processes.isEmpty()) {
       throw new IOException(
           folder.path() + " holds no folder of a node or frontend; they are called replica-0, ...");
@@ -38,18 +33,26 @@ final class FabricProcesses {
     return processes;
   }
 
-  private static ProcessSpec spec(String command, Path folder, int parts) {
+  static ProcessSpec node(Path folder) {
+    return spec(NODE, folder);
+  }
+
+  static List<ProcessSpec> frontends(FabricFolder folder) throws IOException {
+    return folder.frontends().stream().map(each -> spec("frontend", each)).toList();
+  }
+
+  private static ProcessSpec spec(String command, Path folder) {
     return new ProcessSpec(
         folder.getFileName().toString(),
         folder,
         List.of("fabric", command, folder.toString()),
         folder.resolve("process.pid"),
         folder.resolve("process.log"),
-        new ReadyLines(folder, command.equals(NODE), parts));
+        new ReadyLines(folder, command.equals(NODE)));
   }
 
   /** A frontend has no admin endpoint. Each part of a process prints a line when it is ready. */
-  private record ReadyLines(Path folder, boolean isNode, int parts) implements Probe {
+  private record ReadyLines(Path folder, boolean isNode) implements Probe {
     @Override
     public Readiness check(RunningProcess process) throws IOException {
       if (!process.isNew()) {
@@ -58,7 +61,7 @@ final class FabricProcesses {
       long ready =
           ProcessLog.countLines(
               process.spec().logFile(), process.logOffset(), line -> line.startsWith("ready"));
-      return ready >= parts
+      return ready >= (isNode && FabricFolder.hasFrontend(folder) ? 2 : 1)
           ? new Readiness(Readiness.State.READY, "ready")
           : new Readiness(Readiness.State.WAITING, "is not ready");
     }

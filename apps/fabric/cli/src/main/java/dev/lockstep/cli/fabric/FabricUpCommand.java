@@ -3,17 +3,13 @@ package dev.lockstep.cli.fabric;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.WanOptions;
 import dev.lockstep.cli.cluster.ApplicationUpCommand;
-import dev.lockstep.fabric.folder.FabricFolder;
-import dev.lockstep.fabric.folder.OrdererEnvironment;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 
 /** The {@code lockstep fabric up} command. */
 @Command(
@@ -31,23 +27,12 @@ final class FabricUpCommand extends ApplicationUpCommand {
 
   /** Made by picocli. */
   FabricUpCommand() {
-    super(120);
+    super(FabricGroup.START_SECONDS);
   }
 
   @Override
   protected List<ProcessSpec> prepare(CommandSpec spec, Path directory) throws IOException {
-    Set<String> variables = new OrdererEnvironment(System.getenv()).understood();
-    FabricFolder folder = FabricFolder.open(directory);
-    if (!variables.isEmpty() && FabricProcesses.of(folder).size() > 1) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "the variables "
-              + variables
-              + " would apply to all processes of "
-              + directory
-              + "; unset them, or start each with 'lockstep fabric node' or 'frontend'");
-    }
-    List<ProcessSpec> processes = new FabricApplication().processes(directory);
+    List<ProcessSpec> processes = new FabricGroup().toStart(directory);
     wan.apply(spec, directory, processes);
     return processes;
   }

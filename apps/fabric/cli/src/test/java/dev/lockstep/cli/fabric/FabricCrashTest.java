@@ -64,7 +64,7 @@ class FabricCrashTest {
   void end() {
     clients.forEach(Client::end);
     if (folder != null && Files.exists(folder)) {
-      run("fabric", "down", folder.toString());
+      run("down", folder.toString());
     }
   }
 
@@ -77,7 +77,7 @@ class FabricCrashTest {
   }
 
   private void up() {
-    run("fabric", "up", folder.toString(), "--timeout", "300");
+    run("up", folder.toString(), "--timeout", "300");
   }
 
   private static void until(String what, Callable<Boolean> condition) throws Exception {
@@ -268,6 +268,12 @@ class FabricCrashTest {
     clients.add(new Client(port + 4, CHANNEL, 0));
     clients.add(new Client(port + 14, CHANNEL, 1_000_000_000L));
     goesOn("the start");
+
+    List<ProcessHandle> before =
+        List.of(process("replica-0"), process("replica-3"), process("frontend-1"));
+    run("roll", folder.toString());
+    assertThat(before).noneMatch(ProcessHandle::isAlive);
+    goesOn("a roll");
 
     kill("replica-3");
     goesOn("the end of a follower");

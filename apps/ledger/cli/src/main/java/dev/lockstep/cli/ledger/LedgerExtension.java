@@ -140,4 +140,9 @@ final class LedgerExtension implements GroupExtension {
     }
     return warnings;
   }
+
+  @Override
+  public boolean canMoveToDisk() {
+    return true;
+  }
 }

@@ -25,7 +25,7 @@ public final class SqlUpCommand extends ApplicationUpCommand {
 
   /** Made by picocli. */
   SqlUpCommand() {
-    super(600);
+    super(SqlGroup.START_SECONDS);
   }
 
   @Override

@@ -42,10 +42,10 @@ class SqlCommandTest {
   void otherServicesLeaveItsFolderAlone() {
     String shop = directory.resolve("shop").toString();
     assertThat(run("sql", "init", shop)).isZero();
-    assertThat(run("up", shop)).isNotZero();
-    assertThat(err).contains("use 'lockstep sql up'");
-    assertThat(run("replica", shop + "/replica-0")).isNotZero();
-    assertThat(err).contains("use 'lockstep sql replica DIR'");
+    assertThat(run("up", shop, "--service", "kv")).isNotZero();
+    assertThat(err).contains("leave --service out");
+    assertThat(run("replica", shop + "/replica-0", "--service", "kv")).isNotZero();
+    assertThat(err).contains("leave --service out");
     assertThat(run("kv", shop, "put", "a", "b")).isNotZero();
     assertThat(err).contains("use 'lockstep sql shell DIR'");
     // What does not depend on the service works on any cluster.

@@ -101,7 +101,6 @@ final class SqlProcesses implements AutoCloseable {
             "-cp",
             System.getProperty("java.class.path"),
             "dev.lockstep.cli.Main",
-            "sql",
             "replica",
             replica(id).toString());
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

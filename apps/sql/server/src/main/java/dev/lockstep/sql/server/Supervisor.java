@@ -130,6 +130,7 @@ public final class Supervisor implements AutoCloseable {
       last = running;
     }
     if (last != null) {
+      last.replica().handOver();
       last.close();
     }
   }

@@ -1,0 +1,66 @@
+package dev.lockstep.cli.fabric;
+
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.cluster.NodeProcesses;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.fabric.folder.OrdererEnvironment;
+import dev.lockstep.launch.ProcessSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/** What the core commands need to know of an ordering service. */
+@NullMarked
+final class FabricGroup implements GroupExtension, NodeProcesses {
+  static final int START_SECONDS = 120;
+
+  @Override
+  public Optional<NodeProcesses> nodes() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public void checkCommand(Application.CoreCommand command, Path folder) throws IOException {
+    if (command == Application.CoreCommand.JOIN) {
+      throw new IOException(
+          "a new ordering node needs a Fabric identity; use 'lockstep fabric add-node'");
+    }
+  }
+
+  @Override
+  public Class<FabricNodeCommand> command() {
+    return FabricNodeCommand.class;
+  }
+
+  @Override
+  public ProcessSpec of(ReplicaDirectory replica) {
+    return FabricProcesses.node(replica.path());
+  }
+
+  @Override
+  public List<ProcessSpec> toStart(Path clusterFolder) throws IOException {
+    Set<String> variables = new OrdererEnvironment(System.getenv()).understood();
+    List<ProcessSpec> all = FabricProcesses.of(FabricFolder.open(clusterFolder));
+    if (!variables.isEmpty() && all.size() > 1) {
+      throw new IOException(
+          "the variables %s would apply to all processes of %s; unset them, or start each with 'lockstep fabric node' or 'frontend'"
+              .formatted(variables, clusterFolder));
+    }
+    return all;
+  }
+
+  @Override
+  public List<ProcessSpec> companions(Path clusterFolder) throws IOException {
+    return FabricProcesses.frontends(FabricFolder.open(clusterFolder));
+  }
+
+  @Override
+  public int startSeconds() {
+    return START_SECONDS;
+  }
+}

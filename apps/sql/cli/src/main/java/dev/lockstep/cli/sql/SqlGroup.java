@@ -1,0 +1,62 @@
+package dev.lockstep.cli.sql;
+
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.GroupExtension;
+import dev.lockstep.cli.cluster.NodeProcesses;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.ReplicaProcesses;
+import dev.lockstep.sql.client.SqlClusterFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** What the core commands need to know of a replicated database. */
+@NullMarked
+final class SqlGroup implements GroupExtension, NodeProcesses {
+  /** A start loads the whole database. */
+  static final int START_SECONDS = 600;
+
+  @Override
+  public Optional<NodeProcesses> nodes() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public void checkCommand(Application.CoreCommand command, Path folder) {
+    if (command == Application.CoreCommand.CLIENT) {
+      throw new CommandFailure(
+          folder + " belongs to a cluster of SQL databases; use 'lockstep sql shell DIR'");
+    }
+  }
+
+  @Override
+  public Class<SqlReplicaCommand> command() {
+    return SqlReplicaCommand.class;
+  }
+
+  @Override
+  public ProcessSpec of(ReplicaDirectory replica) {
+    return ReplicaProcesses.of(replica, run(replica));
+  }
+
+  @Override
+  public List<ProcessSpec> toStart(Path clusterFolder) throws IOException {
+    ClusterDirectory cluster = ClusterDirectory.open(clusterFolder);
+    SqlClusterFile.read(clusterFolder.resolve(SqlClusterFile.NAME), cluster.cluster());
+    return ReplicaProcesses.of(cluster, SqlGroup::run);
+  }
+
+  private static ReplicaProcesses.Command run(ReplicaDirectory replica) {
+    return ReplicaProcesses.Command.of("sql", "replica", replica.path().toString());
+  }
+
+  @Override
+  public int startSeconds() {
+    return START_SECONDS;
+  }
+}
