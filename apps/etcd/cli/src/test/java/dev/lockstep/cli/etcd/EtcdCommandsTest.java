@@ -115,10 +115,11 @@ class EtcdCommandsTest {
     for (int id = 1; id <= 4; id++) {
       Files.move(group.path("g/replica-" + id + "/data"), group.path("old-" + id));
     }
-    assertThat(group.ok("restore @b @g --forget-later-decisions")).contains("revision goes back");
+    assertThat(group.ok("restore @b @g --forget-later-decisions")).contains("revision jumps ahead");
     up();
-    assertThat(shell.run("etcdctl get k; etcdctl get k --rev 2; etcdctl lease list"))
-        .startsWith("k\nthird\nk\nfirst\nfound 1 leases");
+    assertThat(shell.run("etcdctl get k; etcdctl lease list; ! etcdctl get k --rev 5"))
+        .startsWith("k\nthird\nfound 1 leases")
+        .contains("has been compacted");
   }
 
   @Test

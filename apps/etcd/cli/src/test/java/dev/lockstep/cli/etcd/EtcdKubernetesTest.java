@@ -96,10 +96,14 @@ class EtcdKubernetesTest {
     }
   }
 
-  private Process startEverything() throws Exception {
+  private void startStore() {
     Commands.Output up =
         Commands.run("etcd", "up", store, "--listen=127.0.0.1:" + (base + 55), "--timeout=300");
     assertThat(up.code()).as(up.out() + up.err()).isZero();
+  }
+
+  private Process startEverything() throws Exception {
+    startStore();
     Process server = shell.start("kube-apiserver", API_SERVER);
     shell.run("until kubectl get --raw /readyz; do kill -0 " + server.pid() + "; sleep 1; done");
     return server;
@@ -187,5 +191,38 @@ class EtcdKubernetesTest {
         kubectl delete --raw '/api/v1/namespaces/default/configmaps?labelSelector=set%3Da' > /dev/null
         test -z "$(kubectl get configmaps -l set=a -o name)"
         """);
+  }
+
+  @Test
+  void aRunningApiServerListsTheRightObjectsAfterEachRestore() throws Exception {
+    assertThat(Commands.run("etcd", "init", store, "--replicas=1", "--base-port=" + base).code())
+        .isZero();
+    shell.run(SET_UP);
+    Process server = startEverything();
+    shell.run("head -3 maps.json | kubectl create --validate=false -f -");
+    String backup = folder.resolve("b").toString();
+    assertThat(Commands.run("backup", store + "/replica-0", backup).code()).isZero();
+    for (int round = 4; round <= 5; round++) {
+      shell.run("tail -60 maps.json | kubectl create --validate=false -f -");
+      Commands.run("etcd", "down", store);
+      shell.run("rm -r g/replica-0/data");
+      Commands.Output restore = Commands.run("restore", backup, store, "--forget-later-decisions");
+      assertThat(restore.code()).as(restore.err()).isZero();
+      startStore();
+      // Version 0 asks for the server's cache.
+      shell
+          .with("NEW", round)
+          .run(
+              """
+          until sed -n ${NEW}p maps.json | kubectl apply --validate=false -f -; do sleep 1; done
+          cached() {
+            kubectl get --raw '/api/v1/namespaces/default/configmaps?resourceVersion=0' |
+              grep -o '"name":"m[0-9]*"' | cut -d'"' -f4 | xargs
+          }
+          for i in $(seq 90); do test "$(cached)" = "m1 m2 m3 m$NEW" && exit; sleep 1; done
+          cached; false
+          """);
+    }
+    assertThat(server.isAlive()).isTrue();
   }
 }

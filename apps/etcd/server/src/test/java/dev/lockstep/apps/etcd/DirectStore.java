@@ -37,7 +37,7 @@ final class DirectStore implements AutoCloseable {
   static final byte[] APPROVAL = {42};
 
   final TestClock clock = new TestClock();
-  private final TestContexts contexts = new TestContexts(clock);
+  final TestContexts contexts = new TestContexts(clock);
   private final ServiceHost host;
   private final Map<UUID, Gateway> gateways = new HashMap<>();
   private final List<Connection> connections = new ArrayList<>();

@@ -11,6 +11,7 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.StateSize;
+import dev.lockstep.api.VersionedService;
 import dev.lockstep.apps.etcd.proto.Command;
 import dev.lockstep.apps.etcd.proto.StoreStatus;
 import java.io.IOException;
@@ -37,7 +38,12 @@ public final class EtcdService
         ManagedService,
         StateSize,
         ServiceWarnings,
+        VersionedService,
         DiskReserve {
+  /** From this version of the service on, a restore moves the revision ahead. */
+  public static final int JUMPING_VERSION = 2;
+
+  private final List<Long> restores;
   private final Supplier<Versions> versions;
   private StoreState state;
   private Approvals approvals = (statement, approval) -> false;
@@ -50,6 +56,7 @@ public final class EtcdService
 
   /** Called by the replica. */
   public EtcdService(ServiceHost host) {
+    restores = host.restores();
     versions = () -> host.isStoreOnDisk() ? new DiskVersions(host.store()) : new HeapVersions();
     state =
         new StoreState(
@@ -61,17 +68,28 @@ public final class EtcdService
   }
 
   @Override
+  public int version() {
+    return JUMPING_VERSION;
+  }
+
+  @Override
   public void setApprovals(Approvals given) {
     approvals = given;
   }
 
   @Override
   public byte[][] executeOrdered(byte[][] commands, List<MessageContext> contexts) {
-    long before = state.keys.revision();
     if (approvals.rulesVersion() > 1) {
       state.upgradeRules();
     }
-    state.beginBatch(contexts.get(0).timestampMicros());
+    MessageContext first = contexts.get(0);
+    if (first.serviceVersion() >= JUMPING_VERSION) {
+      state.afterRestores(
+          restores.stream().filter(after -> after < first.instance()).count(),
+          first.timestampMicros());
+    }
+    long before = state.keys.revision();
+    state.beginBatch(first.timestampMicros());
     byte[][] replies = new byte[commands.length][];
     long spent = 0;
     Map<UUID, Long> spentByClient = new HashMap<>();

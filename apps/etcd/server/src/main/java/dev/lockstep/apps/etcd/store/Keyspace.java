@@ -333,11 +333,11 @@ final class Keyspace {
     bytes += version.bytes();
   }
 
-  /** Ends an import. Earlier revisions count as compacted. */
+  /** Ends an import or a restore. Earlier revisions count as compacted. */
   void startAt(long first) {
     revision = first;
     compacted = first;
-    floor = first;
+    raiseFloor(first);
   }
 
   /** Captures the state in constant time. {@link History} saves the compacted revision. */

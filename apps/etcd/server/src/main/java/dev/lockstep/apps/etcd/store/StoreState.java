@@ -21,6 +21,10 @@ import org.jspecify.annotations.NullMarked;
 final class StoreState {
   private static final String NAME = "etcd";
   private static final int NEWEST_VERSION = 2;
+
+  /** Of a snapshot that also counts the restores. */
+  private static final int RESTORED_FORMAT = 3;
+
   private static final int SWEPT_PER_STEP = 256;
   private static final int MAX_SUBSCRIBERS = 1024;
   private static final long SUBSCRIPTION_MICROS = 60_000_000;
@@ -40,8 +44,11 @@ final class StoreState {
   History history = new History();
   AccessRules rules;
 
-  /** The version of the store's rules, and of its snapshots. It never goes back. */
+  /** The version of the store's rules. It never goes back. */
   private int version = 1;
+
+  /** How many restores the revision has jumped for. */
+  private long restores;
 
   /** The space that the last refused write needed, until there is that much; else 0. */
   private long refusedBytes;
@@ -75,6 +82,19 @@ final class StoreState {
 
   void upgradeRules() {
     version = NEWEST_VERSION;
+  }
+
+  /**
+   * After a new restore, moves the revision past all that clients may hold, and compacts, so that
+   * they list again. The time in microseconds is such a revision, also if one backup is restored
+   * twice.
+   */
+  void afterRestores(long count, long timestampMicros) {
+    if (count > restores && importing == 0) {
+      restores = count;
+      history = new History();
+      keys.startAt(Math.max(keys.revision() + 1, timestampMicros));
+    }
   }
 
   Allowance scale(Allowance allowance) {
@@ -209,12 +229,16 @@ final class StoreState {
     Policy policy = rules.policy();
     long importId = importing;
     Map<UUID, Long> subscribed = new TreeMap<>(subscribers);
-    int format = version;
+    int format = restores > 0 ? RESTORED_FORMAT : version;
+    long restored = restores;
     long refused = refusedBytes;
     List<StorePart> parts = new ArrayList<>(List.of(keys.snapshot(), leases.snapshot()));
     if (!hasFirstRules()) {
       parts.add(history.snapshot(keys));
       parts.add(out -> out.i64(refused));
+    }
+    if (restored > 0) {
+      parts.add(out -> out.i64(restored));
     }
     return stream -> {
       SnapshotOutput out = new SnapshotOutput(stream, NAME, format);
@@ -234,7 +258,7 @@ final class StoreState {
   }
 
   static StoreState read(InputStream stream, Versions versions) throws IOException {
-    SnapshotInput in = new SnapshotInput(stream, NAME, 1, NEWEST_VERSION);
+    SnapshotInput in = new SnapshotInput(stream, NAME, 1, RESTORED_FORMAT);
     StoreState state;
     try {
       Policy policy = Policy.parseFrom(in.bytes(RequestChecks.MAX_REQUEST_BYTES));
@@ -252,11 +276,12 @@ final class StoreState {
     }
     state.keys = Keyspace.read(in, versions);
     state.leases = Leases.read(in, state.keys);
-    state.version = in.version();
+    state.version = Math.min(in.version(), NEWEST_VERSION);
     if (!state.hasFirstRules()) {
       state.history = History.read(in, state.keys);
       state.refusedBytes = in.count();
     }
+    state.restores = in.version() == RESTORED_FORMAT ? in.count() : 0;
     in.end();
     return state;
   }

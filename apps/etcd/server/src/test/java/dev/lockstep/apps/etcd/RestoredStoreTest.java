@@ -1,0 +1,46 @@
+package dev.lockstep.apps.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.apps.etcd.store.EtcdService;
+import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.testkit.TestHost;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restored store gives out no revision that a client may hold. */
+@Timeout(60)
+class RestoredStoreTest {
+  private static long put(DirectStore store, String value) {
+    return store
+        .client(1)
+        .write(Command.newBuilder().setPut(Requests.put("k", value)))
+        .join()
+        .getRevision();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRevisionJumpsOnceAndOnlyUnderTheNewVersion(boolean onDisk) throws IOException {
+    Map<String, String> parameters =
+        onDisk ? Map.of(ReservedParameters.STORE, ReservedParameters.DISK) : Map.of();
+    try (DirectStore store = new DirectStore(new TestHost(parameters).restoredAfter(List.of(1L)))) {
+      put(store, "a");
+      long oneVersion = store.service.stateBytes();
+      assertThat(put(store, "b")).as("the log of release 0.4").isEqualTo(3);
+      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      store.pass(1);
+      long compacted = store.client(1).status().join().getStatus().getCompactRevision();
+      assertThat(compacted).isBetween(1L << 49, 1L << 53);
+      assertThat(store.service.stateBytes()).isEqualTo(oneVersion);
+      store.reload();
+      store.pass(1);
+      assertThat(put(store, "c")).isEqualTo(compacted + 1);
+    }
+  }
+}
