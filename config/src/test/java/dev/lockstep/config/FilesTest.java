@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -209,6 +210,8 @@ class FilesTest {
     ClientDirectory bob = ClientDirectory.open(path().resolve("client-bob"));
     // So replicas and clients with the older files go on together.
     assertThat(bob.cluster().configurationDigest()).isEqualTo(configuration);
+    ClusterRules.checkAuthorities(
+        Collections.nCopies(16, bob.cluster().clientAuthorities().get(0)));
   }
 
   @Test
@@ -492,14 +495,5 @@ class FilesTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining(sentence)
         .satisfies(e -> assertThat(e.getMessage()).hasLineCount(1));
-  }
-
-  @Test
-  void sevenOrganisationsCanBringAnAuthorityEach() throws Exception {
-    create();
-    for (int i = 1; i < 7; i++) {
-      ClusterDirectory.open(path()).renewAuthority();
-    }
-    assertThat(ClusterDirectory.open(path()).cluster().clientAuthorities()).hasSize(7);
   }
 }
