@@ -54,7 +54,7 @@ final class SqlProcesses implements AutoCloseable {
   }
 
   /** The first of as many ports in a row as a cluster takes, all of them free. */
-  private static int freePorts() {
+  static int freePorts() {
     Random random = new Random();
     while (true) {
       int base = 20_000 + random.nextInt(1_000) * 10;

@@ -3,7 +3,6 @@ package dev.lockstep.cli.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
-import dev.lockstep.testkit.process.FreePorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ class SqlRollTest {
   @Timeout(600)
   void upRollAndDown(@TempDir Path folder) throws Exception {
     String shop = folder.resolve("shop").toString();
-    run("sql", "init", shop, "--base-port=" + FreePorts.findConsecutive(40));
+    run("sql", "init", shop, "--base-port=" + SqlProcesses.freePorts());
     try {
       run("up", shop);
       run(
