@@ -2,6 +2,7 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.TestGroup;
 import org.junit.jupiter.api.Tag;
@@ -118,7 +119,10 @@ class ServiceVersionsTest extends GroupTest {
     group.ok("ledger mirror @g @m --commands");
     String audit = "ledger audit @m --trust @trust --service shop.Shop --classpath ";
     group.ok(audit + "@v2");
-    assertThat(group.refused(audit + "@v1")).contains("needs version 2");
+    Commands.Output outdated = group.run(audit + "@v1");
+    assertThat(outdated.code()).isIn(1, 2);
+    assertThat(outdated.err())
+        .matches("Keeping the service's state .*\\Rlockstep: .*needs version 2.*\\R");
 
     awaitCheckpoints(0, 1, 2, 3);
     group.ok("roll @g --classpath @only2");
