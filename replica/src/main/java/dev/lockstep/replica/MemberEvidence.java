@@ -27,6 +27,7 @@ final class MemberEvidence {
   private final Streak unavailable = new Streak();
   private long votes;
   private long deliveredAtVote;
+  private long deliveredInAbsence;
   private int poorLooks;
 
   /** What is known at one moment. */
@@ -39,6 +40,7 @@ final class MemberEvidence {
    */
   void look(Sight now, boolean isLevel, boolean isLinkPoor) {
     long delivered = now.own.lastDelivered();
+    deliveredInAbsence = now.isConnected ? deliveredInAbsence : delivered;
     unanswered.look(now.isConnected && !now.peer.answers());
     otherRegency.look(now.peer.regency() != now.own.regency());
     behind.lookBehind(now.peer.lastDelivered(), delivered);
@@ -80,7 +82,8 @@ final class MemberEvidence {
       return Optional.of("says that it cannot vote or execute");
     } else if (now.isOutvoted) {
       return Optional.of("has diverged");
-    } else if (now.peer.lastDelivered() < needed || behind.seconds() >= SETTLE_SECONDS) {
+    } else if (now.peer.lastDelivered() < Math.max(needed, deliveredInAbsence)
+        || behind.seconds() >= SETTLE_SECONDS) {
       return Optional.of("is behind");
     }
     return otherRegency.seconds() >= SETTLE_SECONDS

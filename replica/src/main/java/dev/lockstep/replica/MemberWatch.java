@@ -107,7 +107,12 @@ final class MemberWatch {
     voters
         .missing()
         .forEach(
-            (id, why) -> all.add(Code.MEMBER_UNAVAILABLE.because("replica " + id + " " + why)));
+            (id, why) -> {
+              // Without a quorum, the survivors cannot vote either.
+              if (voters.reachesQuorum() || !voters.answering().contains(id)) {
+                all.add(Code.MEMBER_UNAVAILABLE.because("replica " + id + " " + why));
+              }
+            });
     if (linksBroken.isLasting()) {
       voters.brokenLinks().stream()
           .limit(members.size())

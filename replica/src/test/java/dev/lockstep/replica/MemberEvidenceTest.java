@@ -50,4 +50,17 @@ class MemberEvidenceTest {
     assertThat(after(0, at -> new PeerStatus(0, true, 0, 0, at, Signals.FAULTY)))
         .contains("cannot vote");
   }
+
+  @Test
+  void aReturningMemberCountsOnceItHasWhatItMissed() {
+    MemberEvidence evidence = new MemberEvidence();
+    CoreStatus own =
+        new CoreStatus(VIEW, 0, true, 100, false, false, true, 0, 0, 0, TransferStatus.NONE);
+    PeerStatus old = new PeerStatus(0, true, 0, 0, 10, 0);
+    evidence.look(new MemberEvidence.Sight(false, old, own, false), true, false);
+    assertThat(evidence.fault(new MemberEvidence.Sight(true, old, own, false)))
+        .contains("is behind");
+    PeerStatus level = new PeerStatus(0, true, 0, 0, 100, 0);
+    assertThat(evidence.fault(new MemberEvidence.Sight(true, level, own, false))).isEmpty();
+  }
 }
