@@ -33,6 +33,12 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   }
 
   @Override
+  public List<String> restoreWarnings() {
+    return List.of(
+        "Blocks after the backup would be ordered differently, and nodes and peers that have them would stop. If there are any, use 'lockstep fabric takeover' instead.");
+  }
+
+  @Override
   public Class<FabricNodeCommand> command() {
     return FabricNodeCommand.class;
   }
