@@ -199,7 +199,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
       throws IOException {
     writeReplica(replica(settings.id()), settings, keys, configuration, votes);
     if (view().rulesVersion() > RulesVersion.FIRST) {
-      ReleaseMark.addTo(replica(settings.id()));
+      ReleaseMark.addTo(replica(settings.id()), view().rulesVersion());
     }
   }
 

@@ -8,31 +8,42 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Marks {@code replica.yaml} and {@code public.yaml} with format version 2, which has the same keys
- * as version 1. Releases that do not know rules version 2 refuse such a file and say to use a newer
- * release. Without the mark, a group of only such replicas would run under the wrong rules.
+ * Gives {@code replica.yaml} and {@code public.yaml} the version of the group's rules as their
+ * format version. The keys stay the same. Releases that do not know those rules refuse such a file
+ * and say to use a newer release. Without the mark, they would run under the wrong rules.
  */
 @NullMarked
 public final class ReleaseMark {
-  private static final String LINE = "version: 2  # needs a release that knows rules version 2\n";
+  private static final String LINE =
+      "version: %d  # needs a release that knows rules version %<d\n";
 
   private ReleaseMark() {}
 
   /** Marks the settings in a replica's folder, and its public file if it has one. */
   public static void addTo(Path replicaFolder) throws IOException {
+    addTo(replicaFolder, RulesVersion.SECOND);
+  }
+
+  /** The same for this version of the rules. A mark never goes back. */
+  public static void addTo(Path replicaFolder, int rulesVersion) throws IOException {
     for (String name : List.of(ReplicaDirectory.FILE, ClusterDirectory.MEMBER_FILE)) {
       Path file = replicaFolder.resolve(name);
-      if (Files.exists(file) && !isIn(file)) {
+      if (Files.exists(file) && version(file) < rulesVersion) {
         String text = Files.readString(file).replaceFirst("(?m)^version:.*\\R?", "");
         // Before the first key, and so after any byte order mark or document marker.
-        DurableFile.write(file, text.replaceFirst("(?m)^(\\uFEFF?)(?=[a-z])", "$1" + LINE));
+        DurableFile.write(
+            file,
+            text.replaceFirst("(?m)^(\\uFEFF?)(?=[a-z])", "$1" + LINE.formatted(rulesVersion)));
       }
     }
   }
 
   /** Whether the file is marked. */
   public static boolean isIn(Path file) throws IOException {
-    return YamlDocument.read(file, RulesVersion.SECOND).path(YamlDocument.VERSION).asInt()
-        == RulesVersion.SECOND;
+    return version(file) >= RulesVersion.SECOND;
+  }
+
+  private static int version(Path file) throws IOException {
+    return YamlDocument.read(file, RulesVersion.THIRD).path(YamlDocument.VERSION).asInt();
   }
 }

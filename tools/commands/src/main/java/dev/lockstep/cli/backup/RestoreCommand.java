@@ -191,7 +191,7 @@ public final class RestoreCommand implements Callable<Integer> {
     here = replicasHere(target, target.view());
     for (ReplicaDirectory replica : here) {
       if (target.view().rulesVersion() > RulesVersion.FIRST) {
-        ReleaseMark.addTo(replica.path());
+        ReleaseMark.addTo(replica.path(), target.view().rulesVersion());
       }
       restore(out, replica, kept);
     }
