@@ -241,4 +241,21 @@ class EtcdCommandsTest {
         .contains("| put, one client (ms) |");
     assertThat(group.json("etcd status @g").path("keys").asInt()).isEqualTo(1);
   }
+
+  @Test
+  void aRestoredStoreJumpsWithoutAWriteAndShutsOlderReplicasOut() throws Exception {
+    init("--replicas 1");
+    group.ok("up @g");
+    group.ok("etcd quota @g 1MiB");
+    group.ok("down @g");
+    group.ok("backup @g/replica-0 @b");
+    group.delete("g/replica-0/data");
+    group.ok("restore @b @g --forget-later-decisions");
+    up();
+    assertThat(group.json("etcd status @g").path("revision").asLong()).isGreaterThan(1L << 49);
+    assertThat(group.path("g/replica-0/replica.yaml"))
+        .content()
+        .containsOnlyOnce("version:")
+        .contains("version: 3");
+  }
 }
