@@ -1,6 +1,7 @@
 package dev.lockstep.cli.etcd;
 
 import dev.lockstep.apps.etcd.gateway.Gateway;
+import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.cli.Main;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
@@ -45,11 +46,20 @@ final class EtcdGatewayCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     GRPC_STREAMS.setLevel(Level.SEVERE);
     long clusterId = store.open().cluster().clusterDigest().a();
+    boolean isRestored = !store.open().cluster().restored().isEmpty();
     Gateway.Options resolved = options.resolve();
     try (ServiceProxy proxy = store.connect();
         Gateway gateway = Gateway.start(proxy, clusterId, resolved)) {
       EtcdCommand.say(spec, "waiting for the replicas");
-      gateway.whenConnected().thenRun(() -> EtcdCommand.say(spec, "%s%s", READY, gateway.url()));
+      // On full disks the tick may fail, and reads still work.
+      gateway
+          .whenConnected()
+          .thenCompose(
+              connected ->
+                  isRestored
+                      ? new StoreClient(proxy).tick().handle((reply, failure) -> connected)
+                      : gateway.whenConnected())
+          .thenRun(() -> EtcdCommand.say(spec, "%s%s", READY, gateway.url()));
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

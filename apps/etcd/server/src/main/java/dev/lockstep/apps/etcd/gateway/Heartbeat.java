@@ -30,8 +30,6 @@ final class Heartbeat {
   private @Nullable ScheduledFuture<?> next;
   private boolean isHurried;
   private boolean needsBatches;
-  private boolean hasOrdered;
-  private boolean hasFailed;
   private long subscribedAt = System.nanoTime() - RENEWAL_NANOS;
 
   Heartbeat(StoreClient store, ScheduledExecutorService loop, WatchHub hub) {
@@ -72,16 +70,13 @@ final class Heartbeat {
     isHurried = false;
     long known = store.revision();
     boolean subscribes = isRenewalDue();
-    // A restored store moves its revision with its first batch. On full disks only reads may work.
-    boolean isOrdered = subscribes || needsBatches || (!hasOrdered && !hasFailed);
+    boolean isOrdered = subscribes || needsBatches;
     Command.Builder tick = Command.newBuilder().setTick(Tick.newBuilder().setSubscribe(subscribes));
     (isOrdered ? store.write(tick) : store.read(tick))
         .whenCompleteAsync(
             (reply, failure) -> {
               long pause = PERIOD_MICROS;
-              hasFailed = failure != null;
               if (failure == null) {
-                hasOrdered |= isOrdered;
                 firstAnswer.complete(null);
                 if (reply.getRevision() < known) {
                   hub.rewind(reply.getRevision());

@@ -125,6 +125,11 @@ public final class StoreClient {
     return read(Command.newBuilder().setTick(Tick.getDefaultInstance()));
   }
 
+  /** Orders one batch. With its first one, a restored store moves its revision. */
+  public CompletableFuture<Reply> tick() {
+    return write(Command.newBuilder().setTick(Tick.getDefaultInstance()));
+  }
+
   /** Waits for a reply, and throws the cause of a failure itself. */
   public static Reply await(CompletableFuture<Reply> call) {
     try {
