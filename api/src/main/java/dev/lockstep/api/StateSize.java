@@ -23,4 +23,11 @@ public interface StateSize {
    * on all replicas. The replica calls this before it restores or executes anything.
    */
   default void setFirstQuota(long bytes) {}
+
+  /**
+   * Whether the service would now free space for a write by itself, so that its quota refuses none.
+   */
+  default boolean reclaimsSpace() {
+    return false;
+  }
 }

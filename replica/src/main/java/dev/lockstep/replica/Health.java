@@ -155,7 +155,7 @@ final class Health {
     }
     String used = "the state uses " + (long) (100.0 * size / quota) + "% of its quota";
     return Optional.of(
-        quota - size < requestBytes
+        quota - size < requestBytes && !state.reclaimsSpace()
             ? Code.QUOTA_FULL.because(used + ", so writes that do not fit are refused")
             : Code.QUOTA_NEAR.because(used));
   }

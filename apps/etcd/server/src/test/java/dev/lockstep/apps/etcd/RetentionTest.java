@@ -24,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -188,5 +189,20 @@ class RetentionTest {
       }
       assertThat(HexFormat.of().formatHex(digest.digest(), 0, 8)).isEqualTo("319455654384b586");
     }
+  }
+
+  @Test
+  void aStoreReclaimsSpaceUntilLiveKeysFillIt() throws IOException {
+    start("periodic", "1h");
+    for (int i = 0; i < 30; i++) {
+      etcd.kv.put(Requests.put("k", VALUE).build());
+    }
+    assertThat(store.service.reclaimsSpace()).isTrue();
+    assertThatThrownBy(
+            () ->
+                IntStream.range(0, 30)
+                    .forEach(i -> etcd.kv.put(Requests.put("k" + i, VALUE).build())))
+        .hasMessageContaining("space exceeded");
+    assertThat(store.service.reclaimsSpace()).isFalse();
   }
 }

@@ -53,6 +53,7 @@ public final class EtcdService
 
   private volatile StoreStatus published;
   private volatile boolean ignoresRetention;
+  private volatile boolean reclaims;
 
   /** Called by the replica. */
   public EtcdService(ServiceHost host) {
@@ -103,7 +104,7 @@ public final class EtcdService
     state.endBatch();
     hintFrom = state.keys.revision() != before ? before + 1 : 0;
     ignoresRetention = state.hasFirstRules() && History.isOn(state.retention());
-    published = state.status();
+    publish();
     return replies;
   }
 
@@ -153,7 +154,12 @@ public final class EtcdService
       state.leases = new Leases();
     }
     state = StoreState.read(in, versions.get());
+    publish();
+  }
+
+  private void publish() {
     published = state.status();
+    reclaims = !state.hasFirstRules() && History.isOn(state.retention()) && !published.getFull();
   }
 
   @Override
@@ -164,6 +170,11 @@ public final class EtcdService
   @Override
   public OptionalLong quotaBytes() {
     return OptionalLong.of(published.getQuotaBytes());
+  }
+
+  @Override
+  public boolean reclaimsSpace() {
+    return reclaims;
   }
 
   @Override
