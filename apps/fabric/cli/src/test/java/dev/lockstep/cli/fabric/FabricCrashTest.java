@@ -234,8 +234,8 @@ class FabricCrashTest {
     return blocks;
   }
 
-  @Test
-  void whatWasAnsweredSurvivesEverything() throws Exception {
+  /** Returns the base port. */
+  private int startUnderLoad() throws Exception {
     folder = temp.resolve("orderer");
     List<String> orderers = new ArrayList<>();
     for (int i = 1; i <= 4; i++) {
@@ -268,12 +268,32 @@ class FabricCrashTest {
     clients.add(new Client(port + 4, CHANNEL, 0));
     clients.add(new Client(port + 14, CHANNEL, 1_000_000_000L));
     goesOn("the start");
+    return port;
+  }
+
+  private void endClients() throws InterruptedException {
+    clients.forEach(Client::end);
+    for (Client each : clients) {
+      each.thread.join();
+    }
+  }
+
+  @Test
+  void aRollLosesNothing() throws Exception {
+    startUnderLoad();
 
     List<ProcessHandle> before =
         List.of(process("replica-0"), process("replica-3"), process("frontend-1"));
     run("roll", folder.toString());
     assertThat(before).noneMatch(ProcessHandle::isAlive);
     goesOn("a roll");
+    endClients();
+    check(CHANNEL);
+  }
+
+  @Test
+  void whatWasAnsweredSurvivesEverything() throws Exception {
+    int port = startUnderLoad();
 
     kill("replica-3");
     goesOn("the end of a follower");
@@ -313,10 +333,7 @@ class FabricCrashTest {
     up();
     goesOn("the return of a frontend without blocks");
 
-    clients.forEach(Client::end);
-    for (Client client : clients) {
-      client.thread.join();
-    }
+    endClients();
     check(CHANNEL);
     check(JOINED);
   }
