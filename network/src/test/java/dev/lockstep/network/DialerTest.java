@@ -44,8 +44,8 @@ class DialerTest {
             new Endpoint(0, "replica.example", 7000),
             connection -> {});
     dialer.start();
-    await("asked again", () -> asked.get() >= 4);
-    assertThat(counters.of(Event.DIAL_FAILED, 0)).isGreaterThanOrEqualTo(3);
+    await("asked again", () -> counters.of(Event.DIAL_FAILED, 0) >= 4);
+    assertThat(asked.get()).isGreaterThanOrEqualTo(4);
     dialer.close();
     loops.shutdownGracefully();
   }
