@@ -25,7 +25,7 @@ class SqlRollTest {
           shop,
           "-e",
           "create table t (id int primary key); insert into t values (4711)");
-      assertThat(run("roll", shop)).contains("replica 0: ended", "replica 0: takes part");
+      assertThat(run("roll", shop)).contains("replica 0: started", "replica 0: takes part");
       assertThat(run("sql", "shell", shop, "-e", "select id from t")).contains("4711");
     } finally {
       run("down", shop);
