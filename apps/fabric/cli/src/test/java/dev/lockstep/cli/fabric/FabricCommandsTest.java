@@ -69,7 +69,9 @@ class FabricCommandsTest {
         .contains("WARNING: channel raftany10")
         .contains("could forge blocks");
     assertThat(temp.resolve("o/fabric.yaml")).exists();
-    badInput(run("replica", temp.resolve("o/replica-0").toString()), "ordering node");
+    badInput(
+        run("replica", temp.resolve("o/replica-0").toString(), "--service=kv"),
+        "leave --service out");
   }
 
   @Test
