@@ -5,7 +5,9 @@ import dev.lockstep.apps.etcd.gateway.StoreClient;
 import dev.lockstep.cli.Main;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -51,19 +53,29 @@ final class EtcdGatewayCommand implements Callable<Integer> {
     try (ServiceProxy proxy = store.connect();
         Gateway gateway = Gateway.start(proxy, clusterId, resolved)) {
       EtcdCommand.say(spec, "waiting for the replicas");
-      // On full disks the tick may fail, and reads still work.
       gateway
           .whenConnected()
-          .thenCompose(
-              connected ->
-                  isRestored
-                      ? new StoreClient(proxy).tick().handle((reply, failure) -> connected)
-                      : gateway.whenConnected())
+          .thenCompose(connected -> isRestored ? moveRevision(proxy) : gateway.whenConnected())
           .thenRun(() -> EtcdCommand.say(spec, "%s%s", READY, gateway.url()));
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     return 0;
+  }
+
+  /** On full disks that may fail, and reads still work. */
+  private CompletableFuture<Void> moveRevision(ServiceProxy proxy) {
+    return new StoreClient(proxy)
+        .tick()
+        .handle((reply, failure) -> Optional.ofNullable(failure))
+        .thenAccept(
+            failure ->
+                failure.ifPresent(
+                    cause ->
+                        EtcdCommand.say(
+                            spec,
+                            "WARNING: the revision may be that of the backup until the next write: %s",
+                            cause.getMessage())));
   }
 }
