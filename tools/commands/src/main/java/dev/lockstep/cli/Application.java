@@ -33,9 +33,7 @@ public interface Application {
     ROLL,
     REPLICA,
     /** {@code kv} and {@code map}. */
-    CLIENT,
-    /** {@code view add} and {@code view replace}, where they start the new replica. */
-    JOIN
+    CLIENT
   }
 
   /** The name of the subcommand, such as {@code sql}. Must not load the command's classes. */
@@ -156,7 +154,7 @@ public interface Application {
         switch (command) {
           case UP -> "up";
           case DOWN -> "down";
-          case ROLL, REPLICA, CLIENT, JOIN -> "--help";
+          case ROLL, REPLICA, CLIENT -> "--help";
         };
     throw new IOException(
         "%s belongs to the application '%s'; use 'lockstep %s %s'"

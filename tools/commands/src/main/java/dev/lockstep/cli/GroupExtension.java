@@ -41,6 +41,9 @@ public interface GroupExtension {
    */
   default void checkCommand(Application.CoreCommand command, Path folder) throws IOException {}
 
+  /** Throws if {@code view add} and {@code view replace} cannot make and start a replica. */
+  default void checkJoin() throws IOException {}
+
   /** Whether {@code repair} may discard a replica's data and start it with the group's service. */
   default boolean canRepair() {
     return nodes().isEmpty();

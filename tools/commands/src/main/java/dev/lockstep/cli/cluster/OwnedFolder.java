@@ -16,9 +16,7 @@ public record OwnedFolder(Application application) implements GroupExtension {
   @Override
   @SuppressWarnings("deprecation")
   public void checkCommand(Application.CoreCommand command, Path folder) throws IOException {
-    if (command != Application.CoreCommand.JOIN) {
-      application.checkUse(command, folder);
-    }
+    application.checkUse(command, folder);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.lockstep.cli.view;
 
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
@@ -236,7 +235,7 @@ public final class ViewCommand implements Runnable {
       GroupSession group, String command, int basePort, Optional<ChosenService> chosen)
       throws IOException, InterruptedException {
     Joiner.refuseProposal(group);
-    Applications.checkUse(Application.CoreCommand.JOIN, group.directory().path());
+    Applications.extensionOf(group.directory()).checkJoin();
     Function<ReplicaDirectory, ReplicaProcesses.Command> run =
         Applications.replicaCommand(group.directory().path()).orElse(null);
     if (run == null) {

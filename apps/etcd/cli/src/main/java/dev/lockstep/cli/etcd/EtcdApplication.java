@@ -3,6 +3,7 @@ package dev.lockstep.cli.etcd;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.Application;
+import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.launch.ProcessSpec;
@@ -49,10 +50,7 @@ public final class EtcdApplication implements Application {
 
           @Override
           public void checkCommand(CoreCommand command, Path folder) throws IOException {
-            if (command == CoreCommand.CLIENT) {
-              throw new IOException(
-                  folder + " belongs to the application 'etcd'; use 'lockstep etcd --help'");
-            }
+            checkUse(command, folder);
           }
 
           @Override
@@ -73,5 +71,29 @@ public final class EtcdApplication implements Application {
   @Override
   public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     return new StoreProcesses(clusterFolder).withGateway(List.of()).withReplicasToStop().list();
+  }
+
+  /** Its groups are marked by a parameter. */
+  @Override
+  public Optional<GroupExtension> extensionIn(Path folder) {
+    return Optional.empty();
+  }
+
+  @Override
+  @SuppressWarnings("deprecation")
+  public boolean owns(Path folder) {
+    try {
+      return ClientFolders.open(folder).cluster().parameters().containsKey(StoreParameters.MARK);
+    } catch (IOException noClientHere) {
+      return false;
+    }
+  }
+
+  @Override
+  @SuppressWarnings("deprecation")
+  public void checkUse(CoreCommand command, Path folder) throws IOException {
+    if (command == CoreCommand.CLIENT) {
+      Application.super.checkUse(command, folder);
+    }
   }
 }

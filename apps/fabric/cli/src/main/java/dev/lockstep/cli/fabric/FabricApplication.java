@@ -53,4 +53,10 @@ public final class FabricApplication implements Application {
   public List<ProcessSpec> processes(Path clusterFolder) throws IOException {
     return FabricProcesses.of(FabricFolder.open(clusterFolder));
   }
+
+  @Override
+  @SuppressWarnings("deprecation")
+  public void checkUse(CoreCommand command, Path folder) throws IOException {
+    new FabricGroup().checkCommand(command, folder);
+  }
 }

@@ -1,6 +1,5 @@
 package dev.lockstep.cli.fabric;
 
-import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.config.ReplicaDirectory;
@@ -25,11 +24,9 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   }
 
   @Override
-  public void checkCommand(Application.CoreCommand command, Path folder) throws IOException {
-    if (command == Application.CoreCommand.JOIN) {
-      throw new IOException(
-          "a new ordering node needs a Fabric identity; use 'lockstep fabric add-node'");
-    }
+  public void checkJoin() throws IOException {
+    throw new IOException(
+        "a new ordering node needs a Fabric identity; use 'lockstep fabric add-node'");
   }
 
   @Override

@@ -51,7 +51,7 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
     return ReplicaProcesses.of(cluster, SqlGroup::run);
   }
 
-  private static ReplicaProcesses.Command run(ReplicaDirectory replica) {
+  static ReplicaProcesses.Command run(ReplicaDirectory replica) {
     return ReplicaProcesses.Command.of("sql", "replica", replica.path().toString());
   }
 
