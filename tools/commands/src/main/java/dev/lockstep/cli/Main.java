@@ -112,7 +112,7 @@ public final class Main implements Runnable {
     // This JVM is the command's own. The console's HTTP client must follow replicas to new
     // addresses too.
     System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "2");
-    LogRotation.start();
+    LogRotation.start(warning -> System.err.println("lockstep: " + warning));
     CommandLine command = commandLine(args);
     System.exit(areText(args, command) ? command.execute(args) : BAD_INPUT);
   }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Timer;
 import java.util.TimerTask;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Bounds the file to which {@link JvmLauncher} has redirected this process's output. */
@@ -19,7 +20,7 @@ public final class LogRotation {
   private LogRotation() {}
 
   /** Does nothing in a process that was started in another way. */
-  public static void start() {
+  public static void start(Consumer<String> warning) {
     String file = System.getenv(FILE_VARIABLE);
     if (file == null) {
       return;
@@ -31,7 +32,7 @@ public final class LogRotation {
             try {
               rotate(Path.of(file), MAX_BYTES);
             } catch (IOException e) {
-              System.err.println("lockstep: " + file + " cannot be rotated: " + e);
+              warning.accept(file + " cannot be rotated: " + e);
             }
           }
         };
