@@ -13,10 +13,15 @@ public enum RulesVersion {
   V1(1),
 
   /** What peers accept, including Ed25519 signers on channels with the capability V3_0. */
-  V2(2);
+  V2(2),
+
+  /**
+   * A configuration must not depend on a retired node. Nodes serve blocks to signed requests only.
+   */
+  V3(3);
 
   /** The version that a new service starts with. */
-  public static final RulesVersion CURRENT = V2;
+  public static final RulesVersion CURRENT = V3;
 
   private final int number;
 

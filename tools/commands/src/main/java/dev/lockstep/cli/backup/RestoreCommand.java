@@ -102,7 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--accept-loss",
       description =
-          "Restore a notary under rules version 1, although states can then be spent twice.")
+          "Restore under rules version 1, although the application cannot then protect itself: a notary's states can be spent twice, for example.")
   private boolean acceptsLoss;
 
   @Spec private CommandSpec spec;
@@ -141,6 +141,9 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     plan.requireNothingUndone();
     GroupExtension extension = Applications.extensionOf(target);
+    if (!lost.isEmpty()) {
+      extension.checkJoin();
+    }
     if (joinCode == null && plan.group().rulesVersion() == RulesVersion.FIRST) {
       warnOrRefuse(out, extension);
     }

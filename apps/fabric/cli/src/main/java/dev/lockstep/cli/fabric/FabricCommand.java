@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
       FabricJoinCommand.class,
       FabricRemoveCommand.class,
       FabricTakeoverCommand.class,
+      FabricResumeCommand.class,
       FabricInviteCommand.class,
       FabricAddNodeCommand.class,
       FabricRemoveNodeCommand.class,

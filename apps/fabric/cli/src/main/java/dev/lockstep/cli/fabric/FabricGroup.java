@@ -5,6 +5,7 @@ import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.OrdererEnvironment;
+import dev.lockstep.fabric.node.OrderingService;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,18 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   @Override
   public List<String> restoreWarnings() {
     return List.of(
-        "Blocks after the backup would be ordered differently, and nodes and peers that have them would stop. If there are any, use 'lockstep fabric takeover' instead.");
+        "The channels order nothing until 'lockstep fabric resume' has found the blocks after the backup. A channel that was added since needs 'lockstep fabric takeover'.");
+  }
+
+  @Override
+  public int serviceVersionAfterRestore() {
+    return OrderingService.PAUSING_VERSION;
+  }
+
+  @Override
+  public Optional<String> dangerUnderFirstRules() {
+    return Optional.of(
+        "the nodes would give the numbers of later blocks to new ones, which forks the chains");
   }
 
   @Override

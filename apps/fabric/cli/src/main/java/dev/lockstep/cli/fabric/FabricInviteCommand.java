@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
     name = "invite",
     description = {
       "Write the public files that a new node needs, for its 'fabric install'.",
-      "One founding organisation does this. The files let the node connect as a client and read all"
-          + " channels. It gets a vote only through 'fabric add-node'."
+      "One founding organisation does this. The files let the node connect as a client. It gets blocks and a vote only through 'fabric add-node'."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

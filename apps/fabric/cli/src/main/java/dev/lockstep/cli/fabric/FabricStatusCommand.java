@@ -6,6 +6,7 @@ import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.Operator;
 import dev.lockstep.fabric.node.Commands;
@@ -64,11 +65,24 @@ final class FabricStatusCommand implements Callable<Integer> {
       all &= runs;
     }
     List<ChannelHeight> heights = heights(ClientDirectory.open(folder.cluster().firstClient()));
+    List<String> warnings = new ArrayList<>(folder.expiryWarnings(Instant.now()));
     ConsortiumReport consortium;
     try (Operator operator = new Operator(folder)) {
       consortium = ConsortiumReport.of(operator);
+      if (!consortium.directory().nodes().isEmpty()
+          && folder.cluster().view().serviceVersion() > 1) {
+        for (String channel : operator.group().paused()) {
+          warnings.add(
+              "channel " + channel + " is paused after a restore; see 'lockstep fabric resume'");
+          all = false;
+        }
+      }
     }
-    List<String> warnings = folder.expiryWarnings(Instant.now());
+    if (folder.file().rulesVersion() == RulesVersion.V2
+        && consortium.directory().members().size() < consortium.directory().nodes().size()) {
+      warnings.add(
+          "an organisation that has left can read all blocks until every fabric.yaml has 'rules: 3'");
+    }
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       List<Map<String, Object>> channels = new ArrayList<>();

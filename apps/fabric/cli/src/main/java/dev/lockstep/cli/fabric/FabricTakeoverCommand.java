@@ -125,7 +125,7 @@ final class FabricTakeoverCommand implements Callable<Integer> {
       out.flush();
       return;
     }
-    ChainCopy.Tip tip = operator.stage(channel, source, progress());
+    ChainCopy.Tip tip = operator.stage(channel, source, progress(spec.commandLine().getErr()));
     out.printf("Verified channel %s up to %s.%n", channel, describe(tip.header()));
     service.warnings(tip.config(), known).forEach(each -> out.println("WARNING: " + each + "."));
     out.flush();
@@ -141,14 +141,13 @@ final class FabricTakeoverCommand implements Callable<Integer> {
     Approvals.approve(operator, proposal, out, "The channel is taken over.");
   }
 
-  private static String describe(BlockHeader last) {
+  static String describe(BlockHeader last) {
     return "height %d, hash %s"
         .formatted(
             last.getNumber() + 1, HexFormat.of().formatHex(BlockHeaders.hash(last).toByteArray()));
   }
 
-  private LongConsumer progress() {
-    PrintWriter err = spec.commandLine().getErr();
+  static LongConsumer progress(PrintWriter err) {
     long[] shown = {System.nanoTime()};
     return number -> {
       if (System.nanoTime() - shown[0] > PROGRESS_NANOS) {

@@ -76,6 +76,16 @@ public final class ChannelFit {
         && problemWithAll(config, active) == null;
   }
 
+  /**
+   * Whether blocks can be made valid only with a node that has retired, or whose joining was
+   * cancelled.
+   */
+  public static boolean needsRetired(ChannelConfig config, Directory directory) {
+    List<Node> all = List.copyOf(directory.nodes().values());
+    List<Node> active = all.stream().filter(node -> node.role() != Directory.Role.RETIRED).toList();
+    return problemWithAll(config, active) != null && problemWithAll(config, all) == null;
+  }
+
   /** Whether the orderers' Admins policy holds if each node stands for an admin of its MSP. */
   static boolean satisfyAdmins(ChannelConfig config, List<Node> nodes) {
     List<Identity> admins = signers(config, nodes).stream().map(Identity::asAdmin).toList();

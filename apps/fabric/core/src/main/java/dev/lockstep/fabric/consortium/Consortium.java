@@ -16,7 +16,6 @@ import dev.lockstep.fabric.consortium.Outcome.Kind;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.crypto.Verifier;
 import dev.lockstep.protocol.view.View;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +44,6 @@ public final class Consortium {
   /** {@link ChannelFit} tries every set of f failed nodes. */
   private static final int MAX_NODES = 16;
 
-  private static final int MAX_PENDING_PER_NODE = 64;
-
   private static final String UNSATISFIABLE =
       "the nodes cannot satisfy the channel's BlockValidation policy: ";
 
@@ -73,13 +70,22 @@ public final class Consortium {
 
     /** A removed channel is served again. */
     void resume(String id);
+
+    /** Whether a restore has ever paused the channels. */
+    boolean wereRestored();
+
+    /** The group's newest block of a channel that a restore has paused; null for any other. */
+    @Nullable BlockHeader pausedAt(String id);
+
+    /** Ends the pause. The next block follows this tip. */
+    void continueAfter(String id, BlockHeader tip, Block configBlock) throws RefusedException;
   }
 
   private final Founders founders;
   private final Verifier verifier = new ClusterVerifier(Digest.ZERO, Map.of(), List.of());
   private final Channels channels;
   private final SortedMap<Integer, Node> nodes = new TreeMap<>();
-  private final List<Approval> approvals = new ArrayList<>();
+  private final ApprovalTally approvals = new ApprovalTally(() -> directory().members());
   private final SortedMap<String, BlockHeader> takenOver = new TreeMap<>();
   private final SortedSet<String> removed = new TreeSet<>();
 
@@ -90,15 +96,14 @@ public final class Consortium {
 
   /** The current state. */
   public Directory directory() {
-    return new Directory(nodes, approvals, takenOver, removed);
+    return new Directory(nodes, approvals.all(), takenOver, removed);
   }
 
   /** Replaces the state. */
   public void restore(Directory directory) {
     nodes.clear();
     nodes.putAll(directory.nodes());
-    approvals.clear();
-    approvals.addAll(directory.approvals());
+    approvals.restore(directory.approvals());
     takenOver.clear();
     takenOver.putAll(directory.takenOver());
     removed.clear();
@@ -133,7 +138,10 @@ public final class Consortium {
     nodes.put(sender.id(), sender);
     try {
       Outcome outcome =
-          execute(sender, Proposal.decode(signed.proposal().array()), signed.digest());
+          execute(
+              sender,
+              Proposal.decode(signed.proposal().array(), channels.wereRestored()),
+              signed.digest());
       completeChange();
       return outcome;
     } catch (RefusedException | dev.lockstep.services.command.RefusedException e) {
@@ -166,6 +174,9 @@ public final class Consortium {
     if (proposal instanceof Proposal.AddChannel add) {
       return addChannel(sender, add, digest);
     }
+    if (proposal instanceof Proposal.ResumeChannel resume) {
+      return resumeChannel(sender, resume.end(), digest);
+    }
     if (proposal instanceof Proposal.RemoveChannel remove) {
       return removeChannel(sender, remove.channel(), digest);
     }
@@ -197,12 +208,13 @@ public final class Consortium {
     ChannelConfig config = ChannelConfig.ofBlock(block, RulesVersion.V2);
     String id = config.channelId();
     Approval approval = new Approval(sender.id(), Action.ADD_CHANNEL, id, digest, false);
-    if (takeLate(approval)) {
+    if (approvals.takeLate(approval)) {
       return Outcome.DONE;
     }
     ChannelConfig existing = channels.config(id);
     if (existing != null && !removed.contains(id)) {
-      return channels.beganAfter(id, add.tip()) && withdraw(sender, Action.REMOVE_CHANNEL, id)
+      return channels.beganAfter(id, add.tip())
+              && approvals.withdraw(sender, Action.REMOVE_CHANNEL, id)
           ? WITHDRAWN
           : new Outcome(Kind.EXISTS, "channel already exists");
     }
@@ -218,7 +230,7 @@ public final class Consortium {
     if (refusal != null && members.stream().allMatch(node -> node.record() != null)) {
       return Outcome.refused(UNSATISFIABLE + refusal);
     }
-    Outcome outcome = approve(approval, config);
+    Outcome outcome = approvals.approve(approval, config);
     if (outcome.kind() != Kind.DONE) {
       return outcome;
     }
@@ -226,7 +238,7 @@ public final class Consortium {
       return new Outcome(
           Kind.PENDING, "its BlockValidation policy needs nodes that have never registered");
     }
-    settle(approval);
+    approvals.settle(approval);
     if (removed.remove(id)) {
       channels.resume(id);
     } else {
@@ -285,21 +297,47 @@ public final class Consortium {
     return block;
   }
 
+  private Outcome resumeChannel(Node sender, Proposal.AddChannel end, Digest digest)
+      throws RefusedException {
+    Block block = configBlock(end);
+    String id = ChannelConfig.ofBlock(block, RulesVersion.V2).channelId();
+    Approval approval = new Approval(sender.id(), Action.RESUME_CHANNEL, id, digest, false);
+    BlockHeader known = channels.pausedAt(id);
+    if (known == null) {
+      return approvals.takeLate(approval)
+          ? Outcome.DONE
+          : Outcome.refused("channel " + id + " is not paused");
+    }
+    if (end.tip().getNumber() <= known.getNumber() && !end.tip().equals(known)) {
+      return Outcome.refused(
+          "the copy lacks block " + known.getNumber() + ", which the backup has");
+    }
+    Outcome outcome = approvals.approve(approval, null);
+    if (outcome.kind() == Kind.DONE) {
+      channels.continueAfter(id, end.tip(), block);
+      approvals.settle(approval);
+    }
+    return outcome;
+  }
+
   private Outcome removeChannel(Node sender, String id, Digest digest) throws RefusedException {
     Approval approval = new Approval(sender.id(), Action.REMOVE_CHANNEL, id, digest, false);
-    if (takeLate(approval)) {
+    if (approvals.takeLate(approval)) {
       return Outcome.DONE;
     }
-    if (withdraw(sender, Action.ADD_CHANNEL, id)) {
+    if (approvals.withdraw(sender, Action.ADD_CHANNEL, id)) {
       return WITHDRAWN;
     }
     ChannelConfig config = channels.config(id);
     if (config == null || removed.contains(id)) {
       return new Outcome(Kind.NOT_FOUND, "channel does not exist");
     }
-    Outcome outcome = approve(approval, config);
+    if (channels.pausedAt(id) != null) {
+      return Outcome.refused("the channel is paused; run 'lockstep fabric resume' first");
+    }
+    Outcome outcome = approvals.approve(approval, config);
     if (outcome.kind() == Kind.DONE) {
-      settle(approval);
+      approvals.settle(approval);
       channels.suspend(id);
       removed.add(id);
     }
@@ -311,7 +349,7 @@ public final class Consortium {
   private Outcome changeNodes(Node sender, Proposal.ChangeNodes change, Digest digest)
       throws RefusedException {
     Approval approval = new Approval(sender.id(), Action.CHANGE_NODES, "", digest, false);
-    if (takeLate(approval)) {
+    if (approvals.takeLate(approval)) {
       return Outcome.DONE;
     }
     if (!founders.replaceable()) {
@@ -331,9 +369,9 @@ public final class Consortium {
       return Outcome.refused(
           "a change must leave " + MIN_NODES + " to " + MAX_NODES + " nodes, not " + size);
     }
-    Outcome outcome = approve(approval, null);
+    Outcome outcome = approvals.approve(approval, null);
     if (outcome.kind() == Kind.DONE) {
-      settle(approval);
+      approvals.settle(approval);
       if (joiner != null) {
         nodes.put(joiner.id(), joiner);
       }
@@ -364,10 +402,10 @@ public final class Consortium {
 
   private Outcome cancelChange(Node sender, Digest digest) throws RefusedException {
     Approval approval = new Approval(sender.id(), Action.CANCEL_CHANGE, "", digest, false);
-    if (takeLate(approval)) {
+    if (approvals.takeLate(approval)) {
       return Outcome.DONE;
     }
-    if (withdraw(sender, Action.CHANGE_NODES, "")) {
+    if (approvals.withdraw(sender, Action.CHANGE_NODES, "")) {
       return WITHDRAWN;
     }
     if (!directory().isChanging()) {
@@ -382,9 +420,9 @@ public final class Consortium {
                 + " needs the new node; update the channel first");
       }
     }
-    Outcome outcome = approve(approval, null);
+    Outcome outcome = approvals.approve(approval, null);
     if (outcome.kind() == Kind.DONE) {
-      settle(approval);
+      approvals.settle(approval);
       nodes.replaceAll(
           (id, node) -> node.with(node.role().isMember() ? Role.MEMBER : Role.RETIRED));
     }
@@ -428,66 +466,5 @@ public final class Consortium {
       }
     }
     return obstacles;
-  }
-
-  // ---- approvals ----------------------------------------------------------------------------
-
-  /** Records an approval in place of the node's earlier one for the same subject, and counts. */
-  private Outcome approve(Approval approval, @Nullable ChannelConfig config)
-      throws RefusedException {
-    approvals.removeIf(
-        each -> each.node() == approval.node() && each.channel().equals(approval.channel()));
-    if (approvals.stream().filter(each -> each.node() == approval.node() && !each.late()).count()
-        >= MAX_PENDING_PER_NODE) {
-      throw new RefusedException(
-          "node " + approval.node() + " has " + MAX_PENDING_PER_NODE + " pending approvals");
-    }
-    approvals.add(approval);
-    List<Node> members = directory().members();
-    List<Node> approvers = members.stream().filter(node -> approves(node, approval)).toList();
-    int quorum = NodeSet.quorum(members.size(), NodeSet.faults(members.size()));
-    String status = "approved by the nodes " + approvers.stream().map(Node::id).toList();
-    if (approvers.size() < quorum) {
-      return new Outcome(Kind.PENDING, status + "; at least " + quorum + " must approve");
-    }
-    if (config != null
-        && approvers.size() < members.size()
-        && !ChannelFit.satisfyAdmins(config, approvers)) {
-      return new Outcome(
-          Kind.PENDING, status + "; the policy " + ChannelConfig.ORDERER_ADMINS + " needs more");
-    }
-    return Outcome.DONE;
-  }
-
-  private boolean approves(Node node, Approval like) {
-    return approvals.contains(of(node.id(), like, false));
-  }
-
-  private static Approval of(int node, Approval like, boolean late) {
-    return new Approval(node, like.action(), like.channel(), like.proposal(), late);
-  }
-
-  /** Clears the approvals on this subject, and notes the members that had not given theirs. */
-  private void settle(Approval approval) {
-    List<Approval> late =
-        directory().members().stream()
-            .filter(node -> !approves(node, approval))
-            .map(node -> of(node.id(), approval, true))
-            .toList();
-    approvals.removeIf(each -> each.channel().equals(approval.channel()));
-    approvals.addAll(late);
-  }
-
-  private boolean takeLate(Approval approval) {
-    return approvals.remove(of(approval.node(), approval, true));
-  }
-
-  private boolean withdraw(Node sender, Action action, String channel) {
-    return approvals.removeIf(
-        each ->
-            each.node() == sender.id()
-                && each.action() == action
-                && each.channel().equals(channel)
-                && !each.late());
   }
 }

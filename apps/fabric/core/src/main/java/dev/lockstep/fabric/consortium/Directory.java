@@ -84,7 +84,8 @@ public record Directory(
     ADD_CHANNEL,
     REMOVE_CHANNEL,
     CHANGE_NODES,
-    CANCEL_CHANGE
+    CANCEL_CHANGE,
+    RESUME_CHANNEL
   }
 
   /**
@@ -125,6 +126,7 @@ public record Directory(
         switch (approval.action) {
           case ADD_CHANNEL -> "adding channel " + approval.channel;
           case REMOVE_CHANNEL -> "removing channel " + approval.channel;
+          case RESUME_CHANNEL -> "resuming channel " + approval.channel;
           case CHANGE_NODES -> "a change of nodes";
           case CANCEL_CHANGE -> "cancelling the change of nodes";
         };

@@ -35,6 +35,9 @@ public sealed interface Proposal {
     }
   }
 
+  /** Continues a channel that a restore has paused, at the end of its longest chain. */
+  record ResumeChannel(AddChannel end) implements Proposal {}
+
   /** Stops ordering and serving a channel. */
   record RemoveChannel(String channel) implements Proposal {}
 
@@ -56,6 +59,8 @@ public sealed interface Proposal {
       out.u8(2);
     } else if (this instanceof AddChannel add) {
       Encoding.write(out.u8(3).bytes(add.configBlock.toByteArray()), add.tip);
+    } else if (this instanceof ResumeChannel resume) {
+      Encoding.write(out.u8(7).bytes(resume.end.configBlock.toByteArray()), resume.end.tip);
     } else if (this instanceof RemoveChannel remove) {
       out.u8(4).text(remove.channel);
     } else if (this instanceof ChangeNodes change) {
@@ -73,10 +78,16 @@ public sealed interface Proposal {
 
   /** Reads what {@link #encode} wrote. */
   static Proposal decode(byte[] bytes) throws RefusedException {
+    return decode(bytes, true);
+  }
+
+  /** Until a restore, {@link ResumeChannel} is as unknown as it is to release 0.4. */
+  static Proposal decode(byte[] bytes, boolean restored) throws RefusedException {
     ByteReader in = new ByteReader(bytes);
     int kind = in.u8();
+    boolean resumes = restored && kind == 7;
     Proposal proposal =
-        switch (kind) {
+        switch (resumes ? 3 : kind) {
           case 1 -> new Register(NodeRecord.read(in));
           case 2 -> new Ready();
           case 3 ->
@@ -90,6 +101,6 @@ public sealed interface Proposal {
           default -> throw Encoding.malformed("The kind of proposal " + kind + " is unknown.");
         };
     in.end();
-    return proposal;
+    return resumes ? new ResumeChannel((AddChannel) proposal) : proposal;
   }
 }

@@ -42,7 +42,7 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
     this(channels, nodes, RulesVersion.CURRENT.number());
   }
 
-  RulesVersion rulesVersion() throws IOException {
+  public RulesVersion rulesVersion() throws IOException {
     try {
       return RulesVersion.of(rules);
     } catch (RefusedException e) {

@@ -111,13 +111,13 @@ public final class Frontend implements AutoCloseable {
               new Budget(SENDING_BYTES),
               MOST_STREAMS);
       deliver.reportTo(metrics);
-      links = new NodeLinks(cluster, settings.client, settings.nodes, -1);
+      links = new NodeLinks(cluster, settings.client, settings.identity, settings.nodes, -1);
       catalog = new ChannelCatalog(settings, proxy, links, new Chains());
       orders =
           new Orders(
               this::servedOrNull,
               new SignatureChecks(executor),
-              new Submitter(proxy, cluster.limits().requestBytes()),
+              new Submitter(proxy, cluster.limits().requestBytes(), settings.rules),
               settings.identity,
               () -> links.nodes().signers());
       catalog.start();

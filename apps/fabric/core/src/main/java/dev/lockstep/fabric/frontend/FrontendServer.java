@@ -2,17 +2,11 @@ package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.deliver.CertificateHashes;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.grpc.GrpcServer;
-import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
@@ -24,10 +18,6 @@ import io.grpc.stub.ServerCalls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
@@ -37,14 +27,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 
 /** The gRPC server of a frontend: {@code orderer.AtomicBroadcast} as Fabric's clients know it. */
 final class FrontendServer implements AutoCloseable {
-  private static final Context.Key<ByteString> CERTIFICATE_HASH =
-      Context.key("SHA-256 of the client's certificate");
-
   private static final int MOST_MESSAGE_BYTES = 100 << 20;
   private static final int MOST_CALLS_PER_CONNECTION = 1_000;
 
@@ -92,7 +77,7 @@ final class FrontendServer implements AutoCloseable {
             .addMethod(
                 Wire.DELIVER,
                 ServerCalls.asyncBidiStreamingCall(
-                    responses -> deliver.open(responses, CERTIFICATE_HASH.get())))
+                    responses -> deliver.open(responses, CertificateHashes.current())))
             .build();
     // Peers ping once a minute, also when they have no stream; what is not permitted ends the
     // connection.
@@ -126,34 +111,6 @@ final class FrontendServer implements AutoCloseable {
 
   int port() {
     return server.port();
-  }
-
-  /** Notes with which certificate a client connected. */
-  private static final class CertificateHashes implements ServerInterceptor {
-    @Override
-    public <Q, P> ServerCall.Listener<Q> interceptCall(
-        ServerCall<Q, P> call, Metadata headers, ServerCallHandler<Q, P> next) {
-      ByteString hash = hashOrNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-      return Contexts.interceptCall(
-          Context.current().withValue(CERTIFICATE_HASH, hash), call, headers, next);
-    }
-
-    private static ByteString hashOrNull(SSLSession session) {
-      if (session == null) {
-        return null;
-      }
-      try {
-        Certificate[] chain = session.getPeerCertificates();
-        return chain.length == 0
-            ? null
-            : ByteString.copyFrom(
-                MessageDigest.getInstance("SHA-256").digest(chain[0].getEncoded()));
-      } catch (SSLPeerUnverifiedException e) {
-        return null; // TLS without a client's certificate
-      } catch (CertificateEncodingException | NoSuchAlgorithmException e) {
-        throw new IllegalStateException(e);
-      }
-    }
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.lockstep.fabric.node.Commands.Verdict;
 import dev.lockstep.services.command.RefusedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -44,6 +45,7 @@ final class Submitter {
           -1);
 
   private final Invoker group;
+  private final RulesVersion newest;
   private final int requestBytes;
   private final int commandBytes;
 
@@ -65,7 +67,8 @@ final class Submitter {
   /**
    * @param requestBytes the group's limit for one request
    */
-  Submitter(Invoker group, int requestBytes) {
+  Submitter(Invoker group, int requestBytes, RulesVersion newest) {
+    this.newest = newest;
     this.group = group;
     this.requestBytes = requestBytes;
     this.commandBytes = Math.min(COMMAND_BYTES, requestBytes - REQUEST_OVERHEAD_BYTES);
@@ -86,7 +89,12 @@ final class Submitter {
               envelope.size(), requestBytes - REQUEST_OVERHEAD_BYTES);
       return CompletableFuture.completedFuture(new Verdict(Status.BAD_REQUEST, info, -1));
     }
-    Waiting waiting = new Waiting(envelope, rules, isConfig, new CompletableFuture<>());
+    Waiting waiting =
+        new Waiting(
+            envelope,
+            isConfig && newest == RulesVersion.V3 ? newest : rules,
+            isConfig,
+            new CompletableFuture<>());
     synchronized (queue) {
       queue.add(waiting);
     }
@@ -130,9 +138,7 @@ final class Submitter {
   }
 
   private static RulesVersion rulesOf(List<Waiting> command) {
-    return command.stream().allMatch(each -> each.rules == RulesVersion.V1)
-        ? RulesVersion.V1
-        : RulesVersion.V2;
+    return Collections.max(command.stream().map(Waiting::rules).toList());
   }
 
   private void onReply(List<Waiting> command, byte[] reply, Throwable failure) {

@@ -47,6 +47,8 @@ final class ChannelSet implements Consortium.Channels {
   private final OrderingService.Listener listener;
   private final Consortium consortium;
   private boolean verified = true;
+  private RestorePause pause = RestorePause.NONE;
+  private volatile List<String> verifiedPaused = List.of();
 
   ChannelSet(Map<String, Block> genesis, Founders founders, OrderingService.Listener listener)
       throws RefusedException {
@@ -116,6 +118,7 @@ final class ChannelSet implements Consortium.Channels {
   void cutOverdue(long nowMicros) {
     for (ChannelState channel : channels.values()) {
       if (!channel.cutter.isEmpty()
+          && !pause.holds(channel.id())
           && nowMicros - channel.cutter.firstMicros() >= channel.rules.batchTimeoutMicros()) {
         cut(channel);
       }
@@ -155,6 +158,8 @@ final class ChannelSet implements Consortium.Channels {
 
   private void reportDirectory() {
     if (verified) {
+      verifiedPaused = paused();
+      listener.onPaused(verifiedPaused);
       listener.onDirectory(consortium.directory());
     }
   }
@@ -230,14 +235,60 @@ final class ChannelSet implements Consortium.Channels {
     }
   }
 
+  // ---- restores -----------------------------------------------------------------------------
+
+  /** Pauses all channels, once for the restore of this instance. */
+  void onRestore(long instance) {
+    if (instance > pause.restore()) {
+      pause = new RestorePause(instance, List.copyOf(channels.keySet()));
+      reportDirectory();
+    }
+  }
+
+  List<String> paused() {
+    return pause.channels().stream().filter(id -> served(id) != null).toList();
+  }
+
+  /** As of the last verified state. For any thread. */
+  List<String> verifiedPaused() {
+    return verifiedPaused;
+  }
+
+  @Override
+  public boolean wereRestored() {
+    return pause.restore() > 0;
+  }
+
+  @Override
+  public @Nullable BlockHeader pausedAt(String id) {
+    ChannelState channel = pause.holds(id) ? served(id) : null;
+    return channel == null ? null : channel.newest;
+  }
+
+  @Override
+  public void continueAfter(String id, BlockHeader tip, Block configBlock) throws RefusedException {
+    ChannelState channel = known(id);
+    if (!tip.equals(channel.newest)) {
+      channel.rules = RulesAtConfig.ofBlock(id, configBlock);
+      channel.lastConfig = configBlock.getHeader().getNumber();
+      channel.newest = tip;
+      channel.cutter.cut(); // the messages that waited are in the first of the later blocks
+      withheld.removeAll(); // an approved tip does not confirm them
+    }
+    pause = pause.without(id);
+    resume(id);
+    cut(channel);
+  }
+
   // ---- checkpoints --------------------------------------------------------------------------
 
   Snapshot snapshot() {
     List<ChannelSnapshot> states = channels.values().stream().map(ChannelSnapshot::of).toList();
     Directory directory = consortium.directory();
+    RestorePause paused = pause;
     return out -> {
       listener.awaitStored();
-      ChannelSnapshot.write(states, directory, out);
+      ChannelSnapshot.write(states, directory, paused, out);
     };
   }
 
@@ -256,6 +307,7 @@ final class ChannelSet implements Consortium.Channels {
               + initial.keySet());
     }
     consortium.restore(restored.directory());
+    pause = restored.pause();
     channels.clear();
     restored.channels().forEach(state -> channels.put(state.id(), state));
     if (verified) {
@@ -287,7 +339,7 @@ final class ChannelSet implements Consortium.Channels {
     listener.onRestored(
         served.stream().map(state -> new ChannelTip(state.id(), state.newest)).toList());
     for (ChannelState state : served) {
-      if (!state.cutter.isEmpty()) {
+      if (!state.cutter.isEmpty() && !pause.holds(state.id())) {
         listener.onWaiting(state.id(), state.rules.batchTimeoutMicros(), 0);
       }
     }

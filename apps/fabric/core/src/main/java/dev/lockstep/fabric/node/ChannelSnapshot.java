@@ -31,6 +31,9 @@ record ChannelSnapshot(
   /** Ends with the directory. Written only when that is not empty, since no release reads it. */
   private static final int VERSION_WITH_DIRECTORY = 3;
 
+  /** Adds the paused channels. Written only after a restore. */
+  private static final int VERSION_WITH_PAUSE = 4;
+
   private static final int MOST_NAME_BYTES = 512;
   private static final int MOST_HEADER_BYTES = 1024;
   private static final int MOST_BYTES = 128 << 20;
@@ -48,18 +51,29 @@ record ChannelSnapshot(
   }
 
   /** The whole state of the service. */
-  record State(List<ChannelState> channels, Directory directory) {}
+  record State(List<ChannelState> channels, Directory directory, RestorePause pause) {}
 
-  static void write(List<ChannelSnapshot> channels, Directory directory, OutputStream stream)
+  static void write(
+      List<ChannelSnapshot> channels, Directory directory, RestorePause pause, OutputStream stream)
       throws IOException {
-    boolean plain = directory.equals(Directory.EMPTY);
-    SnapshotOutput out = new SnapshotOutput(stream, NAME, plain ? VERSION : VERSION_WITH_DIRECTORY);
+    boolean restored = pause.restore() > 0;
+    boolean plain = !restored && directory.equals(Directory.EMPTY);
+    SnapshotOutput out =
+        new SnapshotOutput(
+            stream, NAME, plain ? VERSION : restored ? VERSION_WITH_PAUSE : VERSION_WITH_DIRECTORY);
     out.i64(channels.size());
     for (ChannelSnapshot channel : channels) {
       channel.write(out);
     }
     if (!plain) {
       out.bytes(directory.encode());
+    }
+    if (restored) {
+      out.i64(pause.restore());
+      out.i64(pause.channels().size());
+      for (String channel : pause.channels()) {
+        out.bytes(channel.getBytes(StandardCharsets.UTF_8));
+      }
     }
     out.flush();
   }
@@ -92,7 +106,7 @@ record ChannelSnapshot(
    * @throws IOException if it is none
    */
   static State read(InputStream stream) throws IOException {
-    SnapshotInput in = new SnapshotInput(stream, NAME, VERSION, VERSION_WITH_DIRECTORY);
+    SnapshotInput in = new SnapshotInput(stream, NAME, VERSION, VERSION_WITH_PAUSE);
     List<ChannelState> channels = new ArrayList<>();
     for (long left = in.count(); left > 0; left--) {
       channels.add(readChannel(in));
@@ -104,8 +118,18 @@ record ChannelSnapshot(
     } catch (dev.lockstep.services.command.RefusedException e) {
       throw in.refuse("its directory is malformed");
     }
+    RestorePause pause = in.version() == VERSION_WITH_PAUSE ? readPause(in) : RestorePause.NONE;
     in.end();
-    return new State(channels, directory);
+    return new State(channels, directory, pause);
+  }
+
+  private static RestorePause readPause(SnapshotInput in) throws IOException {
+    long restore = in.i64();
+    List<String> paused = new ArrayList<>();
+    for (long left = in.count(); left > 0; left--) {
+      paused.add(new String(in.bytes(MOST_NAME_BYTES), StandardCharsets.UTF_8));
+    }
+    return new RestorePause(restore, List.copyOf(paused));
   }
 
   private static ChannelState readChannel(SnapshotInput in) throws IOException {

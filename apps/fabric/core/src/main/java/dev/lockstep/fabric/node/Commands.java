@@ -25,8 +25,8 @@ import org.hyperledger.fabric.protos.common.Status;
  *                                                 i64 configuration sequence, i32 waiting messages
  * </pre>
  *
- * <p>A command for version 2 of the rules has u8 1, i32 -2 in front. Earlier releases take that for
- * a malformed SUBMIT and do not admit it, so their logs hold none.
+ * <p>A command for version N of the rules, from 2, has u8 1, i32 -N in front. Earlier releases take
+ * that for a malformed SUBMIT and do not admit it, so their logs hold none.
  */
 public final class Commands {
   static final int SUBMIT = 1;
@@ -39,6 +39,7 @@ public final class Commands {
   static final int PROPOSE = 16;
   static final int DIRECTORY = 17;
   static final int OBSTACLES = 18;
+  static final int PAUSED = 19;
 
   /** Most envelopes of one command. */
   public static final int MOST_ENVELOPES = 4096;
@@ -47,8 +48,6 @@ public final class Commands {
   private static final int MOST_HINT_BYTES = 64;
   private static final int MOST_INFO_BYTES = 4096;
   private static final int MOST_CHANNEL_BYTES = 512;
-
-  private static final byte[] V2_PREFIX = new ByteWriter().u8(SUBMIT).i32(-2).toByteArray();
 
   private Commands() {}
 
@@ -87,23 +86,29 @@ public final class Commands {
 
   /** The same command, to be executed by this version of the rules. */
   public static byte[] withRules(RulesVersion rules, byte[] command) {
-    return rules == RulesVersion.V1
-        ? command
-        : ByteBuffer.allocate(V2_PREFIX.length + command.length)
-            .put(V2_PREFIX)
-            .put(command)
-            .array();
+    if (rules == RulesVersion.V1) {
+      return command;
+    }
+    byte[] prefix = prefix(rules);
+    return ByteBuffer.allocate(prefix.length + command.length).put(prefix).put(command).array();
+  }
+
+  private static byte[] prefix(RulesVersion rules) {
+    return new ByteWriter().u8(SUBMIT).i32(-rules.number()).toByteArray();
   }
 
   static Opened open(byte[] command) throws RefusedException {
     ByteReader in = new ByteReader(command);
-    int length = V2_PREFIX.length;
-    if (command.length < length || !Arrays.equals(command, 0, length, V2_PREFIX, 0, length)) {
-      return new Opened(RulesVersion.V1, in);
+    for (RulesVersion rules : List.of(RulesVersion.V2, RulesVersion.V3)) {
+      byte[] prefix = prefix(rules);
+      if (command.length >= prefix.length
+          && Arrays.equals(command, 0, prefix.length, prefix, 0, prefix.length)) {
+        in.u8();
+        in.i32();
+        return new Opened(rules, in);
+      }
     }
-    in.u8();
-    in.i32();
-    return new Opened(RulesVersion.V2, in);
+    return new Opened(RulesVersion.V1, in);
   }
 
   /** The command that submits envelopes, of any channels. */
@@ -136,7 +141,7 @@ public final class Commands {
    * The query for the genesis block of a channel that was added; the answer is empty for others.
    */
   public static byte[] genesis(String channel) {
-    return genesis(channel, RulesVersion.CURRENT);
+    return genesis(channel, RulesVersion.V2);
   }
 
   /**
@@ -160,6 +165,11 @@ public final class Commands {
   /** The query for the channels that keep a change of nodes from completing. */
   static byte[] obstacles() {
     return withRules(RulesVersion.V2, new byte[] {OBSTACLES});
+  }
+
+  /** The query for the channels that a restore has paused. The answer has one name on each line. */
+  static byte[] paused() {
+    return withRules(RulesVersion.V2, new byte[] {PAUSED});
   }
 
   static byte[] obstacles(Map<String, String> reasons) {

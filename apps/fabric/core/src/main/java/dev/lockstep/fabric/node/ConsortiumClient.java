@@ -1,5 +1,7 @@
 package dev.lockstep.fabric.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.lockstep.api.Invoker;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.crypto.ReplicaSigner;
@@ -45,6 +47,16 @@ public record ConsortiumClient(Invoker group, Digest cluster) {
   /** For each channel that keeps a change of nodes from completing, the reason. */
   public Map<String, String> obstacles() throws IOException {
     return await(group.invokeUnorderedAsync(Commands.obstacles()), Commands::readObstacles);
+  }
+
+  /**
+   * The channels that a restore has paused. Ordered, because the pause begins with the first
+   * command.
+   */
+  public List<String> paused() throws IOException {
+    return await(
+        group.invokeOrderedAsync(Commands.paused()),
+        reply -> new String(reply, UTF_8).lines().toList());
   }
 
   /** Submits one admin's request to add a channel. */

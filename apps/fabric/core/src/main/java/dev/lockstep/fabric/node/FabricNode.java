@@ -2,6 +2,7 @@ package dev.lockstep.fabric.node;
 
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.Generations;
 import dev.lockstep.config.KnownViews;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.crypto.ClientCredentials;
@@ -17,6 +18,7 @@ import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.rpc.NodeLinks;
+import dev.lockstep.fabric.rpc.NodeReaders;
 import dev.lockstep.fabric.rpc.NodeServer;
 import dev.lockstep.network.TlsIdentity;
 import dev.lockstep.replica.ServiceReplica;
@@ -43,6 +45,7 @@ public final class FabricNode implements AutoCloseable {
   private final OrderingService service;
   private final ServiceReplica replica;
   private final ScheduledExecutorService executor;
+  private final NodeReaders readers;
   private final NodeServer server;
   private final CompletableFuture<String> failed = new CompletableFuture<>();
   private final BatchTimer timers;
@@ -104,7 +107,14 @@ public final class FabricNode implements AutoCloseable {
         genesis.put(each.getKey(), Block.parseFrom(each.getValue()));
         channels.open(each.getKey(), each.getValue());
       }
-      service = new OrderingService(genesis, Founders.of(settings.cluster), channels);
+      service =
+          new OrderingService(
+              genesis,
+              Founders.of(settings.cluster),
+              Generations.restoresUnderSecondRules(
+                  settings.cluster.domains(), settings.cluster.view()),
+              channels);
+      readers = new NodeReaders(service::configOrNull);
       server =
           new NodeServer(
               settings.cluster,
@@ -114,6 +124,7 @@ public final class FabricNode implements AutoCloseable {
               settings.host,
               settings.port,
               this::servedLedgerOrNull,
+              readers,
               statement -> membership == null ? new byte[0] : membership.approve(statement),
               executor);
       replica =
@@ -168,8 +179,13 @@ public final class FabricNode implements AutoCloseable {
       RulesVersion rules,
       NodeRecord record) {
     this.rules = rules;
-    links = new NodeLinks(cluster, client, configured, id);
+    links = new NodeLinks(cluster, client, settings.identity, configured, id);
     channels.start(links);
+    if (rules == RulesVersion.V3) {
+      readers.allow(() -> links.nodes().signers());
+    } else {
+      readers.allowAll();
+    }
     service.admit(rules, () -> links.nodes().signers());
     proxy = ServiceProxy.builder(cluster, client).views(settings.views).build();
     timers.start(proxy);

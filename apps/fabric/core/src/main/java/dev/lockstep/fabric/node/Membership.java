@@ -58,6 +58,7 @@ final class Membership implements AutoCloseable {
   private @Nullable List<Commands.ChannelHeight> goal;
 
   private String lastProblem = "";
+  private boolean pauseBegun;
 
   Membership(
       int id,
@@ -90,6 +91,10 @@ final class Membership implements AutoCloseable {
 
   private void step() {
     try {
+      if (!pauseBegun && !cluster.restored().isEmpty()) {
+        client.paused(); // so that an idle group reports its pause too
+        pauseBegun = true;
+      }
       if (nextChange() != null) {
         changeView();
       }

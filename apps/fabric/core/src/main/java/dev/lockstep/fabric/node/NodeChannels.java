@@ -1,14 +1,17 @@
 package dev.lockstep.fabric.node;
 
 import com.google.protobuf.ByteString;
+import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.follow.CertifiedBlock;
 import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.rpc.NodeLinks;
+import dev.lockstep.fabric.takeover.BlockFolders;
 import dev.lockstep.fabric.takeover.History;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +55,7 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
 
   private final ScheduledExecutorService fetcher;
   private volatile Directory directory = Directory.EMPTY;
+  private volatile List<String> paused = List.of();
   private volatile Runnable watcher = () -> {};
   private volatile @Nullable NodeLinks links;
 
@@ -110,6 +114,8 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
     others.update(directory);
     ledgers.keySet().forEach(channel -> follow(others, channel));
     fetcher.scheduleWithFixedDelay(() -> fetchHistory(others), 0, RETRY_SECONDS, TimeUnit.SECONDS);
+    fetcher.scheduleWithFixedDelay(
+        () -> ledgers.keySet().forEach(this::takeLaterBlocks), 0, RETRY_SECONDS, TimeUnit.SECONDS);
   }
 
   private void follow(NodeLinks others, String channel) {
@@ -213,6 +219,39 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
         });
   }
 
+  /** Signs and stores the blocks that {@code fabric resume} has verified and left here. */
+  private void takeLaterBlocks(String channel) {
+    History later = history.afterRestore();
+    if (!Files.exists(later.staged(channel))) {
+      return;
+    }
+    try {
+      BlockFolders.open(later.staged(channel), channel)
+          .read(
+              0,
+              block -> {
+                if (block.getHeader().getNumber() > 0) {
+                  writer.onFetched(
+                      new OrderedBlock(
+                          channel,
+                          block.getHeader(),
+                          block.getData().getDataList(),
+                          Blocks.lastConfigNumber(block)));
+                }
+              });
+      writer.awaitStored();
+      later.discard(channel);
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("node {}: will read the copy of channel {} again: {}", id, channel, e.toString());
+    }
+  }
+
+  @Override
+  public void onPaused(List<String> channels) {
+    paused = channels;
+    channels.forEach(timers::onCut);
+  }
+
   private void fail(String channel, Exception e) {
     writer.fail("the blocks of channel " + channel + " cannot be stored: " + e.getMessage());
   }
@@ -260,7 +299,8 @@ final class NodeChannels implements OrderingService.Listener, AutoCloseable {
 
     @Override
     public boolean isWanted() {
-      return missingBelow.getOrDefault(channel, 0L) > next();
+      // In a pause, the nodes complete each other's blocks from after the backup.
+      return paused.contains(channel) || missingBelow.getOrDefault(channel, 0L) > next();
     }
 
     @Override

@@ -1,14 +1,20 @@
 package dev.lockstep.fabric.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.lockstep.api.DiskReserve;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.api.Service;
+import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.VersionedService;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.ChannelFit;
 import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.Founders;
 import dev.lockstep.fabric.consortium.Proposal;
@@ -22,6 +28,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -42,13 +49,23 @@ import org.hyperledger.fabric.protos.msp.SerializedIdentity;
  * <p>While the state is {@linkplain #onUnverified unverified}, the listener is told nothing and the
  * request verifier keeps the last verified rules.
  */
-public final class OrderingService implements Service, RequestVerifier {
+public final class OrderingService
+    implements Service, RequestVerifier, VersionedService, ServiceWarnings, DiskReserve {
+  /**
+   * The service version from which a restore pauses the channels. Only a restore switches to it.
+   */
+  public static final int PAUSING_VERSION = 2;
+
+  private static final String PAUSED =
+      " is paused after a restore, until its operators run 'lockstep fabric resume'";
+
   /** More than what usually is on its way through the group. */
   private static final long CHECKED_BYTES = 64L << 20;
 
   private final ChannelSet channels;
   private final CheckedEnvelopes checked = new CheckedEnvelopes(CHECKED_BYTES);
   private final Admission admission;
+  private final List<Long> restores;
 
   /** Takes what the service decides, from verified states only. On the service's thread. */
   public interface Listener {
@@ -77,6 +94,9 @@ public final class OrderingService implements Service, RequestVerifier {
 
     /** The consortium's state may have changed. */
     default void onDirectory(Directory directory) {}
+
+    /** All channels that are paused now. */
+    default void onPaused(List<String> channels) {}
 
     /** The state was replaced by that of others, or of a checkpoint. */
     default void onRestored(List<ChannelTip> tips) {}
@@ -107,8 +127,38 @@ public final class OrderingService implements Service, RequestVerifier {
    */
   public OrderingService(Map<String, Block> genesis, Founders founders, Listener listener)
       throws RefusedException {
+    this(genesis, founders, List.of(), listener);
+  }
+
+  /** The same for a group with these {@link dev.lockstep.api.ServiceHost#restores}. */
+  OrderingService(
+      Map<String, Block> genesis, Founders founders, List<Long> restores, Listener listener)
+      throws RefusedException {
+    this.restores = restores;
     channels = new ChannelSet(genesis, founders, listener);
     admission = new Admission(channels::verifiedRules, checked);
+  }
+
+  /** Acknowledged messages still get their block, and operators their status. */
+  @Override
+  public boolean mayUseReserve(byte[] command) {
+    return Arrays.equals(command, Commands.tick()) || Arrays.equals(command, Commands.paused());
+  }
+
+  @Override
+  public int version() {
+    return PAUSING_VERSION;
+  }
+
+  @Override
+  public List<String> warnings() {
+    return channels.verifiedPaused().stream().limit(1).map(id -> "channel " + id + PAUSED).toList();
+  }
+
+  /** A channel's configuration in the last verified state. For any thread. */
+  ChannelConfig configOrNull(String channel) {
+    RulesAtConfig rules = channels.verifiedRules(channel);
+    return rules == null ? null : rules.config();
   }
 
   // ---- before the order ---------------------------------------------------------------------
@@ -133,6 +183,9 @@ public final class OrderingService implements Service, RequestVerifier {
 
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
+    if (context.serviceVersion() >= PAUSING_VERSION) {
+      restores.stream().filter(each -> each < context.instance()).forEach(channels::onRestore);
+    }
     channels.cutOverdue(context.timestampMicros());
     try {
       Commands.Opened opened = Commands.open(command);
@@ -178,6 +231,8 @@ public final class OrderingService implements Service, RequestVerifier {
         return channel == null ? new byte[0] : channel.genesis.toByteArray();
       case Commands.DIRECTORY:
         return channels.consortium().directory().encode();
+      case Commands.PAUSED:
+        return String.join("\n", channels.paused()).getBytes(UTF_8);
       case Commands.OBSTACLES:
         return Commands.obstacles(channels.consortium().obstacles());
       default:
@@ -219,6 +274,9 @@ public final class OrderingService implements Service, RequestVerifier {
     ChannelState channel = channels.served(envelope.channel());
     if (channel == null) {
       return Verdict.refused(Status.BAD_REQUEST, "channel does not exist");
+    }
+    if (channels.pausedAt(channel.id()) != null) {
+      return Verdict.refused(Status.SERVICE_UNAVAILABLE, "the channel" + PAUSED);
     }
     if (channel.window.contains(digest)) {
       return Verdict.ORDERED;
@@ -297,6 +355,12 @@ public final class OrderingService implements Service, RequestVerifier {
       after = channel.rules.checkConfig(envelope, version, now);
     } catch (RefusedException e) {
       return Verdict.refused(Status.BAD_REQUEST, e.getMessage());
+    }
+    if (version == RulesVersion.V3
+        && ChannelFit.needsRetired(after.config(), channels.consortium().directory())) {
+      return Verdict.refused(
+          Status.BAD_REQUEST,
+          "the BlockValidation policy needs a node that has left, or whose addition was cancelled");
     }
     channel.window.add(envelope.digest());
     channels.configure(channel, envelope.bytes(), after);

@@ -4,6 +4,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.fabric.config.ChannelConfig;
 import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.fabric.rpc.NodeReaders;
 import dev.lockstep.fabric.rpc.NodeServer;
 import dev.lockstep.network.TlsIdentity;
 import java.io.IOException;
@@ -41,6 +42,8 @@ public final class RetiredNode implements AutoCloseable {
   public RetiredNode(ReplicaDirectory replica, Path data, InetSocketAddress listen)
       throws IOException {
     KeyStore.PrivateKeyEntry tls = ReplicaCredentials.loadTls(replica.path());
+    NodeReaders readers = new NodeReaders(channel -> null);
+    readers.allowAll(); // it does not know who joined after it
     // First, because the port is taken while another process has the blocks open.
     server =
         new NodeServer(
@@ -50,6 +53,7 @@ public final class RetiredNode implements AutoCloseable {
             listen.getHostString(),
             listen.getPort(),
             ledgers::get,
+            readers,
             statement -> new byte[0],
             executor);
     try (Stream<Path> folders = Files.list(data)) {

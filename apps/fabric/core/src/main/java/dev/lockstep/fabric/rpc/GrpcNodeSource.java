@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.fabric.consortium.NodeSet;
+import dev.lockstep.fabric.deliver.CertificateHashes;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.follow.NodeSource;
+import dev.lockstep.fabric.msp.SigningIdentity;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -21,6 +23,7 @@ import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Header;
 import org.hyperledger.fabric.protos.common.HeaderType;
 import org.hyperledger.fabric.protos.common.Payload;
+import org.hyperledger.fabric.protos.common.SignatureHeader;
 import org.hyperledger.fabric.protos.orderer.SeekInfo;
 import org.hyperledger.fabric.protos.orderer.SeekPosition;
 import org.hyperledger.fabric.protos.orderer.SeekSpecified;
@@ -34,6 +37,8 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
   private static final int APPROVAL_SECONDS = 3;
 
   private final int node;
+  private final SigningIdentity signer;
+  private final ByteString certificateHash;
   private final ManagedChannel connection;
 
   /**
@@ -42,7 +47,13 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
    * @param credentials of a client of the group
    */
   public GrpcNodeSource(
-      ClusterConfig cluster, ClientCredentials credentials, int node, NodeSet.Server server) {
+      ClusterConfig cluster,
+      ClientCredentials credentials,
+      SigningIdentity signer,
+      int node,
+      NodeSet.Server server) {
+    this.signer = signer;
+    certificateHash = CertificateHashes.of(credentials.certificate());
     this.node = node;
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target(server))
@@ -97,7 +108,7 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
           }
         },
         new Metadata());
-    call.sendMessage(seek(channel, from, headersOnly));
+    call.sendMessage(seek(signer, certificateHash, channel, from, headersOnly).toByteArray());
     return ahead;
   }
 
@@ -114,12 +125,17 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
     }
   }
 
-  /** Unsigned: the connection says who asks. */
-  private static byte[] seek(String channel, long from, boolean headersOnly) {
+  static Envelope seek(
+      SigningIdentity signer,
+      ByteString certificateHash,
+      String channel,
+      long from,
+      boolean headersOnly) {
     ChannelHeader header =
         ChannelHeader.newBuilder()
             .setType(HeaderType.DELIVER_SEEK_INFO_VALUE)
             .setChannelId(channel)
+            .setTlsCertHash(certificateHash)
             .build();
     SeekInfo seek =
         SeekInfo.newBuilder()
@@ -133,11 +149,21 @@ public final class GrpcNodeSource implements NodeSource, AutoCloseable {
             .build();
     ByteString payload =
         Payload.newBuilder()
-            .setHeader(Header.newBuilder().setChannelHeader(header.toByteString()))
+            .setHeader(
+                Header.newBuilder()
+                    .setChannelHeader(header.toByteString())
+                    .setSignatureHeader(
+                        SignatureHeader.newBuilder()
+                            .setCreator(signer.serialized())
+                            .build()
+                            .toByteString()))
             .setData(seek.toByteString())
             .build()
             .toByteString();
-    return Envelope.newBuilder().setPayload(payload).build().toByteArray();
+    return Envelope.newBuilder()
+        .setPayload(payload)
+        .setSignature(signer.sign(payload.toByteArray()))
+        .build();
   }
 
   private static SeekPosition at(long number) {

@@ -6,6 +6,7 @@ import dev.lockstep.fabric.consortium.Directory;
 import dev.lockstep.fabric.consortium.NodeSet;
 import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.follow.NodeSource;
+import dev.lockstep.fabric.msp.SigningIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,6 +36,7 @@ public final class NodeLinks implements AutoCloseable {
 
   private final ClusterConfig cluster;
   private final ClientCredentials client;
+  private final SigningIdentity signer;
   private final NodeSet configured;
   private final int self;
   private final Map<Integer, GrpcNodeSource> sources = new LinkedHashMap<>();
@@ -65,7 +67,13 @@ public final class NodeLinks implements AutoCloseable {
   /**
    * @param self the node that gets no connection; -1 for a frontend
    */
-  public NodeLinks(ClusterConfig cluster, ClientCredentials client, NodeSet configured, int self) {
+  public NodeLinks(
+      ClusterConfig cluster,
+      ClientCredentials client,
+      SigningIdentity signer,
+      NodeSet configured,
+      int self) {
+    this.signer = signer;
     this.cluster = cluster;
     this.client = client;
     this.configured = configured;
@@ -102,7 +110,10 @@ public final class NodeLinks implements AutoCloseable {
               if (node != self) {
                 GrpcNodeSource kept = server.equals(before.get(node)) ? old.remove(node) : null;
                 sources.put(
-                    node, kept != null ? kept : new GrpcNodeSource(cluster, client, node, server));
+                    node,
+                    kept != null
+                        ? kept
+                        : new GrpcNodeSource(cluster, client, signer, node, server));
               }
             });
     old.values().forEach(GrpcNodeSource::close);

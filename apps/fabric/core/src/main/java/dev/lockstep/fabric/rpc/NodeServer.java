@@ -1,11 +1,9 @@
 package dev.lockstep.fabric.rpc;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.RevokedClients;
-import dev.lockstep.fabric.deliver.Access;
 import dev.lockstep.fabric.deliver.Budget;
+import dev.lockstep.fabric.deliver.CertificateHashes;
 import dev.lockstep.fabric.deliver.DeliverService;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.ledger.Ledger;
@@ -21,16 +19,8 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.hyperledger.fabric.protos.common.ChannelHeader;
-import org.hyperledger.fabric.protos.common.Envelope;
-import org.hyperledger.fabric.protos.common.Payload;
-import org.hyperledger.fabric.protos.common.Status;
-import org.hyperledger.fabric.protos.orderer.SeekInfo;
 
-/**
- * Where frontends and other nodes fetch the blocks of a node, with its own signature only. Whoever
- * may be a client of the group may read everything.
- */
+/** Where frontends and other nodes fetch the blocks of a node, with its own signature only. */
 public final class NodeServer implements AutoCloseable {
   private static final long SENDING_BYTES = 128L << 20;
   private static final int MOST_STREAMS = 4096;
@@ -61,22 +51,23 @@ public final class NodeServer implements AutoCloseable {
       String host,
       int port,
       Function<String, Ledger> ledgers,
+      NodeReaders readers,
       UnaryOperator<byte[]> approveView,
       ScheduledExecutorService executor)
       throws IOException {
     deliver =
-        new DeliverService(
-            ledgers, new Everything(), executor, new Budget(SENDING_BYTES), MOST_STREAMS);
+        new DeliverService(ledgers, readers, executor, new Budget(SENDING_BYTES), MOST_STREAMS);
     NettyServerBuilder builder =
         GrpcServer.builder(
                 new InetSocketAddress(host, port), MOST_REQUEST_BYTES, Duration.ofSeconds(5))
             .executor(executor)
+            .intercept(new CertificateHashes())
             .addService(
                 ServerServiceDefinition.builder(Wire.SERVICE)
                     .addMethod(
                         Wire.DELIVER,
                         ServerCalls.asyncBidiStreamingCall(
-                            responses -> deliver.open(responses, null)))
+                            responses -> deliver.open(responses, CertificateHashes.current())))
                     .build())
             .addService(
                 ServerServiceDefinition.builder(NODE_SERVICE)
@@ -102,22 +93,5 @@ public final class NodeServer implements AutoCloseable {
   public void close() {
     deliver.close();
     server.close();
-  }
-
-  /** The connection has shown that a client of the group is at its other end. */
-  private static final class Everything implements Access {
-    @Override
-    public Opened open(Envelope envelope, ByteString tlsCertificateHashOrNull) {
-      try {
-        Payload payload = Payload.parseFrom(envelope.getPayload());
-        ChannelHeader header = ChannelHeader.parseFrom(payload.getHeader().getChannelHeader());
-        SeekInfo seek = SeekInfo.parseFrom(payload.getData());
-        return seek.hasStart() && seek.hasStop()
-            ? new Opened(Status.SUCCESS, header.getChannelId(), seek, () -> true)
-            : Opened.refused(Status.BAD_REQUEST);
-      } catch (InvalidProtocolBufferException e) {
-        return Opened.refused(Status.BAD_REQUEST);
-      }
-    }
   }
 }

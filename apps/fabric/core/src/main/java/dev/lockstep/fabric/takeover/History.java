@@ -41,6 +41,19 @@ public record History(Path data) {
     return data.resolve(".takeover").resolve(channel);
   }
 
+  /** Where chains are staged that the node appends to its own. */
+  public History afterRestore() {
+    return new History(data.resolve(".restore"));
+  }
+
+  /** Deletes a staged chain. */
+  public void discard(String channel) throws IOException {
+    Path aside = data.resolve(".discarded").resolve(channel);
+    delete(aside);
+    move(staged(channel), aside);
+    delete(aside);
+  }
+
   /** Copies a chain that is to be taken over, or what it has gained since the last call. */
   public ChainCopy.Tip stage(String channel, BlockSource source, LongConsumer progress)
       throws IOException {

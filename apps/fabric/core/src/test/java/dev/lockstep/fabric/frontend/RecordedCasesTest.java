@@ -88,7 +88,7 @@ class RecordedCasesTest {
     return new Orders(
         known,
         new SignatureChecks(Runnable::run),
-        new Submitter(group, REQUEST_BYTES),
+        new Submitter(group, REQUEST_BYTES, RulesVersion.V2),
         Samples.orderer(1),
         Samples::nodes);
   }

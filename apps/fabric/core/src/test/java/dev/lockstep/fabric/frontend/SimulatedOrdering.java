@@ -2,6 +2,7 @@ package dev.lockstep.fabric.frontend;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.RefusedException;
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.follow.ChainFollower;
 import dev.lockstep.fabric.follow.NodeIdentity;
@@ -142,7 +143,7 @@ final class SimulatedOrdering {
           new Orders(
               any -> channel,
               new SignatureChecks(world.time),
-              new Submitter(group.client(), 12 << 20),
+              new Submitter(group.client(), 12 << 20, RulesVersion.V2),
               signer,
               () -> identities);
       runs = true;

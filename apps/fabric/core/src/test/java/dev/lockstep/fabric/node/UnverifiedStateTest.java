@@ -85,7 +85,7 @@ class UnverifiedStateTest {
 
   private void install(ChannelSnapshot... channels) throws IOException {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
-    ChannelSnapshot.write(List.of(channels), Directory.EMPTY, state);
+    ChannelSnapshot.write(List.of(channels), Directory.EMPTY, RestorePause.NONE, state);
     service.onUnverified();
     service.restore(new ByteArrayInputStream(state.toByteArray()));
   }

@@ -41,8 +41,11 @@ class RegisteredNodesTest {
       new NodeLinks(
           CLUSTER,
           KEYS.authority().issue(CLUSTER.clusterDigest(), "test"),
+          Samples.orderer(1),
           NodeSet.configured(CLUSTER, Map.of(), List.of()),
           -1);
+
+  RegisteredNodesTest() throws Exception {}
 
   @AfterEach
   void close() {

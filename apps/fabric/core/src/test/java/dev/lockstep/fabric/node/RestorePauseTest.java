@@ -1,0 +1,74 @@
+package dev.lockstep.fabric.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.fabric.block.BlockHeaders;
+import dev.lockstep.fabric.block.Blocks;
+import dev.lockstep.fabric.consortium.Outcome.Kind;
+import dev.lockstep.fabric.consortium.Proposal;
+import java.io.ByteArrayInputStream;
+import java.time.Duration;
+import java.util.List;
+import org.hyperledger.fabric.protos.common.Block;
+import org.hyperledger.fabric.protos.common.Status;
+import org.junit.jupiter.api.Test;
+
+class RestorePauseTest extends ProposingNodes {
+  RestorePauseTest() throws Exception {}
+
+  private void restore(byte[] backup) throws Exception {
+    restores.add(instance);
+    service = service(true);
+    service.restore(new ByteArrayInputStream(backup));
+    instance += Duration.ofMinutes(1).toNanos() / 1000; // so that a waiting batch is overdue
+  }
+
+  private static Proposal resumeAt(Block config) {
+    return new Proposal.ResumeChannel(Proposal.AddChannel.takeOver(config, config.getHeader()));
+  }
+
+  @Test
+  void theChainContinuesAfterTheBlocksThatTheBackupLacks() throws Exception {
+    found();
+    message();
+    byte[] backup = snapshot();
+    makeConsenters(List.of(3, 2, 1, 0));
+    OrderedBlock last = blocks.get(1);
+    Proposal resume = resumeAt(Blocks.assemble(last.header(), last.data(), 2, List.of()));
+    restore(backup);
+    assertThat(message().status()).isEqualTo(Status.SERVICE_UNAVAILABLE);
+    assertThat(propose(0, new Proposal.RemoveChannel("one")).text()).contains("paused");
+    assertThat(propose(resumeAt(genesis), 3)).containsOnly(Kind.PENDING);
+    assertThat(propose(resume, 0, 1)).containsOnly(Kind.PENDING);
+    restart();
+    assertThat(service.warnings()).singleElement().asString().contains("fabric resume");
+    assertThat(propose(resume, 2, 3)).containsOnly(Kind.DONE);
+    assertThat(service.warnings()).isEmpty();
+    restart();
+    makeConsenters(FOUNDERS);
+    assertThat(blocks).extracting(OrderedBlock::number).containsExactly(1L, 2L, 3L);
+    assertThat(blocks.get(2).header().getPreviousHash())
+        .isEqualTo(BlockHeaders.hash(last.header()));
+    restore(snapshot());
+    assertThat(propose(0, resume).text()).contains("lacks block 3");
+  }
+
+  @Test
+  void messagesThatWaitedInTheBackupGetTheirBlock() throws Exception {
+    found();
+    message();
+    restore(snapshot());
+    propose(resumeAt(genesis), 0, 1);
+    assertThat(blocks).isEmpty();
+    propose(resumeAt(genesis), 2);
+    assertThat(blocks).hasSize(1);
+  }
+
+  @Test
+  void withoutARestoreTheRepliesAreThoseOfTheLastRelease() throws Exception {
+    found();
+    assertThat(execute(Commands.paused())).isEmpty();
+    assertThat(propose(0, resumeAt(genesis)).text())
+        .isEqualTo("The kind of proposal 7 is unknown.");
+  }
+}
