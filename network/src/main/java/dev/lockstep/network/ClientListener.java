@@ -86,6 +86,7 @@ public final class ClientListener implements AutoCloseable {
   private final AtomicLong held = new AtomicLong();
 
   private final Seats seats;
+  private final PartialRequests partials;
 
   // Guarded by clients.
   private final Set<Client> clients = new HashSet<>();
@@ -122,6 +123,7 @@ public final class ClientListener implements AutoCloseable {
     complaints = new Complaints(LOG, owner, counters);
 
     seats = new Seats(config.limits);
+    partials = new PartialRequests(config.limits.inboundFrameBytes());
     certificates =
         new CertificateWatch(
             owner,
@@ -230,6 +232,7 @@ public final class ClientListener implements AutoCloseable {
     private final ClientId client;
     private final Connection connection;
     private final X509Certificate certificateOrNull;
+    private final PartialRequests.Account partial;
     private Object attachment;
     private volatile Place place;
 
@@ -240,7 +243,18 @@ public final class ClientListener implements AutoCloseable {
       this.client = client;
       this.connection = connection;
       this.place = place;
+      partial = partials.new Account(client, this::evict);
       certificateOrNull = Tls.peerCertificateOrNull(connection.channel());
+    }
+
+    private void evict() {
+      counters.count(Event.PARTIAL_REQUEST_CLOSED);
+      end();
+    }
+
+    @Override
+    public void onPartial(int bytes) {
+      partial.holds(bytes);
     }
 
     void arrive() {
@@ -396,6 +410,7 @@ public final class ClientListener implements AutoCloseable {
       if (place == Place.GUEST || place == Place.LEAVING) {
         guestsOrNull.leave();
       }
+      partial.holds(0);
       seats.giveBack(client);
       synchronized (clients) {
         clients.remove(this);

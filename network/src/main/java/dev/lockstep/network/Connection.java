@@ -36,6 +36,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   interface Receiver {
     void onFrame(byte[] payload);
 
+    /** The memory of the frame that is arriving; 0 once it is complete. */
+    default void onPartial(int bytes) {}
+
     /** TCP is connected. */
     default void onConnected() {}
 
@@ -262,6 +265,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         continue;
       }
       byte[] complete = frames.readPayloadOrNull(in);
+      receiver.onPartial(frames.heldBytes());
       if (complete != null) {
         if (inUse) { // greetings are no messages
           turnFrames++;

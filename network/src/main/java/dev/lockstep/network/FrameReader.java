@@ -66,6 +66,11 @@ final class FrameReader {
     return complete;
   }
 
+  /** The memory of the frame that is not complete yet. */
+  int heldBytes() {
+    return payload == null ? 0 : payload.length;
+  }
+
   /** Nothing more will come. */
   void discard() {
     payload = null;

@@ -46,6 +46,8 @@ public final class NetworkCounters {
     DROPPED_OVER_BUDGET,
     /** A client was disconnected since it does not read what it is sent. */
     SLOW_READER_CLOSED,
+    /** A connection was closed because the unfinished requests of all took too much memory. */
+    PARTIAL_REQUEST_CLOSED,
     /** A connection used up its turn, and the rest of its messages had to wait for the others. */
     TURN_CUT_SHORT,
     /** A client's connection left the protocol's loop for one of the clients': it is busy. */

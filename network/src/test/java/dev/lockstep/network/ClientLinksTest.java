@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,35 @@ class ClientLinksTest {
           }
         }
         await("all seats are free", () -> service.replica(0).connections.isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void unfinishedRequestsAreBoundedAndOthersAreStillServed() throws Exception {
+    List<Stranger> hoarders = new ArrayList<>();
+    try (Service service = new Service(1, NetworkLimits.forClients(), false, Tls.bestProvider());
+        Service.Client honest = service.client(0)) {
+      await("connected", () -> honest.connected.equals(Set.of(0)));
+      for (int i = 0; i < 160; i++) {
+        Stranger hoarder = Stranger.at(service.replica(0).address);
+        hoarders.add(hoarder);
+        hoarder
+            .greet(new Greeting.ClientHello(PeerCluster.CLUSTER, 0, new ClientId(0, 9)))
+            .receive();
+        try {
+          hoarder.length(1 << 20).send(new byte[(1 << 20) - 1]);
+        } catch (IOException closed) {
+          hoarder.close();
+        }
+      }
+      await("some are closed", () -> service.replica(0).connections.size() <= 140);
+      assertThat(service.replica(0).counters.total(Event.IDLE_CLOSED)).isZero();
+      honest.send(0, new byte[1 << 20]);
+      assertThat(honest.next()).hasSize(1 << 20);
+    } finally {
+      for (Stranger each : hoarders) {
+        each.close();
       }
     }
   }
