@@ -400,35 +400,16 @@ public final class Mover {
     }
 
     private void deliver(Move slice) {
-      CompletableFuture<Optional<byte[]>> fetched =
-          source.callAsync(
-              Operation.FETCH,
-              slice::writeTo,
-              in -> in.flag() ? Optional.of(in.bytes(Shard.MAX_SLICE_BYTES)) : Optional.empty());
-      String sealed = source.attest(Operation.ATTEST_SEALED, slice::writeTo);
-      Optional<byte[]> data = source.await(fetched);
-      if (data.isEmpty()) {
-        return; // another mover has delivered it
+      SliceDelivery delivery = new SliceDelivery(source, target, slice);
+      SliceDelivery.Adopted adopted = delivery.adopt().orElse(null);
+      if (adopted == null) {
+        return;
       }
-      boolean isOverQuota =
-          target.call(
-              Operation.ADOPT,
-              out -> {
-                slice.writeTo(out);
-                out.bytes(data.get()).text(sealed);
-              },
-              ByteReader::flag);
-      listener.onStep(Step.ADOPT, slice, data.get().length);
-      if (isOverQuota && source.call(Operation.CANCEL, plan::writeTo, ByteReader::flag)) {
+      listener.onStep(Step.ADOPT, slice, adopted.bytes());
+      if (adopted.isOverQuota() && source.call(Operation.CANCEL, plan::writeTo, ByteReader::flag)) {
         stoppedByQuota = true;
       }
-      String adopted = target.attest(Operation.ATTEST_ADOPTED, slice::writeTo);
-      source.call(
-          Operation.DROP,
-          out -> {
-            slice.writeTo(out);
-            out.text(adopted);
-          });
+      delivery.drop();
       dropped.incrementAndGet();
       listener.onStep(Step.DROP, slice, 0);
     }

@@ -46,6 +46,7 @@ public final class ShardRouter implements AutoCloseable {
 
   private final Groups groups;
   private final Routes routes;
+  private final StalledSlices stalled;
   private final long timeoutNanos;
   private final Semaphore room = new Semaphore(MAX_ASYNC_CALLS);
   private final Map<KeyRange, CompletableFuture<Part>> lastWrites = new ConcurrentHashMap<>();
@@ -66,6 +67,7 @@ public final class ShardRouter implements AutoCloseable {
   public ShardRouter(Groups groups, Duration timeout) {
     this.groups = groups;
     routes = new Routes(groups);
+    stalled = new StalledSlices(groups);
     timeoutNanos = timeout.toNanos();
   }
 
@@ -264,6 +266,10 @@ public final class ShardRouter implements AutoCloseable {
       } else if (map.ownerOfStart(keys).equals(asked) && map.firstPart(keys).equals(part)) {
         // The group's claim is older than the client's, so the slice is still in transit. If the
         // client has no claim at all, it has only guessed the group.
+        if (System.nanoTime() - startedAt
+            > Math.min(StalledSlices.PATIENCE_NANOS, timeoutNanos / 2)) {
+          stalled.deliverTo(link.group());
+        }
         pause(asked, map.epochs(part).getMin() == 0);
       } else {
         attempt();

@@ -111,11 +111,10 @@ class ShardedStoreTest {
     List<CompletableFuture<Long>> writes =
         IntStream.range(0, 30).mapToObj(i -> client.putAsync(bytes("m"), bytes("" + i))).toList();
     client.put(bytes("z"), bytes("not paused"));
-    assertThatThrownBy(() -> store.client(Duration.ofSeconds(1), "a", "b").delete(bytes("m")))
+    assertThatThrownBy(() -> store.client(Duration.ofSeconds(1), "a").delete(bytes("m")))
         .isInstanceOfSatisfying(
             InvocationException.class,
             e -> assertThat(e.outcome()).isEqualTo(InvocationException.Outcome.NOT_EXECUTED));
-    assertThat(writes).noneMatch(CompletableFuture::isDone);
     assertThat(store.mover().cancel()).isTrue();
     assertThat(client.get(bytes("m")).orElseThrow().value()).isEqualTo(bytes("29"));
     assertThat(writes.stream().map(CompletableFuture::join).toList()).isSorted();
@@ -177,5 +176,13 @@ class ShardedStoreTest {
     other.join();
     assertThat(store.admin.get("b").status().owned(KeyRange.ALL)).containsExactly(KeyRange.ALL);
     assertThat(client.count(Optional.empty(), Optional.empty())).isEqualTo(26);
+  }
+
+  @Test
+  void aWaitingClientDeliversTheSlicesOfADeadMover() {
+    store.interruptedMove(range("m", null), "b", Mover.Step.SEAL);
+    assertThat(store.client(Duration.ofSeconds(30), "a", "b").get(bytes("m"))).isPresent();
+    assertThat(client.count(Optional.empty(), Optional.empty())).isEqualTo(26);
+    assertThat(store.mover().resume()).isTrue();
   }
 }
