@@ -357,4 +357,16 @@ class FeedsTest {
     samples.feed("nvd.json", Samples.nvd(0, 3, cve, unaffected, rejected));
     assertThat(samples.assess().flaws(samples.image("B"))).isEqualTo(matches ? 2 : 1);
   }
+
+  @Test
+  void aMissingYearOfNvdIsRefused() throws IOException {
+    for (int year : new int[] {2021, 2023, 2022, 2024}) {
+      String cve = Samples.cve("CVE-" + year + "-0009", year + "-05-01", "v:p", "1", "");
+      samples.feed("nvdcve-2.0-" + year + ".json", Samples.nvd(0, 1, cve));
+      if (year == 2023) {
+        assertRefused("years [2022, 2024]");
+      }
+    }
+    assertThat(samples.read().warnings()).anyMatch(each -> each.contains("before 2021"));
+  }
 }

@@ -7,6 +7,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +24,12 @@ final class Coverage {
   /** A place between two pages of a query with that many results. */
   private record Boundary(int total, long index) {}
 
+  /** The file of this year also holds all earlier records. */
+  private static final int FIRST_NVD_YEAR = 2002;
+
+  private static final Pattern YEARLY = Pattern.compile("nvdcve-2\\.0-(20\\d\\d)\\D");
+
+  private final SortedSet<Integer> years = new TreeSet<>();
   private final Map<String, Dated> ecosystems = new HashMap<>();
   private final List<FeedFile.NvdPage> pages = new ArrayList<>();
   private final LocalDate day;
@@ -31,6 +43,10 @@ final class Coverage {
 
   void add(FeedFile file) {
     pages.addAll(file.pages);
+    Matcher yearly = YEARLY.matcher(String.valueOf(file.path.getFileName()));
+    if (yearly.find() && !file.pages.isEmpty()) {
+      years.add(Integer.valueOf(yearly.group(1)));
+    }
     for (String ecosystem : file.ecosystems) {
       LocalDate modified = file.osvModified.getOrDefault(ecosystem, LocalDate.MIN);
       ecosystems.merge(ecosystem, new Dated(file.path, modified), Coverage::newer);
@@ -69,6 +85,27 @@ final class Coverage {
       throw new FeedException(folder + " has no NVD file, but the pool names CPE products");
     }
     checkPages();
+    // A year's file appears with its first record.
+    int last = day.minusDays(maxAgeDays).minusWeeks(1).getYear();
+    List<Integer> missing =
+        years.isEmpty()
+            ? List.of()
+            : IntStream.rangeClosed(years.first(), Math.max(last, years.last()))
+                .boxed()
+                .filter(year -> !years.contains(year))
+                .toList();
+    if (!missing.isEmpty()) {
+      throw new FeedException(
+          folder + " lacks the NVD files of the years " + missing + "; download them");
+    }
+  }
+
+  /** Old years may be left out on purpose. */
+  Optional<String> warning() {
+    return years.stream()
+        .findFirst()
+        .filter(first -> first > FIRST_NVD_YEAR)
+        .map(first -> "the NVD files of the years before " + first + " are missing");
   }
 
   private void checkPages() throws FeedException {

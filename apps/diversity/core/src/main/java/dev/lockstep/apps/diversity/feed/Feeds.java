@@ -73,6 +73,7 @@ public record Feeds(List<Flaw> flaws, List<String> warnings, int skipped) {
     if (osv.withoutPackages() > 0) {
       warnings.add("OSV records that name nothing as affected: " + osv.withoutPackages());
     }
+    coverage.warning().ifPresent(warnings::add);
     if (!coverage.hasKev()) {
       warnings.add(folder + " has no KEV catalog, so no flaw counts as exploited");
     }
