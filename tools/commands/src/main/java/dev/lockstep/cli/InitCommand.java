@@ -164,6 +164,7 @@ public class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ClusterDirectory made = create();
+    afterCreate(made);
     if (json) {
       Json.print(spec.commandLine().getOut(), summary(made));
     } else {
@@ -188,6 +189,9 @@ public class InitCommand implements Callable<Integer> {
           check(builder.build(), options.durability());
         });
   }
+
+  /** Lets an application add its own files. */
+  protected void afterCreate(ClusterDirectory made) throws IOException {}
 
   /** Lets an application refuse a cluster before it is written, by IllegalArgumentException. */
   protected void check(ClusterConfig cluster, Durability durability) {}
@@ -401,6 +405,10 @@ public class InitCommand implements Callable<Integer> {
         (path, what) -> out.println("  " + path + " ".repeat(width - path.length() + 2) + what));
     if (options.ownersManage()) {
       out.printf("A change needs the approval of %d owners.%n", cluster.managers().needed());
+      if (!cluster.isOpen()) {
+        out.println(
+            "An owner who runs 'lockstep client-authority' certifies clients too, once all have its cluster.yaml.");
+      }
     }
     if (cluster.view().rulesVersion() == RulesVersion.FIRST) {
       out.printf(

@@ -2,7 +2,10 @@ package dev.lockstep.cli.etcd;
 
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.InitCommand;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Units;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +22,12 @@ import picocli.CommandLine.Command;
     })
 @NullMarked
 final class EtcdInitCommand extends InitCommand {
+  /**
+   * This file marks a store on which no program relies on ignored passwords. Release 0.4 would
+   * refuse a parameter.
+   */
+  static final String REFUSE_LOGINS = "etcd-refuse-logins";
+
   /** Made by picocli. */
   EtcdInitCommand() {
     super(Map.of(StoreParameters.MARK, "1"), "2MiB");
@@ -39,5 +48,12 @@ final class EtcdInitCommand extends InitCommand {
     long fitting = heapBytes.orElse(Runtime.getRuntime().maxMemory()) / HEAP_PER_QUOTA >> 20 << 20;
     long most = heapBytes.isPresent() ? fitting : StoreParameters.check(Map.of());
     return Map.of(StoreParameters.QUOTA, Units.SIZE.format(Math.min(fitting, most)));
+  }
+
+  @Override
+  protected void afterCreate(ClusterDirectory made) throws IOException {
+    Files.writeString(
+        made.path().resolve(REFUSE_LOGINS),
+        "While this file is beside cluster.yaml, gateways refuse clients that send a password.\n");
   }
 }

@@ -48,6 +48,12 @@ final class GatewayOptions {
               + " wildcard address.")
   private @Nullable String advertised;
 
+  @Option(
+      names = "--ignore-passwords",
+      description =
+          "Serve clients that send a user and a password, although neither is checked. That is also done unless the file etcd-refuse-logins of 'etcd init' is beside cluster.yaml.")
+  boolean ignoresPasswords;
+
   /** Made by picocli. */
   GatewayOptions() {}
 
@@ -92,6 +98,9 @@ final class GatewayOptions {
     }
     if (advertised != null) {
       arguments.add("--advertise=" + advertised);
+    }
+    if (ignoresPasswords) {
+      arguments.add("--ignore-passwords");
     }
     return arguments;
   }

@@ -84,7 +84,7 @@ class EtcdProgramsTest {
             etcdctl watch ctl/a --rev 2 || true
             etcdctl endpoint status --cluster; etcdctl endpoint health; etcdctl endpoint hashkv
             etcdctl member list; etcdctl alarm list; etcdctl defrag
-            etcdctl --user root:secret put ctl/password 1
+            etcdctl --user root:secret put ctl/password 1 || true
             etcdctl snapshot save s.db || true
             etcdctl user list || true
             """);
@@ -100,6 +100,7 @@ class EtcdProgramsTest {
             "is healthy",
             "lockstep-gateway",
             "Finished defragmenting",
+            "checks no password",
             "lockstep backup",
             "Unimplemented");
   }

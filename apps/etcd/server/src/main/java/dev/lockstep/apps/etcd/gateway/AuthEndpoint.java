@@ -6,22 +6,47 @@ import dev.lockstep.apps.etcd.proto.AuthStatusResponse;
 import dev.lockstep.apps.etcd.proto.AuthenticateRequest;
 import dev.lockstep.apps.etcd.proto.AuthenticateResponse;
 import dev.lockstep.apps.etcd.store.EtcdError;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Answers as an etcd without users, so that a client with a password carries on without it. */
+/**
+ * There are no users. etcd's own answer to a login makes clients carry on silently, as if it had
+ * succeeded.
+ */
 @NullMarked
 final class AuthEndpoint extends AuthGrpc.AuthImplBase {
+  private static final Logger LOG = LoggerFactory.getLogger(AuthEndpoint.class);
+  private static final String UNCHECKED =
+      "this gateway checks no password; protect it with client certificates (--client-ca) and 'lockstep etcd grant'";
+
+  private final AtomicBoolean warned = new AtomicBoolean();
+  private final boolean ignoresPasswords;
   private final StoreClient store;
   private final Identity identity;
 
-  AuthEndpoint(StoreClient store, Identity identity) {
+  AuthEndpoint(StoreClient store, Identity identity, boolean ignoresPasswords) {
+    this.ignoresPasswords = ignoresPasswords;
     this.store = store;
     this.identity = identity;
   }
 
   @Override
   public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
+    if (!ignoresPasswords) {
+      call.onError(
+          Status.FAILED_PRECONDITION
+              .withDescription(
+                  UNCHECKED + ". Connect without a user, or start it with --ignore-passwords")
+              .asRuntimeException());
+      return;
+    }
+    if (!warned.getAndSet(true)) {
+      LOG.warn("a client has logged in, but {}", UNCHECKED);
+    }
     call.onError(EtcdError.AUTH_NOT_ENABLED.status().asRuntimeException());
   }
 

@@ -46,12 +46,29 @@ public final class Gateway implements AutoCloseable {
    * @param tls null for plain text, which is allowed only on a loopback address
    * @param advertisedUrl what MemberList names; null for the address on which it listens
    * @param memoryBytes the most that requests may occupy, and also large answers
+   * @param ignoresPasswords whether a client that sends a password is served without it, or refused
    */
   public record Options(
       InetSocketAddress address,
       @Nullable TlsFiles tls,
       @Nullable String advertisedUrl,
-      long memoryBytes) {
+      long memoryBytes,
+      boolean ignoresPasswords) {
+
+    /** Options that ignore passwords, as an etcd without users does. */
+    public Options(
+        InetSocketAddress address,
+        @Nullable TlsFiles tls,
+        @Nullable String advertisedUrl,
+        long memoryBytes) {
+      this(address, tls, advertisedUrl, memoryBytes, true);
+    }
+
+    /** The same options for a gateway that refuses every login, because it cannot check one. */
+    public Options refusingPasswords() {
+      return new Options(address, tls, advertisedUrl, memoryBytes, false);
+    }
+
     /** Options that let requests and answers have a quarter of the heap each. */
     public Options(InetSocketAddress address, @Nullable TlsFiles tls, @Nullable String url) {
       this(address, tls, url, Math.min(MAX_MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 4));
@@ -106,7 +123,7 @@ public final class Gateway implements AutoCloseable {
                 new LockEndpoint(kv, queue, watches),
                 new ElectionEndpoint(kv, queue, watches, identity),
                 new MaintenanceEndpoint(store, identity),
-                new AuthEndpoint(store, identity),
+                new AuthEndpoint(store, identity, options.ignoresPasswords()),
                 new ClusterEndpoint(store, identity, this::url))
             .map(service -> ServerInterceptors.intercept(service, guard, streams, monitoring))
             .toList();
