@@ -1,14 +1,22 @@
 package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.client.GroupManager;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -131,5 +139,46 @@ class ManageableGroupTest {
     group.ok("up @g --service kv");
     group.ok("view @g add --service kv");
     assertThat(Files.readAllLines(group.log())).noneMatch(line -> line.contains("WARN client"));
+  }
+
+  @Test
+  void theAuthorityOfASignedGroupIsReplacedWithoutItsHolder() throws IOException {
+    group.init("--signed");
+    group.ok("up @g --service kv");
+    group.ok("down @g --replica 3");
+    group.ok("kv @g put before 1");
+    group.copy("g/client", "founder/client");
+    group.copy("g/cluster.yaml", "founder/cluster.yaml");
+    group.delete("g/authority");
+    group.ok("client-authority @g");
+    group.ok("client-authority @g --only");
+    group.ok("client-cert @g client --renew");
+    group.ok("down @g");
+    group.ok("up @g");
+    // Now every quorum needs replica 3, which fetched a request of the dropped authority.
+    group.ok("down @g --replica 2");
+    group.ok("kv @g put after 2");
+    assertThat(group.ok("kv @g count")).isEqualToIgnoringNewLines("2");
+    group.refused("kv @founder/client get before --timeout 1");
+  }
+
+  @Test
+  void aProgramCannotSetManagersWhoseKeysItLacks() throws Exception {
+    group.init("--replicas 1");
+    group.ok("up @g --service kv");
+    ClusterDirectory folder = ClusterDirectory.open(group.path("g"));
+    ManagerKey heir = ManagerKey.generate();
+    View.Managers next = new View.Managers(List.of(heir.publicKey()), 1);
+    try (ServiceProxy proxy =
+        ClientFolders.connect(ClientFolders.open(folder.path()), Duration.ofSeconds(60))) {
+      ManagerKey own = folder.managerKeys().get(0);
+      GroupManager alone = new GroupManager(folder.cluster(), proxy, List.of(own));
+      for (View.Managers unproven : List.of(next, View.Managers.NOBODY)) {
+        assertThatThrownBy(() -> alone.setManagers(unproven, 60))
+            .hasMessageContaining("could not approve");
+      }
+      GroupManager both = new GroupManager(folder.cluster(), proxy, List.of(own, heir));
+      assertThat(both.setManagers(next, 60).managers()).isEqualTo(next);
+    }
   }
 }

@@ -25,6 +25,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes a group while it runs (docs/internals/reconfiguration.md), through a proxy of the
@@ -38,6 +40,8 @@ import java.util.function.UnaryOperator;
  * }</pre>
  */
 public final class GroupManager {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupManager.class);
+
   /** How often everybody is asked, at first and later: replicas do not read who asks too often. */
   private static final long LOOK_MILLIS = 50;
 
@@ -114,7 +118,42 @@ public final class GroupManager {
    */
   public View change(UnaryOperator<ViewChange> change, int seconds)
       throws InterruptedException, TimeoutException {
-    return change(change, this::approvals, seconds);
+    return change(
+        change,
+        wanted -> {
+          warnOfLockOut(wanted.managers());
+          return approvals(wanted);
+        },
+        seconds);
+  }
+
+  private void warnOfLockOut(View.Managers next) {
+    if (!next.equals(view().managers()) && !couldApprove(next)) {
+      LOG.warn(
+          "the group gets managers whose keys are not here, and only a restore can undo a mistake in them; GroupManager.setManagers rules that out");
+    }
+  }
+
+  private boolean couldApprove(View.Managers next) {
+    return next.needed() > 0
+        && keys.stream().map(ManagerKey::publicKey).distinct().filter(next.keys()::contains).count()
+            >= next.needed();
+  }
+
+  /**
+   * Replaces the managers, unless that could lock everybody out. This object needs enough keys of
+   * both the present and the new ones.
+   *
+   * @throws IllegalStateException if its keys could not approve the next change, or as {@link
+   *     #change}
+   */
+  public View setManagers(View.Managers next, int seconds)
+      throws InterruptedException, TimeoutException {
+    if (!couldApprove(next)) {
+      throw new IllegalStateException(
+          "these keys could not approve the next change; add those of the new managers");
+    }
+    return change(now -> now.withManagers(next), seconds);
   }
 
   /**

@@ -18,7 +18,7 @@ final class AuthorityRenewal {
 
   /** Returns the name that the previous authority's folder has now, if it was here. */
   static Path run(ClusterDirectory directory, Path folder) throws IOException {
-    ClusterRules.refuseFixedAuthorities(directory.cluster(), directory.clusterFile());
+    ClusterRules.requireAuthority(directory.cluster(), directory.clusterFile());
     Path old =
         Stream.iterate(1, number -> number + 1)
             .map(number -> Path.of(folder + "-" + number))
@@ -28,7 +28,7 @@ final class AuthorityRenewal {
     ClientAuthority fresh = ClientAuthority.generate("client-authority");
     List<X509Certificate> all = new ArrayList<>(directory.cluster().clientAuthorities());
     all.add(fresh.certificate());
-    ClusterConfig changed = directory.cluster().withAuthorities(all);
+    ClusterConfig changed = ClusterCopies.withReplacedAuthorities(directory.cluster(), all);
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       Files.move(folder, old);
     }

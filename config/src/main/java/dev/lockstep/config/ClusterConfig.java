@@ -37,9 +37,8 @@ import java.util.stream.Stream;
  * @param limits cluster-wide limits, and how requests are authenticated
  * @param checkpointPeriod instances between two checkpoints of one replica
  * @param tls whether connections are protected; without, nobody is who he says: for experiments
- * @param clientAuthorities whose clients are let in; none if the cluster is open to everybody.
- *     Where requests are vouched for they may change while the cluster lives; where they are signed
- *     they decide what is valid
+ * @param clientAuthorities whose clients are let in; none if the cluster is open to everybody. They
+ *     may change while the cluster lives
  * @param members ascending by id
  * @param restored how often the group was given the state of a backup, and where; each is a
  *     generation with a name of its own in what is signed
@@ -49,6 +48,8 @@ import java.util.stream.Stream;
  * @param legacyRules whether release 7ce7ce7 made the cluster, whose delivery rules it keeps
  * @param parameters for the service, which reads them from its host, and the {@link
  *     ReservedParameters}; never change
+ * @param foundingAuthorities with signed requests, those that the configuration's digest covers;
+ *     empty until they are replaced
  */
 public record ClusterConfig(
     String name,
@@ -65,7 +66,8 @@ public record ClusterConfig(
     View.Managers managers,
     List<Member> joined,
     boolean legacyRules,
-    SortedMap<String, String> parameters) {
+    SortedMap<String, String> parameters,
+    List<X509Certificate> foundingAuthorities) {
 
   private static final int ID_BYTES = 16;
 
@@ -118,11 +120,48 @@ public record ClusterConfig(
     joined = joined.stream().sorted(Comparator.comparingInt(Member::id)).toList();
     ClusterRules.checkDistinct(Stream.concat(members.stream(), joined.stream()).toList());
     clientAuthorities = List.copyOf(clientAuthorities);
+    foundingAuthorities = List.copyOf(foundingAuthorities);
     ClusterRules.checkAuthorities(clientAuthorities);
     parameters = ServiceParameters.checked(parameters, legacyRules);
     // What follows has rules of its own, on weights for one.
     new Domains(Digest.ZERO, restored);
     ClusterRules.firstView(mode, faults, window, limits, members);
+  }
+
+  /** A cluster whose authorities were never replaced. */
+  public ClusterConfig(
+      String name,
+      String id,
+      View.Mode mode,
+      int faults,
+      int window,
+      Limits limits,
+      long checkpointPeriod,
+      boolean tls,
+      List<X509Certificate> clientAuthorities,
+      List<Member> members,
+      List<Domains.Restored> restored,
+      View.Managers managers,
+      List<Member> joined,
+      boolean legacyRules,
+      SortedMap<String, String> parameters) {
+    this(
+        name,
+        id,
+        mode,
+        faults,
+        window,
+        limits,
+        checkpointPeriod,
+        tls,
+        clientAuthorities,
+        members,
+        restored,
+        managers,
+        joined,
+        legacyRules,
+        parameters,
+        List.of());
   }
 
   /** A cluster with the current rules. */

@@ -39,6 +39,40 @@ final class ClusterCopies {
       List<X509Certificate> authorities,
       List<Member> joined,
       SortedMap<String, String> parameters) {
+    return with(
+        cluster,
+        members,
+        generations,
+        authorities,
+        joined,
+        parameters,
+        cluster.foundingAuthorities());
+  }
+
+  /**
+   * Keeps the configuration's digest. A client's signature decides only a fresh vote (rule 21), so
+   * replicas may differ in their authorities for a while.
+   */
+  static ClusterConfig withReplacedAuthorities(
+      ClusterConfig cluster, List<X509Certificate> authorities) {
+    return with(
+        cluster,
+        cluster.members(),
+        cluster.restored(),
+        authorities,
+        cluster.joined(),
+        cluster.parameters(),
+        ConfigurationDigest.authorities(cluster));
+  }
+
+  private static ClusterConfig with(
+      ClusterConfig cluster,
+      List<Member> members,
+      List<Domains.Restored> generations,
+      List<X509Certificate> authorities,
+      List<Member> joined,
+      SortedMap<String, String> parameters,
+      List<X509Certificate> founding) {
     return new ClusterConfig(
         cluster.name(),
         cluster.id(),
@@ -54,6 +88,7 @@ final class ClusterCopies {
         cluster.managers(),
         joined,
         cluster.legacyRules(),
-        parameters);
+        parameters,
+        founding);
   }
 }

@@ -412,7 +412,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    * of the one before is renamed.
    *
    * @return where the folder of the one before is now, if it was here
-   * @throws IOException with one sentence if the cluster is open, or its authorities cannot change
+   * @throws IOException with one sentence if the cluster is open
    */
   public Path renewAuthority() throws IOException {
     return AuthorityRenewal.run(this, path.resolve(AUTHORITY));
@@ -424,8 +424,8 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
    * @throws IOException as {@link #renewAuthority}
    */
   public void endOtherAuthorities() throws IOException {
-    ClusterRules.refuseFixedAuthorities(cluster, clusterFile());
-    with(cluster.withAuthorities(List.of(authority().certificate())));
+    ClusterRules.requireAuthority(cluster, clusterFile());
+    with(ClusterCopies.withReplacedAuthorities(cluster, List.of(authority().certificate())));
   }
 
   /**

@@ -47,8 +47,11 @@ final class ClusterFile {
   private static final Map<String, Boolean> ACCESS =
       new TreeMap<>(Map.of(CERTIFIED, true, "open", false));
 
-  /** Version 2 adds {@code restored[].view} and {@code parameters}; without them, 1 is written. */
-  private static final int VERSION = 2;
+  /**
+   * Version 2 adds {@code restored[].view} and {@code parameters}, and 3 {@code
+   * clients.founding-authority}. The oldest that suffices is written.
+   */
+  private static final int VERSION = 3;
 
   /** Stands for {@code limits.client-in-flight} in a cluster of release 7ce7ce7; never changes. */
   private static final int LEGACY_IN_FLIGHT = 4096;
@@ -64,7 +67,12 @@ final class ClusterFile {
     int window = top.integer("window");
     View.RequestAuthentication authentication = top.oneOf("requests", AUTHENTICATION);
     boolean tls = top.flag("tls");
-    List<X509Certificate> authorities = authorities(top.section("clients"));
+    Section clients = top.section("clients");
+    List<X509Certificate> founding =
+        clients.has("founding-authority")
+            ? clients.parsed("founding-authority", Pem::certificates)
+            : List.of();
+    List<X509Certificate> authorities = authorities(clients);
     List<Member> members = new ArrayList<>();
     for (Section replica : top.sections("replicas")) {
       members.add(member(replica));
@@ -112,7 +120,8 @@ final class ClusterFile {
                 agreed,
                 joined,
                 legacy,
-                parameters));
+                parameters,
+                founding));
   }
 
   private static View.Managers managers(Section section) throws IOException {
@@ -327,10 +336,12 @@ final class ClusterFile {
   }
 
   private static String version(ClusterConfig cluster) {
-    return cluster.parameters().isEmpty()
+    boolean replaced = !cluster.foundingAuthorities().isEmpty();
+    return !replaced
+            && cluster.parameters().isEmpty()
             && cluster.restored().stream().allMatch(each -> each.view() == null)
         ? ""
-        : line("version", VERSION, "of this file's format") + "\n";
+        : line("version", replaced ? VERSION : 2, "of this file's format") + "\n";
   }
 
   /** Nothing if each replica has its own. */
@@ -395,11 +406,17 @@ final class ClusterFile {
       return "  access: open                # ANYBODY may be a client; for experiments\n";
     }
     return "  access: certified           # by one of these; open: anybody, for experiments\n"
-        + "  authority: |\n"
-        + cluster.clientAuthorities().stream()
-            .map(Pem::text)
-            .collect(Collectors.joining())
-            .indent(4);
+        + certificates("authority", cluster.clientAuthorities())
+        + certificates("founding-authority", cluster.foundingAuthorities());
+  }
+
+  private static String certificates(String key, List<X509Certificate> all) {
+    return all.isEmpty()
+        ? ""
+        : "  "
+            + key
+            + ": |\n"
+            + all.stream().map(Pem::text).collect(Collectors.joining()).indent(4);
   }
 
   private static String replicas(List<Member> members) {

@@ -154,15 +154,9 @@ final class ClusterRules {
     }
   }
 
-  static void refuseFixedAuthorities(ClusterConfig cluster, Path file) throws ConfigException {
+  static void requireAuthority(ClusterConfig cluster, Path file) throws ConfigException {
     if (cluster.isOpen()) {
       throw new ConfigException(file + " is open to everybody; it has no authority");
-    }
-    if (cluster.view().requestsAreSigned()) {
-      throw new ConfigException(
-          "requests of "
-              + file
-              + " are signed, so its authorities decide what is valid, and can never change");
     }
   }
 

@@ -5,7 +5,9 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
+import java.security.cert.X509Certificate;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -37,12 +39,8 @@ final class ConfigurationDigest {
             .i64(limits.openBoundMicros())
             .i64(limits.clockBoundMicros())
             .u8(cluster.isOpen() ? 0 : 1);
-    if (limits.authentication() == View.RequestAuthentication.SIGNED) {
-      // Elsewhere they only say who may connect, which replicas need not agree on.
-      cluster
-          .clientAuthorities()
-          .forEach(authority -> out.digest(Digest.hash(authority.getPublicKey().getEncoded())));
-    }
+    authorities(cluster)
+        .forEach(authority -> out.digest(Digest.hash(authority.getPublicKey().getEncoded())));
     out.i32(cluster.members().size());
     for (Member member : cluster.members()) {
       out.i32(member.id()).i32(member.weight()).bytes(member.signingKey().raw());
@@ -67,5 +65,15 @@ final class ConfigurationDigest {
         .u8(cluster.mode().ordinal())
         .i32(cluster.window())
         .hash();
+  }
+
+  /** The authorities that the digest covers. */
+  static List<X509Certificate> authorities(ClusterConfig cluster) {
+    if (cluster.limits().authentication() != View.RequestAuthentication.SIGNED) {
+      return List.of();
+    }
+    return cluster.foundingAuthorities().isEmpty()
+        ? cluster.clientAuthorities()
+        : cluster.foundingAuthorities();
   }
 }

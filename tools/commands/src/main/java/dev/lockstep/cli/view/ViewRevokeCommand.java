@@ -69,7 +69,7 @@ final class ViewRevokeCommand implements Callable<Integer> {
       if (cluster.view().requestsAreSigned()
           && cluster.clientAuthorities().equals(List.of(certificate(authority)))) {
         throw new CommandFailure(
-            "with signed requests the authority cannot be replaced, so nobody could connect again");
+            "this is the only authority, so nobody could connect; first add one with 'lockstep client-authority'");
       }
     }
     if (identities.isEmpty()) {
