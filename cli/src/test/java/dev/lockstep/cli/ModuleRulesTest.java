@@ -187,4 +187,13 @@ class ModuleRulesTest {
         .resideInAnyPackage("picocli..", "dev.lockstep.cli..")
         .check(CLASSES);
   }
+
+  @Test
+  void theSubpackagesOfTheKitDoNotKnowMain() throws IOException {
+    for (Path folder : folders(KIT)) {
+      for (Path file : list(folder)) {
+        assertThat(file).content().doesNotContain("dev.lockstep.cli.Main");
+      }
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.launch.JvmLauncher;
 import dev.lockstep.launch.Launcher;
 import dev.lockstep.launch.LocalProcesses;
@@ -24,7 +25,7 @@ public final class BackgroundProcesses {
   /** Starts an application's processes, and returns the exit code. */
   public static int up(Application application, Path folder, int timeoutSeconds, PrintWriter out)
       throws IOException, InterruptedException {
-    return up(application.processes(folder), timeoutSeconds, out) ? 0 : Main.FAILED;
+    return up(application.processes(folder), timeoutSeconds, out) ? 0 : ExitCodes.FAILED;
   }
 
   /** Starts these processes, and returns whether all of them are ready. */
@@ -42,7 +43,7 @@ public final class BackgroundProcesses {
     if (all) {
       WanOptions.end(folder);
     }
-    return all ? 0 : Main.FAILED;
+    return all ? 0 : ExitCodes.FAILED;
   }
 
   /** The process, if an {@code up} command started it and it still runs. */

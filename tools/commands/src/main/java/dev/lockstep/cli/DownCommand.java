@@ -1,7 +1,9 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cli.cluster.NodeProcesses;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class DownCommand implements Callable<Integer> {
   @Mixin private ClusterArgument folder;
 
@@ -75,7 +77,7 @@ public final class DownCommand implements Callable<Integer> {
     if (all && only == null) {
       WanOptions.end(folder.open().path());
     }
-    return all ? 0 : Main.FAILED;
+    return all ? 0 : ExitCodes.FAILED;
   }
 
   private List<LocalReplica> chosen(List<LocalReplica> all) {

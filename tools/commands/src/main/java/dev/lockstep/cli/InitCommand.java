@@ -1,6 +1,7 @@
 package dev.lockstep.cli;
 
 import dev.lockstep.cli.managers.QuotaOptions;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.DiskQuota;
 import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.cli.view.WeightsCommand;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Spec;
         "%nThe first port of a replica is for peers, the next for clients, and the next for the admin endpoint.",
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public class InitCommand implements Callable<Integer> {
   /** A state quota is this part of the heap. */
   public static final int HEAP_PER_QUOTA = 4;

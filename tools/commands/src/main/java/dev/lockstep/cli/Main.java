@@ -19,6 +19,8 @@ import dev.lockstep.cli.keys.PassphraseCommand;
 import dev.lockstep.cli.keys.ReplicaKeygenCommand;
 import dev.lockstep.cli.keys.ReplicaTlsKeyCommand;
 import dev.lockstep.cli.keys.TrustCommand;
+import dev.lockstep.cli.options.BuildVersion;
+import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.options.Synopses;
 import dev.lockstep.cli.setup.CompletionCommand;
 import dev.lockstep.cli.setup.NewCommand;
@@ -26,7 +28,6 @@ import dev.lockstep.cli.view.ViewCommand;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.LogRotation;
-import dev.lockstep.replica.BuildInfo;
 import dev.lockstep.services.ServiceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -90,10 +91,10 @@ public final class Main implements Runnable {
           + " kv map log backup restore bench compare timeline torture soak sim plan lab";
 
   /** The exit code for a command that was understood but did not succeed. */
-  public static final int FAILED = 1;
+  public static final int FAILED = ExitCodes.FAILED;
 
   /** The exit code for input that the command cannot work with. */
-  public static final int BAD_INPUT = 2;
+  public static final int BAD_INPUT = ExitCodes.BAD_INPUT;
 
   /** The exit code for a defect in Lockstep itself. */
   public static final int INTERNAL_ERROR = 70;
@@ -283,7 +284,7 @@ public final class Main implements Runnable {
 
     @Override
     public String[] getVersion() {
-      return new String[] {"lockstep " + BuildInfo.description()};
+      return new BuildVersion().getVersion();
     }
   }
 }

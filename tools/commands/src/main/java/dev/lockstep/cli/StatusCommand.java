@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.lockstep.cli.cluster.HealthLines;
 import dev.lockstep.cli.cluster.ReplicaVersions;
 import dev.lockstep.cli.cluster.ServiceCodeLines;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.config.ClusterConfig;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class StatusCommand implements Callable<Integer> {
   private static final int NOT_ALL = 1;
 

@@ -2,7 +2,7 @@ package dev.lockstep.cli.backup;
 
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.LocalReplica;
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.protocol.ledger.ProvenViews;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class BackupCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "DIR", description = "The folder of a replica.")
   private Path folder;

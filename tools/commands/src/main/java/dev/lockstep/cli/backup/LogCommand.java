@@ -2,7 +2,8 @@ package dev.lockstep.cli.backup;
 
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Json;
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
+import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ViewProofs;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class LogCommand implements Callable<Integer> {
   /** What to do. */
   enum Action {
@@ -298,7 +299,7 @@ public final class LogCommand implements Callable<Integer> {
             report.unchecked(), views.newest().id() + 1);
       }
     }
-    return report.isInOrder() ? 0 : Main.FAILED;
+    return report.isInOrder() ? 0 : ExitCodes.FAILED;
   }
 
   private int verifyBackup() {

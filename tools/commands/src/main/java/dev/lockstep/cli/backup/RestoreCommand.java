@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.LocalReplica;
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
+import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.view.ViewDifference;
 import dev.lockstep.cli.view.ViewSetManagersCommand;
 import dev.lockstep.config.ClusterConfig;
@@ -53,7 +54,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class RestoreCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
@@ -187,7 +188,7 @@ public final class RestoreCommand implements Callable<Integer> {
           lost.isEmpty() ? "" : ", with successors for " + lost);
       sayManagers(out, plan.group().managers().needed(), plan.plannedManagers());
       out.flush();
-      return Main.BAD_INPUT;
+      return ExitCodes.BAD_INPUT;
     }
     // First: what follows is for a group that forgets, and signs under another name.
     target = plan.begin(here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability());

@@ -1,7 +1,7 @@
 package dev.lockstep.cli.cluster;
 
 import dev.lockstep.cli.BackgroundProcesses;
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.launch.ProcessSpec;
 import java.io.IOException;
@@ -43,6 +43,6 @@ public abstract class ApplicationUpCommand implements Callable<Integer> {
     List<ProcessSpec> processes = prepare(spec, directory);
     return BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut())
         ? 0
-        : Main.FAILED;
+        : ExitCodes.FAILED;
   }
 }

@@ -3,8 +3,8 @@ package dev.lockstep.cli.cluster;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
-import dev.lockstep.cli.Main;
 import dev.lockstep.cli.backup.Backup;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.replica.HistoryReplay;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 @NullMarked
 public final class ReplayCommand implements Callable<Integer> {
   @Parameters(

@@ -5,8 +5,8 @@ import ch.qos.logback.classic.Logger;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.LocalReplica;
-import dev.lockstep.cli.Main;
 import dev.lockstep.cli.Shutdown;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.replica.ServiceReplica;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class ReplicaCommand implements Callable<Integer> {
   private static final int STOPPED_BY_ITSELF = 1;
 

@@ -7,8 +7,8 @@ import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
-import dev.lockstep.cli.Main;
 import dev.lockstep.cli.Text;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class RollCommand implements Callable<Integer> {
   private static final int POLL_MILLIS = 100;
   private static final int SETTLE_SECONDS = 15;

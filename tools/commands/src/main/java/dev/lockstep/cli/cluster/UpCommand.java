@@ -5,8 +5,8 @@ import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
-import dev.lockstep.cli.Main;
 import dev.lockstep.cli.WanOptions;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.launch.ProcessSpec;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class UpCommand implements Callable<Integer> {
   private static final int NOT_ALL = 1;
 

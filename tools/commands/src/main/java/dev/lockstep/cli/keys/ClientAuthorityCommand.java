@@ -1,6 +1,6 @@
 package dev.lockstep.cli.keys;
 
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.config.ClusterDirectory;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class ClientAuthorityCommand implements Callable<Integer> {
   @Mixin private ClusterArgument folder;
 

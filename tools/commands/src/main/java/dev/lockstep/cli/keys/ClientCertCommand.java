@@ -1,7 +1,7 @@
 package dev.lockstep.cli.keys;
 
 import dev.lockstep.cli.Json;
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.Clients;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class ClientCertCommand implements Callable<Integer> {
   private static final int MOST_DAYS = 36_500;
 

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.keys;
 
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.config.ManagerFiles;
 import dev.lockstep.crypto.SigningPublicKey;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
       "Give its public.yaml to 'view set-managers', 'view replace-manager' or 'restore --managers'."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 @NullMarked
 public final class ManagerKeygenCommand implements Callable<Integer> {
   @Parameters(

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.keys;
 
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.crypto.Passphrases;
 import dev.lockstep.crypto.Terminals;
 import java.io.Console;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
       "Commands ask for it on the terminal, or read the file that LOCKSTEP_PASSPHRASE_FILE names."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 @NullMarked
 public final class PassphraseCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The key, like c/manager/key.pem.")

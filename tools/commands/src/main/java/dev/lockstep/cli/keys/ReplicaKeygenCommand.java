@@ -1,7 +1,7 @@
 package dev.lockstep.cli.keys;
 
 import dev.lockstep.cli.HostConverter;
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.RulesOption;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class ReplicaKeygenCommand implements Callable<Integer> {
   private static final int MOST_PORT = 65_533;
 

@@ -2,7 +2,7 @@ package dev.lockstep.cli.keys;
 
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.client.GroupManager;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 @NullMarked
 public final class TrustCommand implements Callable<Integer> {
   private static final int TIMEOUT_SECONDS = 30;

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.setup;
 
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import java.io.PrintWriter;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
       "Use it with 'source <(./lockstep completion)'."
     },
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class CompletionCommand implements Runnable {
   @Spec private CommandSpec spec;
 

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.setup;
 
-import dev.lockstep.cli.Main;
+import dev.lockstep.cli.options.BuildVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 @SuppressWarnings("NullAway.Init")
 public // picocli sets the fields
 final class NewCommand implements Callable<Integer> {

@@ -1,6 +1,5 @@
 package dev.lockstep.cli.setup;
 
-import dev.lockstep.cli.Main;
 import dev.lockstep.cli.Text;
 import dev.lockstep.replica.BuildInfo;
 import java.io.IOException;
@@ -107,7 +106,9 @@ record ProjectTemplate(String name, String javaPackage) {
   }
 
   private String text(String template) throws IOException {
-    try (InputStream in = Main.class.getResourceAsStream("new/" + template + ".template")) {
+    try (InputStream in =
+        ProjectTemplate.class.getResourceAsStream(
+            "/dev/lockstep/cli/new/" + template + ".template")) {
       return new String(Objects.requireNonNull(in, template).readAllBytes(), StandardCharsets.UTF_8)
           .replace("{{name}}", name)
           .replace("{{package}}", javaPackage)

@@ -7,9 +7,9 @@ import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.GroupSessions;
 import dev.lockstep.cli.HostConverter;
 import dev.lockstep.cli.LocalReplicas;
-import dev.lockstep.cli.Main;
 import dev.lockstep.cli.cluster.ChosenService;
 import dev.lockstep.cli.cluster.ServiceOptions;
+import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.PublicFileOption;
 import dev.lockstep.cli.options.Quantities;
@@ -62,7 +62,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class)
+    versionProvider = BuildVersion.class)
 public final class ViewCommand implements Runnable {
   private static final int MAX_BASE_PORT = 65_533;
 
