@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Implemented by a service whose behavior changes over the life of its group. The managers switch
- * the version at one instance, with {@code lockstep view DIR upgrade-service}, and each command
+ * the version at one instance, with {@code lockstep view upgrade-service DIR}, and each command
  * must be executed by its {@link MessageContext#serviceVersion}. A service without this interface
  * has version 1.
  *

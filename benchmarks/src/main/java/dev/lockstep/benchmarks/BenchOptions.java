@@ -111,15 +111,15 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
 
     /** Checks that the options go together. */
     public Load {
-      range("--request", requestBytes, 0, EchoService.REPLY_BYTES_MAX);
-      range("--reply", replyBytes, 0, EchoService.REPLY_BYTES_MAX);
+      range("--request-bytes", requestBytes, 0, EchoService.REPLY_BYTES_MAX);
+      range("--reply-bytes", replyBytes, 0, EchoService.REPLY_BYTES_MAX);
       require(
           replyBytes == 0 || requestBytes >= SIZE_BYTES,
-          "--request is "
+          "--request-bytes is "
               + requestBytes
               + " but must be at least "
               + SIZE_BYTES
-              + " when there is a --reply: the request says how large the reply is to be");
+              + " when there is a --reply-bytes: the request says how large the reply is to be");
       range("--clients", clients, 1, connections == Connections.SHARED ? MOST_SHARED : MOST_OWN);
       range("--in-flight", inFlight, 1, MOST_IN_FLIGHT);
       range("--rate", rate, 0, MOST_RATE);
@@ -154,7 +154,7 @@ public record BenchOptions(Group group, Load load, int warmupSeconds, int second
 
   /** Checks the times. */
   public BenchOptions {
-    range("--warmup", warmupSeconds, 0, MOST_SECONDS);
+    range("--warm-up", warmupSeconds, 0, MOST_SECONDS);
     range("--seconds", seconds, 1, MOST_SECONDS);
   }
 

@@ -46,9 +46,9 @@ class BenchOptionsTest {
   void loadsThatMakeNoSenseAreRefused() {
     refused(
         () -> load(0, 100, 1, 1),
-        "--request is 0 but must be at least 4 when there is a --reply: the request says how large"
+        "--request-bytes is 0 but must be at least 4 when there is a --reply-bytes: the request says how large"
             + " the reply is to be");
-    refused(() -> load(-1, 0, 1, 1), "--request is -1 but must be 0 to 1048576");
+    refused(() -> load(-1, 0, 1, 1), "--request-bytes is -1 but must be 0 to 1048576");
     refused(() -> load(0, 0, 0, 1), "--clients is 0 but must be 1 to 20000");
     refused(() -> load(0, 0, 1, 5000), "--in-flight is 5000 but must be 1 to 4096");
     refused(
@@ -70,7 +70,7 @@ class BenchOptionsTest {
         "--seconds is 0 but must be 1 to 86400");
     refused(
         () -> new BenchOptions(group, load(0, 0, 1, 1), -1, 1),
-        "--warmup is -1 but must be 0 to 86400");
+        "--warm-up is -1 but must be 0 to 86400");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -86,9 +87,9 @@ class CommandReferenceTest {
 
   /** The command's name with its positional parameters and those of its parents. */
   private static String synopsis(CommandSpec command) {
-    return (command.parent() == null ? "" : synopsis(command.parent()) + " ")
-        + command.name()
-        + command.positionalParameters().stream()
+    return command.qualifiedName()
+        + Stream.of(command.parent(), command)
+            .flatMap(each -> each.positionalParameters().stream())
             .map(
                 each ->
                     (each.arity().min() == 0 ? " [%s%s]" : " %s%s")

@@ -43,7 +43,7 @@ class WideAreaCommandsTest {
     assertThat(plan.at("/sites/0").asText()).isEqualTo("virginia");
     assertThat(plan.path("mean_ms").asDouble()).isBetween(264.0, 266.0);
     assertThat(group.ok("plan --replies early"))
-        .contains("--heavy 0,", "set-policy --replies early");
+        .contains("--heavy 0,", "set-policy DIR --replies early");
     assertThat(group.ok("plan --replicas 4"))
         .doesNotContain("--heavy")
         .contains("354 ms on average")

@@ -188,7 +188,7 @@ final class YearsSequence implements AutoCloseable {
             : workload.managersCommand(commands++);
     Commands.Output done = owners.carryOut(command, someManagers());
     if (done.code() != 0
-        && done.err().contains("'lockstep view DIR upgrade-rules'")
+        && done.err().contains("'lockstep view upgrade-rules DIR'")
         && switchRules()) {
       done = owners.carryOut(command, someManagers());
     }

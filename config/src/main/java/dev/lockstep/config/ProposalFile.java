@@ -77,7 +77,7 @@ final class ProposalFile {
         file,
         """
         # A proposed change of a Lockstep group.
-        # 'lockstep view DIR approve' shows and signs it.
+        # 'lockstep view approve DIR' shows and signs it.
         group: "%s"
         %s%s"""
             .formatted(

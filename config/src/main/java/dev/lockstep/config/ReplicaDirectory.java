@@ -119,7 +119,7 @@ public record ReplicaDirectory(
     return "replica "
         + settings.id()
         + " was removed from the group and cannot run again; disable its service, and use"
-        + " 'lockstep view DIR add' for a new replica";
+        + " 'lockstep view add DIR' for a new replica";
   }
 
   private void requireSame(Object published, Object own, String key, String keyFile)

@@ -104,6 +104,7 @@ class ClusterConfigTest {
     replacements.put("members", null);
     replacements.put("managers", new View.Managers(List.of(Bytes.EMPTY), 1));
     replacements.put("joined", null);
+    replacements.put("foundingAuthorities", null); // only with signed requests
     replacements.put("parameters", new TreeMap<>(Map.of("a", "b")));
     replacements.put("clientAuthorities", List.of());
     replacements.put("restored", List.of(new Domains.Restored(7, Digest.ZERO)));

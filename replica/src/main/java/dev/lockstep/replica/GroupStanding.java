@@ -96,7 +96,7 @@ record GroupStanding(
     try {
       wanted = Contact.of(own, cluster);
     } catch (IllegalArgumentException e) {
-      return "its address in the view is not valid; give it one with 'lockstep view DIR set-address'";
+      return "its address in the view is not valid; give it one with 'lockstep view set-address DIR'";
     }
     boolean same = wanted.peerPort() == file.peerPort() && wanted.clientPort() == file.clientPort();
     return same || file.peerPort() == 0

@@ -138,7 +138,7 @@ final class ServiceVersions {
         ? "the group has switched to version %d of the service, and this code has only %s. A switch cannot be undone: run code that has version %1$d"
             .formatted(version, range)
         : ("the group's history needs version %d of the service, and this code has only %s. Run code that has both until"
-                + " 'lockstep view DIR upgrade-service' is done, or make a new group with '--parameter %s=%d'")
+                + " 'lockstep view upgrade-service DIR' is done, or make a new group with '--parameter %s=%d'")
             .formatted(version, range, ReservedParameters.SERVICE_VERSION, range.newest());
   }
 }

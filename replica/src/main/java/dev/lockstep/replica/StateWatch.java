@@ -42,7 +42,7 @@ final class StateWatch {
           "the state has no quota, so clients can fill the heap of all replicas; a quarter of this"
               + " heap is "
               + (heapBytes / 4 >> 20)
-              + " MiB (lockstep kv DIR quota --help)");
+              + " MiB (lockstep kv quota DIR --help)");
     }
   }
 
@@ -63,7 +63,7 @@ final class StateWatch {
               + (heapBytes >> 20)
               + " MiB safely holds only "
               + (heapBytes / HEAP_PER_STATE >> 20)
-              + " MiB: raise -Xmx, or limit the state (for kv: lockstep kv DIR quota --help)");
+              + " MiB: raise -Xmx, or limit the state (for kv: lockstep kv quota DIR --help)");
     }
     warned = tooLarge;
   }

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import dev.lockstep.cli.managers.QuotaOptions;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.DiskQuota;
+import dev.lockstep.cli.options.UnsupportedOptions;
 import dev.lockstep.cli.view.ViewUpgradeRulesCommand;
 import dev.lockstep.cli.view.WeightsCommand;
 import dev.lockstep.config.ClusterConfig;
@@ -19,10 +20,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,7 +49,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     mixinStandardHelpOptions = true,
     versionProvider = BuildVersion.class)
-public class InitCommand implements Callable<Integer> {
+public class InitCommand implements Callable<Integer>, UnsupportedOptions {
   /** A state quota is this part of the heap. */
   public static final int HEAP_PER_QUOTA = 4;
 
@@ -191,6 +194,18 @@ public class InitCommand implements Callable<Integer> {
         });
   }
 
+  /** A new set, to which an application adds what its {@link #check} refuses. */
+  @Override
+  public Set<String> unsupportedOptions() {
+    Set<String> names = new HashSet<>(canStoreOnDisk() ? List.of() : List.of("--store", "--disk"));
+    if (fixed.containsKey(GroupExtension.LEDGER)) {
+      names.addAll(List.of("--crash-only", "--durability"));
+    } else if (!fixed.isEmpty() && !Applications.extension(fixed).fitsInLedger()) {
+      names.add("--ledger");
+    }
+    return names;
+  }
+
   /** Lets an application add its own files. */
   protected void afterCreate(ClusterDirectory made) throws IOException {}
 
@@ -230,7 +245,7 @@ public class InitCommand implements Callable<Integer> {
 
   /** Tells the user of the first quota, and how to change it. */
   protected String describeQuota(String size) {
-    return "%s with a state quota of %s; 'lockstep kv DIR quota SIZE' changes it."
+    return "%s with a state quota of %s; 'lockstep kv quota DIR SIZE' changes it."
         .formatted(
             options.isStoreOnDisk() ? "The store is on disk. kv starts" : "kv and map start", size);
   }

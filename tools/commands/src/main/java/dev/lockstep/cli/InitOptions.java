@@ -59,7 +59,7 @@ public final class InitOptions extends PlacementOptions {
       paramLabel = "heap|disk",
       defaultValue = "heap",
       description =
-          "Where the service keeps its state. disk is for kv, shards, the notary, and services that use the sorted store (default: ${DEFAULT-VALUE}).")
+          "Where the service keeps its state. disk needs a service that uses the sorted store, as kv does (default: ${DEFAULT-VALUE}).")
   private StoreKind store = StoreKind.HEAP;
 
   private boolean allowsDisk;

@@ -21,6 +21,7 @@ import dev.lockstep.cli.keys.ReplicaTlsKeyCommand;
 import dev.lockstep.cli.keys.TrustCommand;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ExitCodes;
+import dev.lockstep.cli.options.Grammar;
 import dev.lockstep.cli.options.Synopses;
 import dev.lockstep.cli.setup.CompletionCommand;
 import dev.lockstep.cli.setup.NewCommand;
@@ -153,11 +154,12 @@ public final class Main implements Runnable {
               .allMatch(Application::expandsArgumentFiles));
     }
     withErrorsReported(main);
+    Grammar.install(main.getCommandSpec());
     main.getSubcommands()
         .forEach(
             (name, command) -> {
               if (!command.getCommandSpec().positionalParameters().isEmpty()) {
-                Synopses.describe(command, "lockstep " + name + " DIR ");
+                Synopses.describe(command, "lockstep " + name + " ");
               }
             });
     return main;

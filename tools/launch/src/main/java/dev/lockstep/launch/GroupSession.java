@@ -49,7 +49,7 @@ public final class GroupSession implements AutoCloseable {
 
   /** What follows a proposal; takes its file and the number of approvals. */
   public static final String PROPOSED =
-      "%s needs %d of the managers to run 'lockstep view DIR approve'. Then run 'lockstep view DIR submit'.";
+      "%s needs %d of the managers to run 'lockstep view approve DIR'. Then run 'lockstep view submit DIR'.";
 
   /** Follows the work of a session. */
   @FunctionalInterface
@@ -393,7 +393,7 @@ public final class GroupSession implements AutoCloseable {
     try {
       now = manager.change(change, approvals, timeoutSeconds);
     } catch (TimeoutException e) {
-      throw new GroupException(e.getMessage() + "; see 'lockstep view DIR show' later");
+      throw new GroupException(e.getMessage() + "; see 'lockstep view show DIR' later");
     }
     say(
         "View %d from instance %d on: replicas %s%s, %d may be faulty.",

@@ -21,11 +21,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -56,13 +59,16 @@ public final class LogCommand implements Callable<Integer> {
     DROP
   }
 
+  @Parameters(index = "0", paramLabel = "list|show|verify|drop", description = "What to do.")
+  private String first;
+
   @Parameters(
-      index = "0",
+      index = "1",
       paramLabel = "DIR",
       description = "The folder of a replica; for verify, also a backup.")
-  private Path folder;
+  private String second;
 
-  @Parameters(index = "1", paramLabel = "list|show|verify|drop", description = "What to do.")
+  private Path folder;
   private Action action;
 
   @Option(
@@ -99,6 +105,13 @@ public final class LogCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    // Releases up to 0.4 take the folder first.
+    folder = Path.of(action(second).isPresent() ? first : second);
+    action =
+        action(second)
+            .or(() -> action(first))
+            .orElseThrow(
+                () -> new ParameterException(spec.commandLine(), "say list, show, verify or drop"));
     out = spec.commandLine().getOut();
     if (action == Action.VERIFY && Backup.isIn(folder)) {
       return verifyBackup();
@@ -341,5 +354,11 @@ public final class LogCommand implements Callable<Integer> {
       out.printf("Dropped. The newest checkpoint is now the one at instance %d.%n", newest);
     }
     return 0;
+  }
+
+  private static Optional<Action> action(String word) {
+    return Stream.of(Action.values())
+        .filter(each -> each.name().equalsIgnoreCase(word))
+        .findFirst();
   }
 }

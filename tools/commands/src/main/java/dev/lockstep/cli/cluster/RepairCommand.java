@@ -188,7 +188,7 @@ public final class RepairCommand implements Callable<Integer> {
     Thread.sleep(COMPARISON.toMillis());
     if (!started || replica.process().isEmpty()) {
       throw new CommandFailure(
-          "replica %d has not recovered; correct what its replica.log names, and run 'lockstep up'. Only if it has signed another ledger than the others, it needs 'lockstep view DIR replace %<d'"
+          "replica %d has not recovered; correct what its replica.log names, and run 'lockstep up'. Only if it has signed another ledger than the others, it needs 'lockstep view replace DIR %<d'"
               .formatted(replica.id()));
     } else if (replica.divergence().isFound()) {
       throw new CommandFailure(

@@ -1,10 +1,12 @@
 package dev.lockstep.cli.cluster;
 
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.Json;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.backup.Backup;
 import dev.lockstep.cli.options.BuildVersion;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.replica.HistoryReplay;
@@ -12,17 +14,18 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep replay} command. */
 @Command(
@@ -68,17 +71,29 @@ public final class ReplayCommand implements Callable<Integer> {
       description = "Where the copy is made (default: the system's temporary folder).")
   private Path work = Path.of(System.getProperty("java.io.tmpdir"));
 
-  @Spec private CommandSpec spec;
+  @Mixin private ReportOption report;
 
   /** Made by picocli. */
   ReplayCommand() {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    List<Map<String, Object>> replays = new ArrayList<>();
     for (Path source : sources()) {
-      replay(HistoryReplay.of(source), spec.commandLine().getOut());
+      HistoryReplay.Result result = replay(HistoryReplay.of(source), report.text());
+      report.say("%s", CodeTrial.describe(result));
+      replays.add(
+          Json.fields(
+              "folder",
+              source.toString(),
+              "checkpoint",
+              result.checkpoint(),
+              "last",
+              result.last(),
+              "compared",
+              result.compared()));
     }
-    return 0;
+    return report.result("replays", replays);
   }
 
   private List<Path> sources() throws IOException {
@@ -96,7 +111,7 @@ public final class ReplayCommand implements Callable<Integer> {
     return List.of(folder);
   }
 
-  private void replay(HistoryReplay history, PrintWriter out)
+  private HistoryReplay.Result replay(HistoryReplay history, PrintWriter out)
       throws IOException, InterruptedException {
     ServiceRecord recorded =
         ServiceRecord.read(history.data())
@@ -122,8 +137,7 @@ public final class ReplayCommand implements Callable<Integer> {
       throw new CommandFailure(
           "nothing was compared, because the history has no digests; give --earlier-classpath");
     }
-    out.println(CodeTrial.describe(result));
-    out.flush();
+    return result;
   }
 
   private static ChosenService load(String name, String places) throws IOException {

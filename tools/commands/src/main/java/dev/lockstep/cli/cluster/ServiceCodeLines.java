@@ -42,7 +42,7 @@ public final class ServiceCodeLines {
               .formatted(
                   inForce,
                   common > inForce
-                      ? "; 'lockstep view DIR upgrade-service' switches to version " + common
+                      ? "; 'lockstep view upgrade-service DIR' switches to version " + common
                       : ""));
     }
     return lines;

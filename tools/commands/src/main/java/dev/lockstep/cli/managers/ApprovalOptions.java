@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @NullMarked
 public class ApprovalOptions {
   public static final String FOUNDERS_HINT =
-      "; 'lockstep view DIR upgrade-rules' gives this right to the current managers";
+      "; 'lockstep view upgrade-rules DIR' gives this right to the current managers";
 
   @Option(
       names = "--propose",

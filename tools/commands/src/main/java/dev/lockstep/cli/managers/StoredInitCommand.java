@@ -7,6 +7,7 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.view.RulesVersion;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** The base of the {@code init} of an application that has a {@link QuotaCommand}. */
@@ -45,5 +46,12 @@ public abstract class StoredInitCommand extends InitCommand {
   protected String describeQuota(String size) {
     return "The state quota is %s; 'lockstep %s quota DIR SIZE' changes it."
         .formatted(size, application);
+  }
+
+  @Override
+  public Set<String> unsupportedOptions() {
+    Set<String> names = super.unsupportedOptions();
+    names.add("--rules");
+    return names;
   }
 }

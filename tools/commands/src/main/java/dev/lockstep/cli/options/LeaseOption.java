@@ -41,7 +41,7 @@ public final class LeaseOption {
       refusal =
           "--lease needs a group in crash mode, because a Byzantine leader could answer anything";
     } else if (micros != 0 && group.rulesVersion() == RulesVersion.FIRST) {
-      refusal = "--lease needs version 2 of the rules; run 'lockstep view DIR upgrade-rules' first";
+      refusal = "--lease needs version 2 of the rules; run 'lockstep view upgrade-rules DIR' first";
     }
     if (refusal != null) {
       throw new ParameterException(spec.commandLine(), refusal);

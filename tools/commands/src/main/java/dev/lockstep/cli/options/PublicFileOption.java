@@ -35,7 +35,7 @@ public final class PublicFileOption {
 
   public void add(GroupSession group) throws IOException, InterruptedException {
     Newcomer newcomer = read(group);
-    String next = "lockstep view DIR promote " + newcomer.id() + " --public " + file;
+    String next = "lockstep view promote DIR " + newcomer.id() + " --public " + file;
     if (!newcomer.admit(next)) {
       group.say("Replica %d is in the group already; '%s' makes it a member.", newcomer.id(), next);
     }
@@ -60,7 +60,7 @@ public final class PublicFileOption {
       if (group.manager().view().contains(newcomer.id()) || newcomer.id() == old) {
         throw new IOException(file + " describes replica " + newcomer.id() + ", which is not new");
       }
-      if (!newcomer.admit("lockstep view DIR replace " + old + " --public " + file)) {
+      if (!newcomer.admit("lockstep view replace DIR " + old + " --public " + file)) {
         Joiner joiner = new Joiner(group, newcomer.id());
         joiner.awaitReady();
         joiner.takePlaceOf(old);

@@ -42,7 +42,7 @@ final class TuneCommand implements Callable<Integer> {
     try (GroupSession group = parent.open()) {
       if (!group.manager().view().limits().policy().tuning()) {
         throw new CommandFailure(
-            "tuning is off; turn it on with 'lockstep view DIR set-policy --tuning'");
+            "tuning is off; turn it on with 'lockstep view set-policy DIR --tuning'");
       }
       String said = tune(group);
       group.say("%s", said);
@@ -70,7 +70,7 @@ final class TuneCommand implements Callable<Integer> {
       if (view.isPresent()) {
         return "Tuned: view "
             + view.getAsInt()
-            + " is decided. 'lockstep view DIR show' prints it.";
+            + " is decided. 'lockstep view show DIR' prints it.";
       }
       if (!group.manager().view().limits().policy().tuning()) {
         return "Unchanged: tuning was turned off.";

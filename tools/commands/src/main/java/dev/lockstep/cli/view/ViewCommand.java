@@ -171,7 +171,7 @@ public final class ViewCommand implements Runnable {
         "Add a replica: create its folder and keys, start it, and make it a member"
             + " when it has the state.",
         "With --host it is not started: put DIR/replica-N and cluster.yaml on its machine, start it"
-            + " there with 'lockstep replica', then 'lockstep view DIR promote N'."
+            + " there with 'lockstep replica', then 'lockstep view promote DIR N'."
       },
       mixinStandardHelpOptions = true)
   int add(

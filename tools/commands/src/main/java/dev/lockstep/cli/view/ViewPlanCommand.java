@@ -72,7 +72,7 @@ final class ViewPlanCommand implements Callable<Integer> {
         advice.leader(), takes(advice.meanMicros()));
     if (advice.bestMicros() < advice.meanMicros()) {
       out.printf(
-          "It %s after:%n  lockstep view DIR set-weights %s --leader-order %s%n",
+          "It %s after:%n  lockstep view set-weights DIR %s --leader-order %s%n",
           takes(advice.bestMicros()),
           advice.weights().entrySet().stream()
               .map(each -> each.getKey() + "=" + each.getValue())

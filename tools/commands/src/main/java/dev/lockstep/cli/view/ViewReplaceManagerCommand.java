@@ -54,7 +54,7 @@ final class ViewReplaceManagerCommand implements Callable<Integer> {
       if (position < 0) {
         throw new IOException(
             old
-                + " is neither a manager's key nor a member whose owner has one; see 'lockstep view DIR show'");
+                + " is neither a manager's key nor a member whose owner has one; see 'lockstep view show DIR'");
       } else if (keys.contains(next) && keys.indexOf(next) != position) {
         throw new IOException(successor + " names the key of another manager");
       }

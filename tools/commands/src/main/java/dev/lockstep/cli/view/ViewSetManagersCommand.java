@@ -29,7 +29,7 @@ public final class ViewSetManagersCommand implements Callable<Integer> {
   public static final String NEEDED =
       "How many managers must approve a change (default: the only one, or all but f of the owners).";
   public static final String FOUNDERS_KEEP_RIGHTS =
-      "The founding managers keep quotas and access rules until 'lockstep view DIR upgrade-rules'.";
+      "The founding managers keep quotas and access rules until 'lockstep view upgrade-rules DIR'.";
 
   @Parameters(
       paramLabel = "FILE|KEY",

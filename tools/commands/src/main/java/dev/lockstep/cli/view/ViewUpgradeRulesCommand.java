@@ -41,7 +41,7 @@ public final class ViewUpgradeRulesCommand implements Callable<Integer> {
     return "rules version "
         + version
         + (version < RulesVersion.SECOND
-            ? "; once all replicas are upgraded, 'lockstep view DIR upgrade-rules' switches to version 2"
+            ? "; once all replicas are upgraded, 'lockstep view upgrade-rules DIR' switches to version 2"
             : "");
   }
 }

@@ -47,7 +47,7 @@ final class ViewUpgradeServiceCommand implements Callable<Integer> {
         return 0;
       } else if (now.rulesVersion() == RulesVersion.FIRST) {
         throw new CommandFailure(
-            "the group runs under rules version 1; run 'lockstep view DIR upgrade-rules' first");
+            "the group runs under rules version 1; run 'lockstep view upgrade-rules DIR' first");
       }
       group.change(change -> change.withServiceVersion(wanted));
       if (!group.isProposing()) {

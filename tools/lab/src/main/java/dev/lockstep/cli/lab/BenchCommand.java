@@ -60,14 +60,14 @@ final class BenchCommand implements Callable<Integer> {
   private Mode mode = Mode.BFT;
 
   @Option(
-      names = "--request",
+      names = "--request-bytes",
       paramLabel = "BYTES",
       converter = Quantities.Bytes.class,
       description = "Size of an operation.")
   private int request;
 
   @Option(
-      names = "--reply",
+      names = "--reply-bytes",
       paramLabel = "BYTES",
       converter = Quantities.Bytes.class,
       description = "Size of a result.")
@@ -129,7 +129,7 @@ final class BenchCommand implements Callable<Integer> {
   private Integer processes;
 
   @Option(
-      names = "--warmup",
+      names = "--warm-up",
       paramLabel = "S",
       converter = Quantities.Seconds.class,
       description =
@@ -158,7 +158,7 @@ final class BenchCommand implements Callable<Integer> {
       description =
           "Run many loads on Byzantine and crash clusters, and write results.md, results.json and"
               + " latency.svg in DIR; of the other options only --faults, --durability, --processes,"
-              + " --warmup, --seconds and --json count.")
+              + " --warm-up, --seconds and --json count.")
   private Path suite;
 
   @Option(names = "--json", description = "Print one JSON object.")
@@ -222,8 +222,8 @@ final class BenchCommand implements Callable<Integer> {
   private int record(BenchOptions options) throws IOException {
     if (request != 0 || reply != 0 || inFlight != 1 || rate != null || unordered || reads != null) {
       throw bad(
-          "--history has its own operations, one at a time for each client; leave out --request,"
-              + " --reply, --in-flight, --rate, --reads and --unordered");
+          "--history has its own operations, one at a time for each client; leave out --request-bytes,"
+              + " --reply-bytes, --in-flight, --rate, --reads and --unordered");
     }
     HistoryRun run = HistoryRun.record(options, history, this::show);
     clearProgress();

@@ -91,7 +91,7 @@ final class CompareCommand implements Callable<Integer> {
   private int seconds = 2;
 
   @Option(
-      names = "--warmup",
+      names = "--warm-up",
       paramLabel = "S",
       converter = Quantities.Seconds.class,
       description =
@@ -201,7 +201,7 @@ final class CompareCommand implements Callable<Integer> {
     inFlight.forEach(count -> range("--in-flight", count, 4096));
     range("--rounds", rounds, 100);
     range("--seconds", seconds, 3600);
-    range("--warmup", warmup, 3600);
+    range("--warm-up", warmup, 3600);
     for (int count : clients) {
       for (int each : inFlight) {
         if ((long) count * each > MOST_CALLS) {

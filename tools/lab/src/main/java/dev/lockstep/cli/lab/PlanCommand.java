@@ -163,7 +163,7 @@ final class PlanCommand implements Callable<Integer> {
     Policy.Replies replies = view.limits().policy().replies();
     if (replies != Policy.Replies.QUORUM) {
       out.println(
-          "  lockstep view DIR set-policy --replies " + replies.name().toLowerCase(Locale.ROOT));
+          "  lockstep view set-policy DIR --replies " + replies.name().toLowerCase(Locale.ROOT));
     }
     out.flush();
   }

@@ -120,7 +120,7 @@ final class SimCommand implements Callable<Integer> {
   @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
   private Integer replicas;
 
-  @Option(names = "--tolerate", paramLabel = "F", description = "Number of tolerated faults.")
+  @Option(names = "--faults", paramLabel = "F", description = "Number of tolerated faults.")
   private Integer tolerate;
 
   @Option(names = "--mode", paramLabel = "bft|cft", description = "Byzantine or crash mode.")

@@ -8,6 +8,7 @@ import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,9 +19,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep contract deployers} command. */
 @Command(
@@ -66,23 +65,22 @@ final class DeployersCommand extends ApplicationArgument implements Callable<Int
 
   @Mixin private ApprovalOptions approval;
 
-  @Spec private CommandSpec spec;
+  @Mixin private ReportOption report;
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = report.text();
     try (ServiceProxy proxy = connect(open(ContractParameters.MARK, ContractCommand.INIT))) {
       Deployers now = new ContractClient(proxy).deployers();
       if (!added.isEmpty() || !removed.isEmpty()) {
         now = now.next(changed(now.clients()));
         if (!approval.carryOut(directory(), proxy, new SetDeployers(now), out)) {
-          return 0;
+          return report.result("pending", true);
         }
       }
-      new SetDeployers(now).describe().forEach(out::println);
+      new SetDeployers(now).describe().forEach(line -> report.say("%s", line));
+      return report.result("deployers", now.clients().stream().map(ClientNames::show).toList());
     }
-    out.flush();
-    return 0;
   }
 
   private List<UUID> changed(List<UUID> before) throws IOException {

@@ -17,15 +17,18 @@ import picocli.CommandLine.Option;
 @NullMarked
 final class EndpointOptions {
   @Option(
-      names = "--cacert",
+      names = "--ca-file",
       paramLabel = "FILE",
       description = "The PEM certificates of the authorities that certify the server.")
   private @Nullable Path authorities;
 
-  @Option(names = "--cert", paramLabel = "FILE", description = "A PEM client certificate.")
+  @Option(names = "--tls-cert", paramLabel = "FILE", description = "A PEM client certificate.")
   private @Nullable Path certificate;
 
-  @Option(names = "--key", paramLabel = "FILE", description = "The PEM key of that certificate.")
+  @Option(
+      names = "--tls-key",
+      paramLabel = "FILE",
+      description = "The PEM key of that certificate.")
   private @Nullable Path key;
 
   /** Made by picocli. */

@@ -57,7 +57,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
   private int seconds;
 
   @Option(
-      names = "--warmup",
+      names = "--warm-up",
       paramLabel = "SECONDS",
       converter = Quantities.Seconds.class,
       defaultValue = "10",
@@ -73,7 +73,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (rounds < 1 || seconds < 1 || warmup < 0) {
-      throw new IOException("--rounds and --seconds must be at least 1, and --warmup at least 0");
+      throw new IOException("--rounds and --seconds must be at least 1, and --warm-up at least 0");
     }
     List<LoadGenerator> targets = new ArrayList<>();
     try {

@@ -62,7 +62,7 @@ final class EtcdRetentionCommand implements Callable<Integer> {
       StoreArgument.policy(new StoreClient(proxy)); // brings the proxy to the current view
       if (proxy.view().rulesVersion() == 1) {
         throw new IOException(
-            "retention needs version 2 of the rules; upgrade all replicas, and run 'lockstep view DIR upgrade-rules'");
+            "retention needs version 2 of the rules; upgrade all replicas, and run 'lockstep view upgrade-rules DIR'");
       }
     }
     if (editor.change(store, policy -> policy.setRetention(retention)).isPresent()) {

@@ -25,13 +25,16 @@ final class GatewayOptions {
       defaultValue = "127.0.0.1:2379",
       description =
           "Where the gateway listens (default: ${DEFAULT-VALUE}). An address other than loopback"
-              + " needs --cert, --key and --client-ca.")
+              + " needs --tls-cert, --tls-key and --client-ca.")
   private String listen;
 
-  @Option(names = "--cert", paramLabel = "FILE", description = "The gateway's PEM certificate.")
+  @Option(names = "--tls-cert", paramLabel = "FILE", description = "The gateway's PEM certificate.")
   private @Nullable Path certificate;
 
-  @Option(names = "--key", paramLabel = "FILE", description = "The PEM key of that certificate.")
+  @Option(
+      names = "--tls-key",
+      paramLabel = "FILE",
+      description = "The PEM key of that certificate.")
   private @Nullable Path key;
 
   @Option(
@@ -59,10 +62,11 @@ final class GatewayOptions {
 
   /** Checks the options and their files. */
   Gateway.Options resolve() throws IOException {
-    InetSocketAddress address = address("--listen", listen);
+    InetSocketAddress address =
+        address("--listen", listen.matches("[0-9]+") ? "127.0.0.1:" + listen : listen);
     boolean isPlain = certificate == null && key == null && authorities == null;
     if (!isPlain && (certificate == null || key == null || authorities == null)) {
-      throw new IOException("--cert, --key and --client-ca must be given together");
+      throw new IOException("--tls-cert, --tls-key and --client-ca must be given together");
     }
     TlsFiles tls = isPlain ? null : new TlsFiles(certificate, key, authorities);
     Gateway.Options options = new Gateway.Options(address, tls, advertised);
@@ -92,8 +96,8 @@ final class GatewayOptions {
   List<String> arguments() {
     List<String> arguments = new ArrayList<>(List.of("--listen=" + listen));
     if (certificate != null && key != null && authorities != null) {
-      arguments.add("--cert=" + certificate.toAbsolutePath());
-      arguments.add("--key=" + key.toAbsolutePath());
+      arguments.add("--tls-cert=" + certificate.toAbsolutePath());
+      arguments.add("--tls-key=" + key.toAbsolutePath());
       arguments.add("--client-ca=" + authorities.toAbsolutePath());
     }
     if (advertised != null) {

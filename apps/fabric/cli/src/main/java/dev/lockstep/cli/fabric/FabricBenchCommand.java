@@ -54,7 +54,7 @@ final class FabricBenchCommand implements Callable<Integer> {
   private Path user;
 
   @Option(
-      names = "--user-msp-id",
+      names = "--msp-id",
       paramLabel = "ID",
       defaultValue = "Org1MSP",
       description = "MSP id of the client (default: ${DEFAULT-VALUE}).")
@@ -116,7 +116,7 @@ final class FabricBenchCommand implements Callable<Integer> {
       description = "How long each measurement takes (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
-  @Option(names = "--plot", paramLabel = "FILE", description = "Plot the throughput as SVG.")
+  @Option(names = "--svg", paramLabel = "FILE", description = "Plot the throughput as SVG.")
   private Path plot;
 
   @Option(names = "--json", description = "Print one JSON array.")

@@ -88,7 +88,7 @@ final class FabricInitCommand implements Callable<Integer> {
   @Mixin private PlacementOptions placement = new PlacementOptions(DEFAULT_BASE_PORT);
 
   @Option(
-      names = "--client-root",
+      names = "--client-ca",
       paramLabel = "FILE",
       split = ",",
       description =
@@ -122,7 +122,7 @@ final class FabricInitCommand implements Callable<Integer> {
             "--host-list",
             "--base-port",
             "--durability",
-            "--client-root",
+            "--client-ca",
             "--separate-frontends")) {
       if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
         throw bad(

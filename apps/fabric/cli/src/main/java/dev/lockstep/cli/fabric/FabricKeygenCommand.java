@@ -70,7 +70,7 @@ final class FabricKeygenCommand implements Callable<Integer> {
   private int basePort;
 
   @Option(
-      names = "--client-root",
+      names = "--client-ca",
       paramLabel = "FILE",
       split = ",",
       description = "Certificates of TLS authorities: the frontend requires mutual TLS.")

@@ -84,10 +84,10 @@ final class FabricTakeoverCommand implements Callable<Integer> {
       description = "The authority of the orderer's TLS certificate. Without it, TLS is not used.")
   private @Nullable Path authority;
 
-  @Option(names = "--client-cert", paramLabel = "FILE", description = "For mutual TLS.")
+  @Option(names = "--tls-cert", paramLabel = "FILE", description = "For mutual TLS.")
   private @Nullable Path certificate;
 
-  @Option(names = "--client-key", paramLabel = "FILE", description = "For mutual TLS.")
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "For mutual TLS.")
   private @Nullable Path key;
 
   @Option(
@@ -169,7 +169,7 @@ final class FabricTakeoverCommand implements Callable<Integer> {
       throw bad("--from-orderer needs --reader");
     }
     if ((certificate == null) != (key == null) || (key != null && authority == null)) {
-      throw bad("mutual TLS needs --ca-file, --client-cert and --client-key");
+      throw bad("mutual TLS needs --ca-file, --tls-cert and --tls-key");
     }
     InetSocketAddress address = FabricFile.address(orderer);
     if (address.getHostString().isEmpty()) {

@@ -2,6 +2,7 @@ package dev.lockstep.cli.gateway;
 
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.options.ClusterArgument;
+import dev.lockstep.cli.options.LoopbackPort;
 import dev.lockstep.cli.web.Serving;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,8 +38,9 @@ final class ConsoleCommand implements Callable<Integer> {
   private boolean open;
 
   @Option(
-      names = "--port",
-      paramLabel = "PORT",
+      names = "--listen",
+      paramLabel = "[127.0.0.1:]PORT",
+      converter = LoopbackPort.class,
       defaultValue = "8081",
       description = "The port on 127.0.0.1; 0 takes a free one (default: ${DEFAULT-VALUE}).")
   private int port;
@@ -64,7 +66,7 @@ final class ConsoleCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (port < 0 || port > 65_535) {
       throw new ParameterException(
-          spec.commandLine(), "--port is " + port + " but must be 0 to 65535");
+          spec.commandLine(), "--listen is " + port + " but must be 0 to 65535");
     }
     Map<Integer, InetSocketAddress> endpoints = new TreeMap<>();
     try {

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** {@code lockstep kv DIR quota} on replicas with disks in this JVM. */
+/** {@code lockstep kv quota DIR} on replicas with disks in this JVM. */
 @Timeout(120)
 class QuotaCommandTest {
   @TempDir private Path folder;
@@ -162,7 +162,7 @@ class QuotaCommandTest {
       assertThat(group.run("map @g quota 1MiB").err()).doesNotContain("heap");
       assertThat(group.run("map @g quota 9TiB").err()).contains("fill the heap of replica 0");
       group.ok("map @g quota none");
-      assertThat(group.ok("status @g")).contains("no state quota", "lockstep map DIR quota");
+      assertThat(group.ok("status @g")).contains("no state quota", "lockstep map quota DIR");
       assertThat(group.ok("up @g")).doesNotContain("quota");
       assertThat(group.ok("map @g quota")).contains("Quota: none");
     }

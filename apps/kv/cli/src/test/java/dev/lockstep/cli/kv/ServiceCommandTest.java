@@ -289,7 +289,7 @@ class ServiceCommandTest {
     StringWriter out = new StringWriter();
     CommandLine main = Main.commandLine().setOut(new PrintWriter(out));
     assertThat(main.execute("kv", "DIR", "get", "--help")).isZero();
-    assertThat(out.toString()).startsWith("Usage: lockstep kv DIR get [-hV] [--json]");
+    assertThat(out.toString()).startsWith("Usage: lockstep kv get DIR [-hV] [--json]");
   }
 
   @Test

@@ -23,7 +23,7 @@ final class GroupArgument extends ApplicationArgument {
   static void requireSecondRules(ServiceProxy proxy) {
     if (proxy.view().rulesVersion() == RulesVersion.FIRST) {
       throw new CommandFailure(
-          "this needs rules version 2; 'lockstep view DIR upgrade-rules' switches to it");
+          "this needs rules version 2; 'lockstep view upgrade-rules DIR' switches to it");
     }
   }
 

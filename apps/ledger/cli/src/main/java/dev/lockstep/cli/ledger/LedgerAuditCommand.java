@@ -6,6 +6,7 @@ import dev.lockstep.apps.ledger.EarlierViewException;
 import dev.lockstep.apps.ledger.TreeHead;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.ServiceObjects;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Trust;
@@ -56,6 +57,8 @@ final class LedgerAuditCommand implements Callable<Integer> {
   @Option(names = "--classpath", paramLabel = "PATH", description = "The class path of that class.")
   private String classpath = "";
 
+  @Mixin private ReportOption report;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -92,7 +95,8 @@ final class LedgerAuditCommand implements Callable<Integer> {
               cluster.view().serviceVersion(),
               (view, instance) -> guard.enter(instance, view.withRulesVersion(founded)),
               ProgressLines.counting(err, "entries"));
-      spec.commandLine().getOut().printf("All %d entries are reproduced.%n", head.size()).flush();
+      report.say("All %d entries are reproduced.", head.size());
+      return report.result("entries", head.size());
     } catch (EarlierViewException e) {
       throw new IOException(
           "nothing was audited: "
@@ -104,6 +108,5 @@ final class LedgerAuditCommand implements Callable<Integer> {
               + "; 'lockstep ledger mirror --commands' repairs the mirror",
           e);
     }
-    return 0;
   }
 }

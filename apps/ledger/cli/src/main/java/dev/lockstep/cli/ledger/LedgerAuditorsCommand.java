@@ -4,6 +4,7 @@ import dev.lockstep.apps.ledger.LedgerAuditors;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import java.io.IOException;
@@ -17,9 +18,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep ledger auditors} command. */
 @Command(
@@ -66,7 +65,7 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
   private List<String> removed = new ArrayList<>();
 
   @Mixin private ApprovalOptions approval;
-  @Spec private CommandSpec spec;
+  @Mixin private ReportOption report;
 
   /** Made by picocli. */
   LedgerAuditorsCommand() {}
@@ -74,7 +73,7 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ClientDirectory client = group.openLedger();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = report.text();
     try (ServiceProxy proxy = group.connect(client)) {
       SetAuditors shown =
           new SetAuditors(LedgerAuditors.read(proxy, client.cluster().parameters()));
@@ -82,12 +81,15 @@ final class LedgerAuditorsCommand implements Callable<Integer> {
         GroupArgument.requireSecondRules(proxy);
         shown = new SetAuditors(changed(shown.next()));
         if (!approval.carryOut(group.directory(), proxy, shown, out)) {
-          return 0;
+          return report.result("pending", true);
         }
       }
-      shown.describe().forEach(out::println);
-      out.flush();
-      return 0;
+      shown.describe().forEach(line -> report.say("%s", line));
+      return report.result(
+          "allClients",
+          shown.next().everybody(),
+          "auditors",
+          shown.next().clients().stream().map(ClientNames::show).toList());
     }
   }
 

@@ -3,10 +3,12 @@ package dev.lockstep.cli.ledger;
 import dev.lockstep.apps.ledger.Entry;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.Receipt;
+import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PendingFile;
 import dev.lockstep.cli.input.FileHash;
 import dev.lockstep.cli.options.ClientNames;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.crypto.NoteKey;
@@ -15,9 +17,11 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.Domains;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.Locale;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,11 +62,6 @@ final class LedgerCommand implements Runnable {
     throw new ParameterException(spec.commandLine(), "Missing subcommand");
   }
 
-  private void say(String format, Object... values) {
-    spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
-    spec.commandLine().getOut().flush();
-  }
-
   @Command(
       name = "append",
       description = "Record the SHA-256 of a file, and write its receipt to FILE.tlog-proof.",
@@ -74,7 +73,8 @@ final class LedgerCommand implements Runnable {
               paramLabel = "FILE",
               description = "Only its hash leaves this machine.")
           Path file,
-      @Option(names = "--force", description = FORCE) boolean force)
+      @Option(names = "--force", description = FORCE) boolean force,
+      @Mixin ReportOption report)
       throws IOException {
     ClientDirectory client = group.openLedger();
     byte[] hash = FileHash.sha256(file);
@@ -83,8 +83,8 @@ final class LedgerCommand implements Runnable {
         ServiceProxy proxy = group.connect(client)) {
       LedgerClient ledger = new LedgerClient(proxy);
       long index = ledger.append(hash);
-      say("Entry %d records %s.", index, file);
-      return write(ledger.receipt(index), out, target);
+      report.say("Entry %d records %s.", index, file);
+      return write(ledger.receipt(index), out, target, report);
     }
   }
 
@@ -104,13 +104,14 @@ final class LedgerCommand implements Runnable {
               paramLabel = "FILE",
               description = "Where to write it (default: INDEX.tlog-proof).")
           @Nullable Path file,
-      @Option(names = "--force", description = FORCE) boolean force)
+      @Option(names = "--force", description = FORCE) boolean force,
+      @Mixin ReportOption report)
       throws IOException {
     ClientDirectory client = group.openLedger();
     Path target = file == null ? Path.of(index + SUFFIX) : file;
     try (PendingFile out = new PendingFile(target, force);
         ServiceProxy proxy = group.connect(client)) {
-      return write(new LedgerClient(proxy).receipt(index), out, target);
+      return write(new LedgerClient(proxy).receipt(index), out, target, report);
     } catch (IndexOutOfBoundsException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -120,32 +121,36 @@ final class LedgerCommand implements Runnable {
       name = "restores",
       description = "Show where each restore has cut the ledger.",
       mixinStandardHelpOptions = true)
-  int restores(@Mixin GroupArgument group) throws IOException {
+  int restores(@Mixin GroupArgument group, @Mixin ReportOption report) throws IOException {
+    List<Map<String, Object>> cuts = new ArrayList<>();
     ClientDirectory client = group.openLedger();
     Domains domains = client.cluster().domains();
     if (domains.restored().isEmpty()) {
-      say("The ledger was never restored.");
-      return 0;
+      report.say("The ledger was never restored.");
+      return report.result("restores", cuts);
     }
     try (ServiceProxy proxy = group.connect(client)) {
       LedgerClient ledger = new LedgerClient(proxy);
       for (int i = 0; i < domains.restored().size(); i++) {
         long instance = domains.restored().get(i).after();
-        say(
-            "Of %sledger, the first %d entries were kept, up to instance %d.",
-            NoteKey.prefix(new Domains(domains.founding(), domains.restored().subList(0, i)).now()),
-            ledger.sizeAfter(instance),
-            instance);
+        String origin =
+            NoteKey.prefix(new Domains(domains.founding(), domains.restored().subList(0, i)).now())
+                + "ledger";
+        long kept = ledger.sizeAfter(instance);
+        report.say(
+            "Of %s, the first %d entries were kept, up to instance %d.", origin, kept, instance);
+        cuts.add(Json.fields("origin", origin, "entries", kept, "instance", instance));
       }
     }
-    return 0;
+    return report.result("restores", cuts);
   }
 
-  private int write(Receipt receipt, PendingFile out, Path target) throws IOException {
+  private int write(Receipt receipt, PendingFile out, Path target, ReportOption report)
+      throws IOException {
     out.writer().write(receipt.toString());
     out.commit();
-    say("The receipt is in %s.", target);
-    return 0;
+    report.say("The receipt is in %s.", target);
+    return report.result("index", receipt.index(), "receipt", target.toString());
   }
 
   @Command(
@@ -172,7 +177,8 @@ final class LedgerCommand implements Runnable {
               names = "--result",
               paramLabel = "FILE",
               description = "The result that the command must have had.")
-          @Nullable Path result)
+          @Nullable Path result,
+      @Mixin ReportOption report)
       throws IOException {
     Receipt receipt = TrustOptions.receipt(file);
     Entry entry = trust.verify(receipt, receipt::verify);
@@ -186,14 +192,26 @@ final class LedgerCommand implements Runnable {
     String commandLine = compare(entry.commandHash(), isCall ? command : appended);
     String resultLine = compare(entry.resultHash(), result);
 
-    say(
+    report.say(
         "Valid: entry %d, ordered at %s for client %s.",
         receipt.index(), entry.time(), ClientNames.show(entry.context().client()));
-    say("  %s %s", isCall ? "command" : "file", commandLine);
+    report.say("  %s %s", isCall ? "command" : "file", commandLine);
     if (isCall) {
-      say("  result %s", resultLine);
+      report.say("  result %s", resultLine);
     }
-    return 0;
+    return report.result(
+        "index",
+        receipt.index(),
+        "time",
+        entry.time().toString(),
+        "client",
+        ClientNames.show(entry.context().client()),
+        "kind",
+        isCall ? "command" : "file",
+        "hash",
+        HexFormat.of().formatHex(entry.commandHash().array()),
+        "resultHash",
+        HexFormat.of().formatHex(entry.resultHash().array()));
   }
 
   private static String compare(Bytes recorded, @Nullable Path file) throws IOException {

@@ -7,13 +7,13 @@ import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.apps.ledger.Mirror;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.PendingFile;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.report.ProgressLines;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +60,8 @@ final class LedgerMirrorCommand implements Callable<Integer> {
   @Option(names = "--follow", description = "Keep adding new entries until stopped.")
   private boolean follow;
 
+  @Mixin private ReportOption report;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -70,7 +72,6 @@ final class LedgerMirrorCommand implements Callable<Integer> {
     ClientDirectory client = group.openLedger();
     requireMirrorOrEmpty();
     List<Path> archives = localServiceFolders();
-    PrintWriter out = spec.commandLine().getOut();
     try (ServiceProxy proxy = group.connect(client)) {
       if (withCommands
           && archives.isEmpty()
@@ -86,12 +87,11 @@ final class LedgerMirrorCommand implements Callable<Integer> {
           copy.commit();
         }
       }
-      out.printf("%s has %d entries.%n", folder, size);
+      report.say("%s has %d entries.", folder, size);
       if (mirror.repaired() > 0) {
-        out.printf(
-            "%d of its parts were missing or damaged, and are repaired.%n", mirror.repaired());
+        report.say("%d of its parts were missing or damaged, and are repaired.", mirror.repaired());
       }
-      out.flush();
+      report.result("entries", size, "repaired", mirror.repaired());
       while (follow) {
         Thread.sleep(FOLLOW_MILLIS);
         try {

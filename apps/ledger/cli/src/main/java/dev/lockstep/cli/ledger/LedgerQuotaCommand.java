@@ -4,20 +4,18 @@ import dev.lockstep.apps.ledger.LedgerQuota;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.ManagerCommand;
 import dev.lockstep.cli.managers.ApprovalsFileOptions;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.Units;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep ledger quota} command. */
 @Command(
@@ -55,7 +53,7 @@ final class LedgerQuotaCommand implements Callable<Integer> {
 
   @Mixin private ApprovalsFileOptions approval;
 
-  @Spec private CommandSpec spec;
+  @Mixin private ReportOption report;
 
   /** Made by picocli. */
   LedgerQuotaCommand() {}
@@ -75,12 +73,13 @@ final class LedgerQuotaCommand implements Callable<Integer> {
     try (ServiceProxy proxy = group.connect(client)) {
       if (size == null || change(proxy, bytes)) {
         LedgerQuota now = LedgerQuota.read(proxy);
-        say(
+        report.say(
             "The ledger uses %d bytes, %.1f%% of its quota of %s.",
             now.usedBytes(), now.usedBytes() * 100.0 / now.bytes(), Units.SIZE.format(now.bytes()));
+        return report.result("state_bytes", now.usedBytes(), "quota_bytes", now.bytes());
       }
     }
-    return 0;
+    return report.result("pending", true);
   }
 
   /** Returns false if more managers have to approve. */
@@ -95,11 +94,6 @@ final class LedgerQuotaCommand implements Callable<Integer> {
         group.directory(),
         proxy,
         new SetQuota(new LedgerQuota(current.serial(), bytes, 0)),
-        spec.commandLine().getOut());
-  }
-
-  private void say(String format, Object... values) {
-    spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
-    spec.commandLine().getOut().flush();
+        report.text());
   }
 }

@@ -10,6 +10,7 @@ import dev.lockstep.apps.ledger.notary.TxId;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.PendingFile;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterConfig;
@@ -54,12 +55,6 @@ final class NotaryCommand implements Runnable {
     throw new ParameterException(spec.commandLine(), "Missing subcommand");
   }
 
-  private int say(String line) {
-    spec.commandLine().getOut().println(line);
-    spec.commandLine().getOut().flush();
-    return 0;
-  }
-
   @Command(
       name = "commit",
       description = {
@@ -72,7 +67,8 @@ final class NotaryCommand implements Runnable {
       @Mixin TransactionOptions options,
       @Option(names = "--receipt", paramLabel = "FILE", description = "Where to write the receipt.")
           @Nullable Path file,
-      @Option(names = "--force", description = "Replace an existing receipt file.") boolean force)
+      @Option(names = "--force", description = "Replace an existing receipt file.") boolean force,
+      @Mixin ReportOption report)
       throws IOException {
     Transaction transaction = options.transaction();
     ClientDirectory client = group.openNotary();
@@ -86,7 +82,9 @@ final class NotaryCommand implements Runnable {
         out.writer().write(committed.receipt().toString());
         out.commit();
       }
-      return say("Committed at " + committed.time() + ".");
+      report.say("Committed at %s.", committed.time());
+      return report.result(
+          "time", committed.time().toString(), "index", committed.receipt().index());
     }
   }
 
@@ -121,7 +119,8 @@ final class NotaryCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int show(
       @Mixin GroupArgument group,
-      @Parameters(index = "1", paramLabel = "HEX:INDEX", description = "The state.") String text)
+      @Parameters(index = "1", paramLabel = "HEX:INDEX", description = "The state.") String text,
+      @Mixin ReportOption report)
       throws IOException {
     StateRef state;
     try {
@@ -141,8 +140,12 @@ final class NotaryCommand implements Runnable {
         throw new CommandFailure(
             "the notary was restored, and cannot tell until 'lockstep notary resume' has run");
       }
-      return say(
+      report.say(
+          "%s",
           consumer.map(hash -> consumed(state, hash)).orElse(state + " is not consumed") + ".");
+      return consumer.isPresent()
+          ? report.result("consumed", true, "consumer", TxId.hex(consumer.get()))
+          : report.result("consumed", false);
     }
   }
 
@@ -157,15 +160,18 @@ final class NotaryCommand implements Runnable {
   int verify(
       @Mixin TrustOptions trust,
       @Mixin TransactionOptions options,
-      @Parameters(paramLabel = "RECEIPT", description = "The file that 'commit' wrote.") Path file)
+      @Parameters(paramLabel = "RECEIPT", description = "The file that 'commit' wrote.") Path file,
+      @Mixin ReportOption report)
       throws IOException {
     Transaction transaction = options.transaction();
     Receipt receipt = TrustOptions.receipt(file);
     Instant time = trust.verify(receipt, keys -> transaction.verify(receipt, keys));
     int inputs = transaction.inputs().size();
-    return say(
+    report.say(
+        "%s",
         "Valid: committed by "
             + time
             + (inputs == 0 ? ", but it consumed NO state." : "; states consumed: " + inputs + "."));
+    return report.result("time", time.toString(), "consumedStates", inputs);
   }
 }

@@ -7,11 +7,13 @@ import dev.lockstep.apps.ledger.notary.NotaryParameters;
 import dev.lockstep.apps.ledger.notary.NotaryStatus;
 import dev.lockstep.cli.managers.ApprovalOptions;
 import dev.lockstep.cli.options.ClientNames;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.client.ServiceProxy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -20,9 +22,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep notary limits} command. */
 @Command(
@@ -59,7 +59,7 @@ final class NotaryLimitsCommand implements Callable<Integer> {
   private boolean allClients;
 
   @Mixin private ApprovalOptions approval;
-  @Spec private CommandSpec spec;
+  @Mixin private ReportOption report;
 
   /** Made by picocli. */
   NotaryLimitsCommand() {}
@@ -69,7 +69,7 @@ final class NotaryLimitsCommand implements Callable<Integer> {
     if (allClients && !(listed.isEmpty() && removed.isEmpty())) {
       throw new IOException("--all-clients cannot be combined with --client or --remove-client");
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = report.text();
     try (ServiceProxy proxy = group.connect(group.openNotary())) {
       NotaryStatus status = status(proxy);
       NotaryParameters limits = status.limits();
@@ -80,13 +80,15 @@ final class NotaryLimitsCommand implements Callable<Integer> {
             proxy,
             new NotaryChangeCommand(new NotaryChange.Limits(status.serial() + 1, limits)),
             out)) {
-          return 0;
+          return report.result("pending", true);
         }
       }
-      out.printf("The notary has used %d states.%n", status.used());
-      NotaryChangeCommand.describe(limits).forEach(line -> out.println("  " + line));
-      out.flush();
-      return 0;
+      report.say("The notary has used %d states.", status.used());
+      NotaryChangeCommand.describe(limits).forEach(line -> report.say("  %s", line));
+      Map<String, Long> clients = new TreeMap<>();
+      limits.clients().forEach((id, quota) -> clients.put(ClientNames.show(id), quota));
+      return report.result(
+          "usedStates", status.used(), "quotaStates", limits.states(), "clients", clients);
     }
   }
 
@@ -104,7 +106,7 @@ final class NotaryLimitsCommand implements Callable<Integer> {
     clients.replaceAll((id, quota) -> quota == now.states() ? total : quota);
     for (String name : removed) {
       if (clients.remove(ClientNames.identity(group.directory(), name)) == null) {
-        throw new IOException(name + " is not listed; 'lockstep view DIR revoke' stops any client");
+        throw new IOException(name + " is not listed; 'lockstep view revoke DIR' stops any client");
       }
     }
     for (String each : listed) {

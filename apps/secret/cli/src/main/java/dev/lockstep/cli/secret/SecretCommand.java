@@ -9,7 +9,9 @@ import dev.lockstep.config.Durability;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.command.QuotaClient;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
@@ -43,6 +45,13 @@ final class SecretCommand {
   static final class Init extends StoredInitCommand {
     Init() {
       super("secret", Map.of(SecretApplication.MARK, SecretApplication.VERSION), "100000B");
+    }
+
+    @Override
+    public Set<String> unsupportedOptions() {
+      Set<String> names = super.unsupportedOptions();
+      names.addAll(List.of("--crash-only", "--open", "--no-tls"));
+      return names;
     }
 
     @Override

@@ -44,7 +44,7 @@ final class ShardsBenchCommand implements Callable<Integer> {
   private List<String> experiments = new ArrayList<>();
 
   @Option(
-      names = "--plot",
+      names = "--svg",
       paramLabel = "FILE",
       description = "Write the hot-spot experiment as SVG.")
   private @Nullable Path plot;
@@ -98,12 +98,12 @@ final class ShardsBenchCommand implements Callable<Integer> {
             + " needs a heap of "
             + heap
             + " MiB; set -Xmx in LOCKSTEP_JAVA_OPTS");
-    require(plot == null || chosen.contains("hot-spot"), "--plot needs the experiment hot-spot");
+    require(plot == null || chosen.contains("hot-spot"), "--svg needs the experiment hot-spot");
     require(
         plot == null
             || (Files.isDirectory(plot.toAbsolutePath().resolveSibling("."))
                 && !Files.isDirectory(plot)),
-        "--plot must name a file in an existing folder");
+        "--svg must name a file in an existing folder");
     PrintWriter out = new PrintWriter(spec.commandLine().getOut(), true);
     Ratios ratios = new Ratios(rounds, Duration.ofSeconds(seconds), out);
     for (String experiment : chosen) {

@@ -6,7 +6,9 @@ import dev.lockstep.cli.InitCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
 import dev.lockstep.protocol.view.View;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
@@ -37,5 +39,12 @@ final class ShardsInitGroupCommand extends InitCommand {
           "a shard needs a Byzantine group with durability 'durable': no other one signs");
     }
     Setup.checkRequestBytes(cluster);
+  }
+
+  @Override
+  public Set<String> unsupportedOptions() {
+    Set<String> names = super.unsupportedOptions();
+    names.addAll(List.of("--crash-only", "--durability"));
+    return names;
   }
 }

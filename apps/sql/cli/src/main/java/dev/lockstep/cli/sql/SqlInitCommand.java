@@ -2,6 +2,7 @@ package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.InitOptions;
 import dev.lockstep.cli.Json;
+import dev.lockstep.cli.options.UnsupportedOptions;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Units;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Spec;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
-public final class SqlInitCommand implements Callable<Integer> {
+public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptions {
   private static final int REPLICAS_MAX = 64;
 
   private static final int TRANSACTION_BYTES_MIN = 1 << 20;
@@ -211,5 +213,10 @@ public final class SqlInitCommand implements Callable<Integer> {
           "The key in %s/ changes the group; keep it safe.%n", made.path().resolve("manager"));
     }
     out.flush();
+  }
+
+  @Override
+  public Set<String> unsupportedOptions() {
+    return Set.of("--store");
   }
 }

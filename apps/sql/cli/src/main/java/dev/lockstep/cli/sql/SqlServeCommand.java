@@ -2,6 +2,7 @@ package dev.lockstep.cli.sql;
 
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.options.LoopbackPort;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.web.LocalSecret;
 import dev.lockstep.cli.web.Serving;
@@ -42,8 +43,9 @@ final class SqlServeCommand implements Callable<Integer> {
   private Path directory;
 
   @Option(
-      names = "--port",
-      paramLabel = "PORT",
+      names = "--listen",
+      paramLabel = "[127.0.0.1:]PORT",
+      converter = LoopbackPort.class,
       defaultValue = "5432",
       description = "The port; 0 takes a free one (default: ${DEFAULT-VALUE}).")
   private int port;
@@ -71,7 +73,7 @@ final class SqlServeCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (port < 0 || port > 65_535) {
       throw new ParameterException(
-          spec.commandLine(), "--port is " + port + " but must be 0 to 65535");
+          spec.commandLine(), "--listen is " + port + " but must be 0 to 65535");
     } else if (timeout < 1 || timeout > MAX_TIMEOUT_SECONDS) {
       throw new ParameterException(
           spec.commandLine(),

@@ -173,7 +173,7 @@ final class KvEndpoint extends KVGrpc.KVImplBase {
             && request.getSerializedSize() < RequestChecks.MAX_REQUEST_BYTES / 2;
     String text =
         EtcdError.TOO_LARGE.text()
-            + ": it concerns over 100,000 keys or 16 MiB, which needs 'lockstep view DIR upgrade-rules'";
+            + ": it concerns over 100,000 keys or 16 MiB, which needs 'lockstep view upgrade-rules DIR'";
     return CompletableFuture.failedFuture(
         isData ? Status.INVALID_ARGUMENT.withDescription(text).asRuntimeException() : failure);
   }

@@ -189,7 +189,7 @@ public final class EtcdService
           "the store is full; delete keys and compact, or see 'lockstep etcd retention' and 'lockstep etcd quota'");
     }
     if (ignoresRetention) {
-      warnings.add("the store's retention has no effect before 'lockstep view DIR upgrade-rules'");
+      warnings.add("the store's retention has no effect before 'lockstep view upgrade-rules DIR'");
     }
     return warnings;
   }

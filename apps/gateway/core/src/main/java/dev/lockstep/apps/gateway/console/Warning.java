@@ -127,7 +127,7 @@ record Warning(boolean serious, String text, String remedy) {
         ? new Warning(
             true,
             text,
-            "More than f replicas say so, so it is faulty. Replace it with `lockstep view DIR replace "
+            "More than f replicas say so, so it is faulty. Replace it with `lockstep view replace DIR "
                 + replica.id()
                 + "`.")
         : new Warning(false, text, "Too few say so to tell who lies. Read the logs of both sides.");
