@@ -66,10 +66,10 @@ public final class Operator implements AutoCloseable {
     Directory directory = client.directory();
     List<ReplicaDirectory> members = new ArrayList<>();
     for (Path path : folder.nodes()) {
-      ReplicaDirectory node = ReplicaDirectory.open(path);
-      Directory.Node known = directory.nodes().get(node.settings().id());
-      if (directory.nodes().isEmpty() || (known != null && known.role().isMember())) {
-        members.add(node);
+      // The folder of a new node cannot be opened before its invitation is installed.
+      if (directory.nodes().isEmpty()
+          || directory.members().stream().anyMatch(each -> path.endsWith("replica-" + each.id()))) {
+        members.add(ReplicaDirectory.open(path));
       }
     }
     return members;

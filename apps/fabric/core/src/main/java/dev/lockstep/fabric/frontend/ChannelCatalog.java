@@ -118,6 +118,13 @@ final class ChannelCatalog implements AutoCloseable {
     }
   }
 
+  /** Whether a channel waits to be resumed after a restore. */
+  CompletableFuture<Boolean> isAnyPaused() {
+    return settings.cluster().restored().isEmpty() || settings.rules() == RulesVersion.V1
+        ? CompletableFuture.completedFuture(false)
+        : group.invokeOrderedAsync(Commands.paused()).thenApply(names -> names.length > 0);
+  }
+
   /** Asks the group, unless a question that has not been sent yet is queued already. */
   void lookSoon() {
     try {

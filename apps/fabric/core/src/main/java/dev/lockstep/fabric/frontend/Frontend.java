@@ -214,6 +214,15 @@ public final class Frontend implements AutoCloseable {
    * Until then it may answer that blocks are not there which the group has.
    */
   public CompletableFuture<Void> whenCaughtUp() {
+    // After a restore the blocks may be missing everywhere, until the operators resume the
+    // channels.
+    return catalog
+        .isAnyPaused()
+        .thenCompose(
+            paused -> paused ? CompletableFuture.completedFuture(null) : whenAsLongAsTheGroup());
+  }
+
+  private CompletableFuture<Void> whenAsLongAsTheGroup() {
     return catalog
         .look()
         .thenCompose(

@@ -168,7 +168,7 @@ public final class Commands {
   }
 
   /** The query for the channels that a restore has paused. The answer has one name on each line. */
-  static byte[] paused() {
+  public static byte[] paused() {
     return withRules(RulesVersion.V2, new byte[] {PAUSED});
   }
 
