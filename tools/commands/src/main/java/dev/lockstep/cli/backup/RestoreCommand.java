@@ -175,6 +175,10 @@ public final class RestoreCommand implements Callable<Integer> {
       out.println(
           "The state moves to disk when the replicas start. Its quota stays as it is, until the managers raise it.");
     }
+    if (extension.serviceVersionAfterRestore() == 1) {
+      out.println(
+          "The service's counters go back too, such as the versions of keys, SQL sequences and contract addresses. Programs must drop those that they got after the backup.");
+    }
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
     if (!confirmed) {
       out.printf(
