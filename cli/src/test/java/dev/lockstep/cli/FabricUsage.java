@@ -47,6 +47,8 @@ final class FabricUsage extends Usage.Counted {
   void found() throws IOException {
     network = SampleNetwork.write(group.path("network"), OWNERS, List.of(1));
     group.ok(init + " @public --genesis " + network.genesis().get(0) + " --join " + owners());
+    // With a checkpoint in the backup, a replay cannot make the blocks again.
+    group.edit("public/cluster.yaml", text -> text.replaceFirst("period: \\d+", "period: 20"));
     group.ok("fabric install @g @public");
   }
 
