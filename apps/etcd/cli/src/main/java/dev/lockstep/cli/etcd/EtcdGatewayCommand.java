@@ -81,6 +81,6 @@ final class EtcdGatewayCommand implements Callable<Integer> {
                         EtcdCommand.say(
                             spec,
                             "WARNING: the revision may be that of the backup until the next write: %s",
-                            cause.getMessage())));
+                            String.valueOf(cause.getMessage()))));
   }
 }
