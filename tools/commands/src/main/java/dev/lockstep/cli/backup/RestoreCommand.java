@@ -177,7 +177,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     if (extension.serviceVersionAfterRestore() == 1) {
       out.println(
-          "The service's counters go back too, such as the versions of keys, SQL sequences and contract addresses. Programs must drop those that they got after the backup.");
+          "The service's counters go back too, such as the versions of keys and SQL sequences. Programs must drop those that they got after the backup.");
     }
     extension.restoreWarnings().forEach(each -> out.println("WARNING: " + each));
     if (!confirmed) {
