@@ -27,7 +27,7 @@ final class FabricGroup implements GroupExtension, NodeProcesses {
   @Override
   public void checkJoin() throws IOException {
     throw new IOException(
-        "a new ordering node needs a Fabric identity; use 'lockstep fabric add-node'");
+        "a new ordering node needs a Fabric identity; use 'lockstep fabric add-node', or 'takeover' in a new service if a quorum is lost");
   }
 
   @Override

@@ -91,6 +91,7 @@ final class FabricJoinCommand implements Callable<Integer> {
     return Approvals.with(
         folder,
         operator -> {
+          operator.requireContinued(block.config().channelId(), block.proposal().tip());
           folder
               .warnings(block.config(), operator.directory())
               .forEach(warning -> out.println("WARNING: " + warning + "."));

@@ -137,6 +137,7 @@ final class FabricTakeoverCommand implements Callable<Integer> {
           "the channel is not in maintenance mode, so the old service could still add blocks and"
               + " fork the chain; put it into maintenance mode, or see --old-service-stopped");
     }
+    operator.requireContinued(channel, tip.header());
     Proposal proposal = Proposal.AddChannel.takeOver(tip.configBlock(), tip.header());
     Approvals.approve(operator, proposal, out, "The channel is taken over.");
   }

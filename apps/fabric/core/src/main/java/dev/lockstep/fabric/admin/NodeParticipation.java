@@ -66,6 +66,7 @@ public record NodeParticipation(FabricNode node, Predicate<String> isServed)
   @Override
   public Outcome join(ByteString block) throws IOException, RefusedException {
     GenesisBlock genesis = GenesisBlock.of(block);
+    node.requireContinued(genesis.config().channelId(), genesis.proposal().tip());
     Outcome outcome = node.propose(genesis.proposal());
     // Scripts use a channel as soon as the last join has returned.
     String name = genesis.config().channelId();

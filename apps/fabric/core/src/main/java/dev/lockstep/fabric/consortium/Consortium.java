@@ -110,6 +110,11 @@ public final class Consortium {
     removed.addAll(directory.removed());
   }
 
+  /** The chains may have grown since these were given. */
+  public void forgetResumptions() {
+    approvals.removeIf(each -> each.action() == Action.RESUME_CHANNEL);
+  }
+
   public boolean isRemoved(String channel) {
     return removed.contains(channel);
   }

@@ -50,10 +50,8 @@ public final class ChainRecovery {
   public ChainRecovery(FabricFolder service, String channel, List<Path> copies) throws IOException {
     this.channel = channel;
     List<End> ends = new ArrayList<>();
-    for (String name : service.listeners().keySet()) {
-      Path frontend = service.path().resolve(name);
-      endOf(frontend.resolve(FrontendFile.read(frontend).data()).resolve(channel))
-          .ifPresent(ends::add);
+    for (Path data : service.frontendData()) {
+      endOf(data.resolve(channel)).ifPresent(ends::add);
     }
     for (Path copy : copies) {
       ends.add(

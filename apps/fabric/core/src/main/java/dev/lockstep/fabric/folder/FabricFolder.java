@@ -198,6 +198,15 @@ public record FabricFolder(Path path, ClusterDirectory cluster, FabricFile file)
     return listeners;
   }
 
+  /** The folder of blocks of each frontend here. */
+  List<Path> frontendData() throws IOException {
+    List<Path> data = new ArrayList<>();
+    for (String name : listeners().keySet()) {
+      data.add(path.resolve(name).resolve(FrontendFile.read(path.resolve(name)).data()));
+    }
+    return data;
+  }
+
   /**
    * The authority that a client has to trust who connects to a frontend with the certificate that
    * cryptogen made; null if the frontend has no TLS.

@@ -9,6 +9,7 @@ import dev.lockstep.fabric.consortium.Outcome;
 import dev.lockstep.fabric.consortium.Proposal;
 import dev.lockstep.fabric.node.ConsortiumClient;
 import dev.lockstep.fabric.node.FabricNode;
+import dev.lockstep.fabric.node.KeptChains;
 import dev.lockstep.fabric.takeover.BlockFolders;
 import dev.lockstep.fabric.takeover.BlockSource;
 import dev.lockstep.fabric.takeover.ChainCopy;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.jspecify.annotations.NullMarked;
 
 /** Acts for the nodes whose folders are on this machine. They need not be running. */
@@ -42,6 +44,15 @@ public final class Operator implements AutoCloseable {
   /** The group's directory; empty while the service has the rules of earlier releases. */
   public Directory directory() throws IOException {
     return folder.file().rulesVersion() == RulesVersion.V1 ? Directory.EMPTY : client.directory();
+  }
+
+  /** See {@link KeptChains#requireContinued}. */
+  public void requireContinued(String channel, BlockHeader tip) throws IOException {
+    List<Path> data = new ArrayList<>(folder.frontendData());
+    for (Path node : folder.nodes()) {
+      data.add(node.resolve(NodeFile.read(node).data()));
+    }
+    KeptChains.requireContinued(client, data, channel, tip);
   }
 
   /** Has each member here approve. Returns the last answer, or the first that is no acceptance. */

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.hyperledger.fabric.protos.common.Block;
 
 /**
  * The chain of one channel: on disk from block 0 on, the newest blocks in memory too. One thread at
@@ -65,7 +66,7 @@ public final class Ledger implements Closeable {
       if (file.height() == 0) {
         file.append(first);
         file.sync();
-      } else if (!file.read(0).equals(first)) {
+      } else if (!file.read(0).equals(first) && !content(file.read(0)).equals(content(first))) {
         throw new IOException(
             folder
                 + " holds a chain that begins with another genesis block than that of channel "
@@ -210,5 +211,10 @@ public final class Ledger implements Closeable {
       sync();
       file.close();
     }
+  }
+
+  /** No hash covers the metadata of a genesis block, and a takeover leaves it out. */
+  private static Block content(StoredBlock genesis) throws IOException {
+    return Block.parseFrom(genesis.bytes()).toBuilder().clearMetadata().build();
   }
 }

@@ -241,6 +241,7 @@ final class ChannelSet implements Consortium.Channels {
   void onRestore(long instance) {
     if (instance > pause.restore()) {
       pause = new RestorePause(instance, List.copyOf(channels.keySet()));
+      consortium.forgetResumptions();
       reportDirectory();
     }
   }

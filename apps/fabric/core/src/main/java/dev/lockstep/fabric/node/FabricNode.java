@@ -33,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.hyperledger.fabric.protos.common.Block;
+import org.hyperledger.fabric.protos.common.BlockHeader;
 
 /**
  * An ordering node: a replica that runs the {@link OrderingService}, and around it the blocks on
@@ -238,6 +239,11 @@ public final class FabricNode implements AutoCloseable {
   /** Asks the group for its directory. After the start. */
   public Directory directoryOfGroup() throws IOException {
     return rules == RulesVersion.V1 ? Directory.EMPTY : consortium().directory();
+  }
+
+  /** See {@link KeptChains#requireContinued}. After the start. */
+  public void requireContinued(String channel, BlockHeader tip) throws IOException {
+    KeptChains.requireContinued(consortium(), List.of(settings.data), channel, tip);
   }
 
   /** Approves a proposal as this node. After the start. */

@@ -152,7 +152,14 @@ public final class OrderingService
 
   @Override
   public List<String> warnings() {
-    return channels.verifiedPaused().stream().limit(1).map(id -> "channel " + id + PAUSED).toList();
+    List<String> paused = channels.verifiedPaused();
+    return paused.isEmpty()
+        ? List.of()
+        : List.of(
+            (paused.size() == 1
+                    ? "channel " + paused.get(0)
+                    : "each of " + paused.size() + " channels")
+                + PAUSED);
   }
 
   /** A channel's configuration in the last verified state. For any thread. */

@@ -154,4 +154,14 @@ class LedgerTest {
       assertThat(ledger.block(0).bytes()).containsExactly(7);
     }
   }
+
+  @Test
+  void aGenesisBlockIsTheSameWithoutItsMetadata() throws IOException {
+    Block genesis = Samples.genesis("bft10");
+    Ledger.open("bft10", folder, genesis.toByteArray()).close();
+    try (Ledger ledger =
+        Ledger.open("bft10", folder, genesis.toBuilder().clearMetadata().build().toByteArray())) {
+      assertThat(ledger.block(0).bytes()).isEqualTo(genesis.toByteArray());
+    }
+  }
 }

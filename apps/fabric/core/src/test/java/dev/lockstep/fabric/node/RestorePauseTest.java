@@ -1,17 +1,23 @@
 package dev.lockstep.fabric.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.block.BlockHeaders;
 import dev.lockstep.fabric.block.Blocks;
 import dev.lockstep.fabric.consortium.Outcome.Kind;
 import dev.lockstep.fabric.consortium.Proposal;
+import dev.lockstep.fabric.ledger.Ledger;
+import dev.lockstep.fabric.ledger.StoredBlock;
 import java.io.ByteArrayInputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.Status;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RestorePauseTest extends ProposingNodes {
   RestorePauseTest() throws Exception {}
@@ -70,5 +76,28 @@ class RestorePauseTest extends ProposingNodes {
     assertThat(execute(Commands.paused())).isEmpty();
     assertThat(propose(0, resumeAt(genesis)).text())
         .isEqualTo("The kind of proposal 7 is unknown.");
+  }
+
+  @Test
+  void approvalsFromBeforeARestoreDoNotCount() throws Exception {
+    found();
+    restore(snapshot());
+    propose(resumeAt(genesis), 0, 1);
+    restore(snapshot());
+    execute(Commands.tick());
+    assertThat(propose(resumeAt(genesis), 2)).containsOnly(Kind.PENDING);
+  }
+
+  @Test
+  void aForgottenChannelContinuesOnlyAtTheEndOfItsKeptChain(@TempDir Path folder) throws Exception {
+    Block next = Samples.block("blocks/bft10/0001.pb");
+    try (Ledger kept = Ledger.open("bft10", folder, Samples.genesis("bft10").toByteArray())) {
+      kept.append(new StoredBlock(1, next.toByteArray(), false));
+    }
+    KeptChains.requireEnd(List.of(folder), next.getHeader());
+    for (Block other : List.of(Samples.genesis("bft10"), Samples.block("blocks/bft10/0002.pb"))) {
+      assertThatThrownBy(() -> KeptChains.requireEnd(List.of(folder), other.getHeader()))
+          .hasMessageContaining("(height 2)");
+    }
   }
 }
