@@ -42,6 +42,7 @@ class GrammarTest extends GroupTest {
         .isNotEmpty()
         .isEqualTo(group.json("view @g show"));
     assertThat(group.ok("log verify @g/replica-0")).isNotEmpty();
+    assertThat(group.ok("kv put --help")).contains("lockstep kv put DIR");
     assertThat(group.refused("kv count")).contains("DIR");
   }
 
@@ -63,7 +64,8 @@ class GrammarTest extends GroupTest {
                 .filter(each -> each.subcommands().isEmpty() && each.findOption("--listen") == null)
                 .filter(
                     each ->
-                        each.name().matches("status|show|list|history|verify|audit|check|replay")
+                        each.name()
+                                .matches("status|show|list|history|verify|audit|check|replay|bench")
                             || each.usageMessage()
                                 .description()[0]
                                 .matches("(Show|List|Verify|Check) .*"))

@@ -106,10 +106,12 @@ public final class LogCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     // Releases up to 0.4 take the folder first.
-    folder = Path.of(action(second).isPresent() ? first : second);
+    boolean isOldOrder =
+        action(second).isPresent()
+            && (action(first).isEmpty() || Files.isDirectory(Path.of(first)));
+    folder = Path.of(isOldOrder ? first : second);
     action =
-        action(second)
-            .or(() -> action(first))
+        action(isOldOrder ? second : first)
             .orElseThrow(
                 () -> new ParameterException(spec.commandLine(), "say list, show, verify or drop"));
     out = spec.commandLine().getOut();

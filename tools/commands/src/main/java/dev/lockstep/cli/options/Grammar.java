@@ -79,6 +79,8 @@ public final class Grammar {
     int folderAt = skipOptions(words, verbAt + 1, verb.getCommandSpec(), command);
     if (folderAt < words.size()) {
       words.add(verbAt, words.remove(folderAt));
+    } else if (!Collections.disjoint(words, List.of("-h", "--help"))) {
+      words.add(verbAt, "DIR");
     }
   }
 

@@ -1,8 +1,10 @@
 package dev.lockstep.cli.etcd;
 
 import dev.lockstep.apps.etcd.bench.LoadGenerator;
+import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.options.ReportOption;
 import dev.lockstep.report.MarkdownTable;
 import dev.lockstep.report.Spread;
 import io.grpc.StatusRuntimeException;
@@ -17,10 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The {@code lockstep etcd bench} command. */
 @Command(
@@ -65,7 +65,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
   private int warmup;
 
   @Mixin private EndpointOptions tls;
-  @Spec private CommandSpec spec;
+  @Mixin private ReportOption report;
 
   /** Made by picocli. */
   EtcdBenchCommand() {}
@@ -109,13 +109,18 @@ final class EtcdBenchCommand implements Callable<Integer> {
             throw EndpointOptions.failure(endpoints.get(i), e);
           }
           String name = round == 0 ? "warm-up" : "round " + round;
-          EtcdCommand.say(spec, "%s, %s, %s: %.2f", name, endpoints.get(i), load.title(), result);
+          report
+              .text()
+              .printf(
+                  Locale.ROOT, "%s, %s, %s: %.2f%n", name, endpoints.get(i), load.title(), result)
+              .flush();
           if (round > 0) {
             results.computeIfAbsent(load.name() + i, key -> new ArrayList<>()).add(result);
           }
         }
       }
     }
+    List<Map<String, Object>> rows = new ArrayList<>();
     MarkdownTable table =
         new MarkdownTable(
             Stream.concat(Stream.of("median (range)"), endpoints.stream()).toArray(String[]::new));
@@ -123,12 +128,25 @@ final class EtcdBenchCommand implements Callable<Integer> {
       List<Object> cells = new ArrayList<>(List.of(load.title()));
       for (int i = 0; i < targets.size(); i++) {
         Spread spread = Spread.of(results.getOrDefault(load.name() + i, List.of()));
+        rows.add(
+            Json.fields(
+                "endpoint",
+                endpoints.get(i),
+                "load",
+                load.title(),
+                "median",
+                spread.median(),
+                "min",
+                spread.least(),
+                "max",
+                spread.most()));
         String format = spread.median() < 100 ? "%.2f (%.2f to %.2f)" : "%,.0f (%,.0f to %,.0f)";
         cells.add(
             String.format(Locale.ROOT, format, spread.median(), spread.least(), spread.most()));
       }
       table.row(cells.toArray());
     }
-    EtcdCommand.say(spec, "%n%s", table);
+    report.say("%n%s", table);
+    report.result("results", rows);
   }
 }

@@ -3,6 +3,7 @@ package dev.lockstep.cli.shards;
 import dev.lockstep.apps.shards.bench.HotSpot;
 import dev.lockstep.apps.shards.bench.Ratios;
 import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.cli.options.ReportOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -72,6 +74,8 @@ final class ShardsBenchCommand implements Callable<Integer> {
       description = "The size of the moved range, in MiB (default: ${DEFAULT-VALUE}).")
   private int moveMib;
 
+  @Mixin private ReportOption report;
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -104,7 +108,7 @@ final class ShardsBenchCommand implements Callable<Integer> {
             || (Files.isDirectory(plot.toAbsolutePath().resolveSibling("."))
                 && !Files.isDirectory(plot)),
         "--svg must name a file in an existing folder");
-    PrintWriter out = new PrintWriter(spec.commandLine().getOut(), true);
+    PrintWriter out = new PrintWriter(report.text(), true);
     Ratios ratios = new Ratios(rounds, Duration.ofSeconds(seconds), out);
     for (String experiment : chosen) {
       out.println("Running " + experiment + ".");
@@ -120,6 +124,6 @@ final class ShardsBenchCommand implements Callable<Integer> {
         }
       }
     }
-    return 0;
+    return report.result("ratios", ratios.medians());
   }
 }

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,11 +35,17 @@ public final class Ratios {
   private final int rounds;
   private final Duration length;
   private final PrintWriter out;
+  private final Map<String, Double> medians = new LinkedHashMap<>();
 
   public Ratios(int rounds, Duration length, PrintWriter out) {
     this.rounds = rounds;
     this.length = length;
     this.out = out;
+  }
+
+  /** The median ratio of each comparison so far. */
+  public Map<String, Double> medians() {
+    return Collections.unmodifiableMap(medians);
   }
 
   /** One measured value against its baseline, round by round. */
@@ -56,6 +64,7 @@ public final class Ratios {
 
     void print(String value, String baseline, String unit) {
       Spread ratio = Spread.of(ratios);
+      medians.put(value + " / " + baseline, ratio.median());
       out.println(
           String.format(
               Locale.ROOT,
