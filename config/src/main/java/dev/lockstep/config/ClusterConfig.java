@@ -295,7 +295,7 @@ public record ClusterConfig(
   /**
    * Names everything that decides what is valid: replicas and clients that know it otherwise do not
    * talk to each other, and a log is not continued under another one. All of this file but names,
-   * addresses, ports, TLS keys and, unless requests are signed, client authorities.
+   * addresses, ports, TLS keys and client authorities, except a signed group's founding ones.
    */
   public Digest configurationDigest() {
     return ConfigurationDigest.of(this);

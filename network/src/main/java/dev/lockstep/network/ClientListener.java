@@ -5,8 +5,6 @@ import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.message.ClientId;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslProvider;
@@ -228,7 +226,7 @@ public final class ClientListener implements AutoCloseable {
     HOME
   }
 
-  private final class Client implements ClientConnection, Connection.Receiver {
+  private final class Client implements ClientConnection, Receiver {
     private final ClientId client;
     private final Connection connection;
     private final X509Certificate certificateOrNull;
@@ -484,23 +482,9 @@ public final class ClientListener implements AutoCloseable {
     }
     counters.count(Event.CONNECTED);
     if (client.place == Place.GUEST) {
-      client.connection.channel().pipeline().addFirst(new Reading(client));
+      client.connection.channel().pipeline().addFirst(new GuestReading(client::serve));
     }
     client.connection.use(client, NetworkCounters.NOBODY);
     client.arrive();
-  }
-
-  /** Before TLS, since bytes that never become a message take time too. */
-  private static final class Reading extends ChannelInboundHandlerAdapter {
-    private final Client client;
-
-    Reading(Client client) {
-      this.client = client;
-    }
-
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object bytes) {
-      client.serve(() -> context.fireChannelRead(bytes));
-    }
   }
 }

@@ -32,29 +32,6 @@ import org.slf4j.LoggerFactory;
  * load loses nothing by this but one round of an idle loop.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-  /** Gets what arrives. Called on the event loop. */
-  interface Receiver {
-    void onFrame(byte[] payload);
-
-    /** The memory of the frame that is arriving; 0 once it is complete. */
-    default void onPartial(int bytes) {}
-
-    /** TCP is connected. */
-    default void onConnected() {}
-
-    /** After the frames of one turn, if there were any. */
-    default void onTurnEnd() {}
-
-    /** TLS is established, or failed with the given cause. */
-    default void onTls(Throwable failure) {}
-
-    /** {@link #isWritable} was seen false and is true again. */
-    default void onWritable() {}
-
-    /** Once, after everything else. */
-    void onClosed();
-  }
-
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /** Messages up to this size are copied together; longer ones are sent from where they are. */

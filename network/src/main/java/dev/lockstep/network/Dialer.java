@@ -230,7 +230,7 @@ final class Dialer {
   }
 
   /** From TCP being connected to the end of the connection. */
-  private final class Attempt implements Connection.Receiver {
+  private final class Attempt implements Receiver {
     private final Channel channel;
     private final Connection connection;
     private final SslHandler ssl;

@@ -173,7 +173,7 @@ final class Doorman {
   }
 
   /** A connection of which nobody knows yet whose it is. */
-  private final class Door implements Connection.Receiver {
+  private final class Door implements Receiver {
     private final InetAddress address;
     private final Channel channel;
     private final Connection connection;

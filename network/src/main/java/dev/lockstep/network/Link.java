@@ -71,7 +71,7 @@ final class Link {
     owner.counters.count(Event.CONNECTED, id);
     owner.log.atLevel(owner.level).log("{}: connected with replica {}", owner.name, id);
     established.use(
-        new Connection.Receiver() {
+        new Receiver() {
           @Override
           public void onFrame(byte[] payload) {
             owner.handler.onMessage(id, payload);

@@ -31,7 +31,7 @@ class ConnectionTest {
   }
 
   /** Keeps the frames, and pauses when told so. */
-  private static class Keeper implements Connection.Receiver {
+  private static class Keeper implements Receiver {
     final List<byte[]> frames = new ArrayList<>();
     int turns;
     int ends;
