@@ -54,7 +54,7 @@ class EtcdCommandsTest {
     init("--replicas 1");
     String up = "etcd up @g --listen 127.0.0.1:" + port;
     assertThat(group.refused("etcd up @g --listen 0.0.0.0:" + port)).contains("client CA");
-    assertThat(group.refused("etcd up @g --listen " + port)).contains("--listen");
+    assertThat(group.refused("etcd up @g --listen localhost")).contains("--listen");
     assertThat(group.refused(up + " --cert @c")).contains("together");
     assertThat(group.refused(up + " --cert @c --key @k --client-ca @a")).contains("No such file");
     Files.writeString(group.path("c"), "hello");

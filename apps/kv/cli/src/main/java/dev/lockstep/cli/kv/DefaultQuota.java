@@ -146,7 +146,7 @@ final class DefaultQuota {
   }
 
   private static String command(String service) {
-    return "'lockstep " + service + " DIR quota SIZE'";
+    return "'lockstep " + service + " quota DIR SIZE'";
   }
 
   private static void set(
