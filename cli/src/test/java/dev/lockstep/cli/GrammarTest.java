@@ -49,12 +49,32 @@ class GrammarTest extends GroupTest {
   @Test
   void oldNamesAreHiddenAndStillParsed() {
     assertThat(commands().flatMap(each -> each.optionsMap().keySet().stream()))
-        .containsAll(Grammar.RENAMED.values())
-        .doesNotContainAnyElementsOf(Grammar.RENAMED.keySet());
-    var parsed =
-        Main.commandLine("bench").parseArgs("bench", "--warmup=7", "--request", "9").subcommand();
-    assertThat(parsed.matchedOption("--warm-up").stringValues()).containsExactly("7");
-    assertThat(parsed.matchedOption("--request-bytes").stringValues()).containsExactly("9");
+        .doesNotContainAnyElementsOf(Grammar.RENAMED.stream().map(Grammar.Renamed::old).toList());
+    List<String> lines = commands().map(GrammarTest::line).toList();
+    String completion = group.ok("completion");
+    for (Grammar.Renamed option : Grammar.RENAMED) {
+      assertThat(completion).contains("'" + option.old() + "'");
+      assertThat(lines.stream().filter(each -> each.matches(option.commands())))
+          .isNotEmpty()
+          .allSatisfy(
+              line -> {
+                String[] words = (line + " " + option.old() + " 7 --help").split(" ");
+                var parsed = Main.commandLine(words).parseArgs(words).asCommandLineList();
+                assertThat(
+                        parsed
+                            .get(parsed.size() - 1)
+                            .getParseResult()
+                            .matchedOption(option.present())
+                            .stringValues())
+                    .containsExactly("7");
+              });
+    }
+  }
+
+  @Test
+  void initWarnsOfARequestLimitThatNoChangeFits() {
+    assertThat(group.ok("init @small --request-bytes 1KiB")).contains("too small for changes");
+    assertThat(group.ok("init @usual")).doesNotContain("too small");
   }
 
   @Test

@@ -59,6 +59,9 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
   private static final int DEFAULT_FAULTS = 1;
   private static final int MAX_REPLICAS = 64;
 
+  /** Room for a member's address, keys and approval in a view change. */
+  private static final int CHANGE_BYTES_PER_MEMBER = 512;
+
   /** A request must fit the default {@code budgets.peer-bytes} of each replica, 8 MiB. */
   private static final int MAX_REQUEST_BYTES = 7 << 20;
 
@@ -436,6 +439,12 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     }
     ReservedParameters.quota(cluster.parameters())
         .ifPresent(bytes -> out.println(describeQuota(QuotaOptions.format(bytes))));
+    int changeBytes = CHANGE_BYTES_PER_MEMBER * (cluster.members().size() + 1);
+    if (cluster.limits().requestBytes() < changeBytes) {
+      out.printf(
+          "WARNING: --request-bytes may be too small for changes of the members, and cannot be raised later; use at least %d.%n",
+          changeBytes);
+    }
     if (cluster.faults() == 0) {
       out.printf(
           "WARNING: this group stalls when any of its replicas is down; use at least %d.%n",

@@ -2,8 +2,10 @@ package dev.lockstep.cli.options;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,22 +17,27 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 @NullMarked
 public final class Grammar {
-  /** Each old name of an option, with its present one. */
-  public static final Map<String, String> RENAMED =
-      Map.ofEntries(
-          Map.entry("--cacert", "--ca-file"),
-          Map.entry("--cert", "--tls-cert"),
-          Map.entry("--client-cert", "--tls-cert"),
-          Map.entry("--client-key", "--tls-key"),
-          Map.entry("--client-root", "--client-ca"),
-          Map.entry("--key", "--tls-key"),
-          Map.entry("--plot", "--svg"),
-          Map.entry("--port", "--listen"),
-          Map.entry("--reply", "--reply-bytes"),
-          Map.entry("--request", "--request-bytes"),
-          Map.entry("--tolerate", "--faults"),
-          Map.entry("--user-msp-id", "--msp-id"),
-          Map.entry("--warmup", "--warm-up"));
+  /**
+   * The old and the present name of an option, and a pattern for the commands that had the old one.
+   */
+  public record Renamed(String old, String present, String commands) {}
+
+  /** Help shows only the present names. */
+  public static final List<Renamed> RENAMED =
+      List.of(
+          new Renamed("--cacert", "--ca-file", "etcd (bench|import)"),
+          new Renamed("--cert", "--tls-cert", "etcd (bench|import|gateway|up)"),
+          new Renamed("--key", "--tls-key", "etcd (bench|import|gateway|up)"),
+          new Renamed("--client-cert", "--tls-cert", "fabric takeover"),
+          new Renamed("--client-key", "--tls-key", "fabric takeover"),
+          new Renamed("--client-root", "--client-ca", "fabric (init|keygen)"),
+          new Renamed("--plot", "--svg", "(fabric|shards) bench"),
+          new Renamed("--port", "--listen", "console|sql serve"),
+          new Renamed("--reply", "--reply-bytes", "bench"),
+          new Renamed("--request", "--request-bytes", "bench"),
+          new Renamed("--tolerate", "--faults", "sim"),
+          new Renamed("--user-msp-id", "--msp-id", "fabric bench"),
+          new Renamed("--warmup", "--warm-up", "bench|compare|etcd bench"));
 
   private Grammar() {}
 
@@ -47,25 +54,42 @@ public final class Grammar {
           remaining.addAll(words);
           return false;
         });
+    hideUnsupported(command, true);
+    command.subcommands().values().forEach(each -> install(each.getCommandSpec()));
+  }
+
+  /** For the completion script, which keeps all options that earlier releases completed. */
+  public static void revealOldOptions(CommandSpec command) {
+    renamedIn(command)
+        .forEach(
+            (old, present) ->
+                command.addOption(command.findOption(present).toBuilder().names(old).build()));
+    hideUnsupported(command, false);
+    new HashSet<>(command.subcommands().values())
+        .forEach(each -> revealOldOptions(each.getCommandSpec()));
+  }
+
+  private static void hideUnsupported(CommandSpec command, boolean hidden) {
     if (command.userObject() instanceof UnsupportedOptions own) {
       for (String name : own.unsupportedOptions()) {
         OptionSpec option = command.findOption(name);
         command.remove(option);
-        command.addOption(option.toBuilder().hidden(true).build());
+        command.addOption(option.toBuilder().hidden(hidden).build());
       }
     }
-    command.subcommands().values().forEach(each -> install(each.getCommandSpec()));
+  }
+
+  private static Map<String, String> renamedIn(CommandSpec command) {
+    return RENAMED.stream()
+        .filter(each -> command.qualifiedName().matches("lockstep (" + each.commands() + ")"))
+        .collect(Collectors.toMap(Renamed::old, Renamed::present));
   }
 
   private static void renameOptions(CommandSpec command, List<String> words) {
+    Map<String, String> renamed = renamedIn(command);
     for (int i = 0; i < words.size() && !words.get(i).equals("--"); i++) {
       String name = words.get(i).split("=", 2)[0];
-      String present = RENAMED.get(name);
-      if (present != null
-          && command.optionsMap().containsKey(present)
-          && !command.optionsMap().containsKey(name)) {
-        words.set(i, present + words.get(i).substring(name.length()));
-      }
+      words.set(i, renamed.getOrDefault(name, name) + words.get(i).substring(name.length()));
     }
   }
 
