@@ -120,7 +120,7 @@ final class FabricUsage extends Usage.Counted {
   void keepCopy() throws IOException {
     group.ok("down @g");
     group.copy("g/frontend-1/blocks", "peer");
-    for (int id = 1; id <= OWNERS; id++) {
+    for (int id = 0; id <= OWNERS; id++) {
       group.delete("g/replica-" + id + "/blocks", "g/frontend-" + id + "/blocks");
     }
   }
