@@ -36,18 +36,20 @@ final class AuthEndpoint extends AuthGrpc.AuthImplBase {
 
   @Override
   public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
-    if (!ignoresPasswords) {
-      call.onError(
-          Status.FAILED_PRECONDITION
-              .withDescription(
-                  UNCHECKED + ". Connect without a user, or start it with --ignore-passwords")
-              .asRuntimeException());
-      return;
-    }
+    String reason =
+        UNCHECKED
+            + (ignoresPasswords
+                ? ""
+                : ". Connect without a user, or start it with --ignore-passwords");
+    // Some clients, such as Patroni, do not show why they were refused.
     if (!warned.getAndSet(true)) {
-      LOG.warn("a client has logged in, but {}", UNCHECKED);
+      LOG.warn("a client has sent a password, but {}", reason);
     }
-    call.onError(EtcdError.AUTH_NOT_ENABLED.status().asRuntimeException());
+    Status answer =
+        ignoresPasswords
+            ? EtcdError.AUTH_NOT_ENABLED.status()
+            : Status.FAILED_PRECONDITION.withDescription(reason);
+    call.onError(answer.asRuntimeException());
   }
 
   @Override
