@@ -36,4 +36,23 @@ public interface Invoker {
    * @throws InvocationException if there is no result
    */
   byte[] invokeUnordered(byte[] operation);
+
+  /**
+   * An invoker for one command, which the group executes once however often it is sent, by any
+   * process with this identity. A repetition within 10 minutes gets the first result. Another
+   * command with the same key is {@code REFUSED}.
+   *
+   * @param key 1 to 255 characters, such as the number of an order
+   */
+  default Invoker withIdempotencyKey(String key) {
+    return new KeyedInvoker(this, key);
+  }
+
+  /**
+   * Whether it passes commands unchanged to a group that is known to understand a {@link
+   * KeyedCommand}.
+   */
+  default boolean keepsIdempotencyKeys() {
+    return false;
+  }
 }

@@ -14,6 +14,7 @@ public final class MessageContext {
   private final long session;
   private final long sequence;
   private final int position;
+  private boolean timeRead;
 
   /**
    * Made by replicas, and by tests of services.
@@ -62,6 +63,7 @@ public final class MessageContext {
 
   /** What the command shares with the others of its batch. */
   public BatchContext batch() {
+    timeRead = true;
     return batch;
   }
 
@@ -103,10 +105,16 @@ public final class MessageContext {
 
   /**
    * The group's time in microseconds since 1970. Equal for all commands of a batch, strictly
-   * increasing from batch to batch.
+   * increasing from batch to batch. A read that asks for it in an idle group is executed again
+   * after a new batch, so the time in its answer is about a second old at most.
    */
   public long timestampMicros() {
-    return batch.timestampMicros();
+    return batch().timestampMicros();
+  }
+
+  /** Whether {@link #timestampMicros} or {@link #batch} was called. For replicas. */
+  public boolean wasTimeRead() {
+    return timeRead;
   }
 
   /**

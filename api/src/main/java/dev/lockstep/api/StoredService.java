@@ -48,8 +48,14 @@ public abstract class StoredService implements Service, StateSize {
 
   @Override
   public final void restore(InputStream in) {
-    // The replica has restored the store, and there is no other state.
+    onStoreRestored(readOnly);
   }
+
+  /**
+   * The replica has replaced the store's content by that of a checkpoint. An exception refuses that
+   * checkpoint.
+   */
+  protected void onStoreRestored(SortedStore restored) {}
 
   @Override
   public final long stateBytes() {

@@ -6,6 +6,7 @@ import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
 import dev.lockstep.protocol.client.Lane;
 import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.view.RulesVersion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,11 @@ public abstract sealed class Caller implements Invoker
    */
   public Caller reportingExceptions() {
     return new Hurried(this, timeoutMicros(), true);
+  }
+
+  @Override
+  public boolean keepsIdempotencyKeys() {
+    return proxy().view().rulesVersion() >= RulesVersion.THIRD;
   }
 
   boolean reportsExceptions() {

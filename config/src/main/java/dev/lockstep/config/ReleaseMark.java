@@ -43,7 +43,8 @@ public final class ReleaseMark {
     return version(file) >= RulesVersion.SECOND;
   }
 
-  private static int version(Path file) throws IOException {
+  /** The newest rules for which the file is marked; less than 2 if it has no mark. */
+  public static int version(Path file) throws IOException {
     return YamlDocument.read(file, RulesVersion.THIRD).path(YamlDocument.VERSION).asInt();
   }
 }

@@ -14,8 +14,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ReservedParameters {
-  /** The {@link RulesVersion} of the first view. It is absent for version 1. */
+  /**
+   * Is 2 if the first view has {@link RulesVersion#SECOND} or a later one, and absent for version
+   * 1.
+   */
   public static final String RULES = "lockstep.rules";
+
+  /** The first view's version from 3 on. Clients of release 0.4 refuse that in {@link #RULES}. */
+  public static final String LATER_RULES = "lockstep.later-rules";
 
   /** The service's version in the first view. It is absent for version 1. */
   public static final String SERVICE_VERSION = "lockstep.service-version";
@@ -56,6 +62,7 @@ public final class ReservedParameters {
   public static SortedMap<String, String> forService(Map<String, String> parameters) {
     SortedMap<String, String> rest = new TreeMap<>(parameters);
     rest.remove(RULES);
+    rest.remove(LATER_RULES);
     rest.remove(SERVICE_VERSION);
     rest.remove(QUOTA);
     rest.remove(STORE);
@@ -69,6 +76,9 @@ public final class ReservedParameters {
   }
 
   static int rulesVersion(Map<String, String> parameters) {
+    if (parameters.containsKey(LATER_RULES)) {
+      return RulesVersion.THIRD;
+    }
     return parameters.containsKey(RULES) ? RulesVersion.SECOND : RulesVersion.FIRST;
   }
 
@@ -77,8 +87,10 @@ public final class ReservedParameters {
   }
 
   static void setRulesVersion(Map<String, String> parameters, int version) {
-    Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.SECOND);
-    parameters.compute(RULES, (key, old) -> version == RulesVersion.FIRST ? null : "" + version);
+    Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.THIRD);
+    parameters.compute(RULES, (key, old) -> version == RulesVersion.FIRST ? null : "2");
+    parameters.compute(
+        LATER_RULES, (key, old) -> version < RulesVersion.THIRD ? null : "" + version);
   }
 
   static void check(Map<String, String> parameters) {
@@ -86,6 +98,13 @@ public final class ReservedParameters {
     Rule.require(
         rules.equals("2"),
         RULES + " is '" + rules + "', but this release knows only '2'; upgrade it");
+    String later = parameters.getOrDefault(LATER_RULES, "3");
+    Rule.require(
+        later.equals("3"),
+        LATER_RULES + " is '" + later + "', but this release knows only '3'; upgrade it");
+    Rule.require(
+        parameters.containsKey(RULES) || !parameters.containsKey(LATER_RULES),
+        LATER_RULES + " needs " + RULES);
     String service = parameters.getOrDefault(SERVICE_VERSION, "1");
     Rule.require(
         service.matches("[1-9][0-9]{0,8}"),

@@ -2,18 +2,17 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.BatchExecutable;
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
-import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
-import dev.lockstep.replica.ServiceExecutor.Executed;
+import dev.lockstep.replica.ServiceWork.Executed;
 import dev.lockstep.storage.CommandMarker;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /**
  * One delivered batch on its way through the service: its commands unpacked and executed, the
@@ -35,7 +35,8 @@ final class BatchExecution {
   private final Replier replier;
   private final int resultBytes;
   private final BiConsumer<MessageContext, Throwable> onException;
-  private final Outbox outbox;
+  private final BatchOutbox outbox;
+  private final KeyTable keys;
   private final ThrownCommands thrown;
   private final CommandMarker marker;
   private final Latencies times;
@@ -59,6 +60,9 @@ final class BatchExecution {
   private MessageContext[] contexts;
   private byte[][] replies;
 
+  /** Of a service that takes all commands together; null for a command without a key. */
+  private KeyTable.Claim[] claims;
+
   /** Of these, the first command of the request that is next to be done, and the next command. */
   private int first;
 
@@ -74,6 +78,8 @@ final class BatchExecution {
       MessageContext.BatchContext batch,
       Executable service,
       Replier replier,
+      BatchOutbox outbox,
+      KeyTable keys,
       int resultBytes,
       BiConsumer<MessageContext, Throwable> onException,
       ThrownCommands thrown,
@@ -88,7 +94,8 @@ final class BatchExecution {
     this.replier = replier;
     this.resultBytes = resultBytes;
     this.onException = onException;
-    outbox = replier == null ? null : new Outbox();
+    this.outbox = outbox;
+    this.keys = keys;
     results = new ArrayList<>(requests.size());
   }
 
@@ -106,7 +113,7 @@ final class BatchExecution {
   Executed finish() {
     advance(Long.MAX_VALUE);
     times.onExecuted(System.nanoTime() - beganAt);
-    return new Executed(batch.instance(), results, outbox == null ? List.of() : outbox.pushes);
+    return new Executed(batch.instance(), results, outbox.pushes());
   }
 
   /**
@@ -169,7 +176,24 @@ final class BatchExecution {
     next = 0;
   }
 
+  private KeyTable.Claim claim(int i) {
+    KeyTable.Claim claim = keys.claim(contexts[i].client(), commands[i]);
+    if (claim != null) {
+      commands[i] = KeyedCommand.command(commands[i]);
+    }
+    return claim;
+  }
+
   private byte[] reply(int i) {
+    KeyTable.Claim claim = claims == null ? claim(i) : claims[i];
+    if (claim == null) {
+      return serviceReply(i);
+    }
+    byte[] reply = claim.isFirst() ? serviceReply(i) : null;
+    return claim.reply().apply(reply == null ? new byte[0] : reply, threw.containsKey(i - first));
+  }
+
+  private byte[] serviceReply(int i) {
     if (allThrew != null) {
       threw.put(i - first, allThrew);
     }
@@ -189,19 +213,34 @@ final class BatchExecution {
 
   /** Returns as many results as there are commands, whatever the service does. */
   private byte[][] executeTogether(BatchExecutable all) {
-    byte[][] results = null;
-    marker.enter(contexts[0], commands.length);
+    claims = new KeyTable.Claim[commands.length];
+    Arrays.setAll(claims, this::claim);
+    int[] fresh =
+        IntStream.range(0, commands.length)
+            .filter(i -> claims[i] == null || claims[i].isFirst())
+            .toArray();
+    byte[][] placed = new byte[commands.length][];
+    if (fresh.length == 0) {
+      return placed;
+    }
+    marker.enter(contexts[fresh[0]], fresh.length);
     try {
-      results = all.executeOrdered(commands.clone(), List.of(contexts));
+      byte[][] results =
+          all.executeOrdered(
+              IntStream.of(fresh).mapToObj(i -> commands[i]).toArray(byte[][]::new),
+              IntStream.of(fresh).mapToObj(i -> contexts[i]).toList());
+      for (int i = 0; results != null && i < Math.min(results.length, fresh.length); i++) {
+        placed[fresh[i]] = results[i];
+      }
     } catch (Throwable e) {
-      onException.accept(contexts[0], e);
+      onException.accept(contexts[fresh[0]], e);
       allThrew = e.getClass().getName();
     }
-    return results == null ? new byte[commands.length][] : Arrays.copyOf(results, commands.length);
+    return placed;
   }
 
   private byte[] replied(byte[] command, MessageContext context, byte[] result) {
-    if (outbox == null) {
+    if (replier == null) {
       return result;
     }
     outbox.begin(context);
@@ -220,30 +259,5 @@ final class BatchExecution {
 
   static UUID uuid(ClientId client) {
     return new UUID(client.high(), client.low());
-  }
-
-  private static Bytes bytes(byte[] array) {
-    return array == null || array.length == 0 ? Bytes.EMPTY : new Bytes(array);
-  }
-
-  /** Collects the pushes of one batch. */
-  private static final class Outbox implements Replier.Outbox {
-    private final List<ClientPush> pushes = new ArrayList<>();
-    private final Map<UUID, Integer> counts = new HashMap<>();
-    private MessageContext context;
-
-    void begin(MessageContext next) {
-      context = next;
-      counts.clear();
-    }
-
-    @Override
-    public void push(UUID client, byte[] message) {
-      int index = counts.merge(client, 1, Integer::sum) - 1;
-      pushes.add(
-          new ClientPush(
-              new ClientId(client.getMostSignificantBits(), client.getLeastSignificantBits()),
-              new Message.Push(context.instance(), context.position(), index, bytes(message))));
-    }
   }
 }

@@ -149,7 +149,7 @@ final class DirectQueryServer {
       }
       Request read =
           new Request(Request.Kind.UNORDERED, client, 0, query.id(), query.query(), Bytes.EMPTY);
-      executor.submit(List.of(new ServiceExecutor.Query(client, read, 0, this)));
+      executor.submit(List.of(new ServiceWork.Query(client, read, 0, this)));
     }
 
     /**

@@ -182,7 +182,7 @@ final class EffectCheck {
   }
 
   private String remedy(boolean isSigned) {
-    return "Run the earlier code, or make this code keep the results of old commands. "
+    return "Run the earlier code, or make this code keep the results of old commands: what is new needs a new version of the service. "
         + (isSigned
             ? "The group signs its results, so a change cannot be accepted"
             : "To change the past on purpose, stop the group and start it with --accept-changed-results "

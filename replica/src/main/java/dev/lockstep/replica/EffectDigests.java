@@ -71,7 +71,7 @@ final class EffectDigests {
   }
 
   /** The batch that began last is executed, perhaps tentatively. Returns its argument. */
-  ServiceExecutor.Executed end(ServiceExecutor.Executed executed) {
+  ServiceWork.Executed end(ServiceWork.Executed executed) {
     long replies = Checksums.START;
     for (ServiceResult result : executed.results()) {
       replies = Checksums.add(replies, result.digest().a());

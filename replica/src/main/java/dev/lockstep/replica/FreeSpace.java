@@ -1,6 +1,7 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.api.DiskReserve;
+import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.message.Bundle;
 import dev.lockstep.protocol.message.FullDisk;
@@ -71,7 +72,9 @@ final class FreeSpace {
 
   private boolean mayUseReserve(Request request) {
     try {
-      return Arrays.stream(Bundle.commands(request)).allMatch(reserve::mayUseReserve);
+      return Arrays.stream(Bundle.commands(request))
+          .map(KeyedCommand::command)
+          .allMatch(reserve::mayUseReserve);
     } catch (RuntimeException | StackOverflowError ofTheService) {
       return false;
     }

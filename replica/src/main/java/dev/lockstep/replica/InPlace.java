@@ -1,8 +1,8 @@
 package dev.lockstep.replica;
 
 import dev.lockstep.protocol.port.Delivery;
-import dev.lockstep.replica.ServiceExecutor.Batch;
-import dev.lockstep.replica.ServiceExecutor.Work;
+import dev.lockstep.replica.ServiceWork.Batch;
+import dev.lockstep.replica.ServiceWork.Work;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -22,6 +22,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
+import dev.lockstep.protocol.replica.checkpoint.HostPart;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -56,7 +57,7 @@ final class LoopPorts implements Actions {
   private final ReplicaCounters counters;
 
   /** What this turn has for the service, and for the thread that checks clients' signatures. */
-  private List<ServiceExecutor.Work> toExecute = new ArrayList<>();
+  private List<ServiceWork.Work> toExecute = new ArrayList<>();
 
   private List<SignatureWorker.Job> toCheck = new ArrayList<>();
 
@@ -262,12 +263,12 @@ final class LoopPorts implements Actions {
   @Override
   public void deliver(Delivery delivery) {
     counters.delivered(delivery.size());
-    toExecute.add(new ServiceExecutor.Batch(delivery));
+    toExecute.add(new ServiceWork.Batch(delivery));
   }
 
   @Override
   public void read(ClientId client, Request request, int replier) {
-    toExecute.add(new ServiceExecutor.Query(client, request, replier));
+    toExecute.add(new ServiceWork.Query(client, request, replier));
   }
 
   @Override
@@ -277,30 +278,32 @@ final class LoopPorts implements Actions {
 
   @Override
   public void runAhead(Delivery delivery) {
-    toExecute.add(new ServiceExecutor.RunAhead(delivery));
+    toExecute.add(new ServiceWork.RunAhead(delivery));
   }
 
   @Override
   public void rollBack(long instance) {
-    toExecute.add(new ServiceExecutor.RollBack(instance));
+    toExecute.add(new ServiceWork.RollBack(instance));
   }
 
   @Override
   public void snapshot(long instance) {
-    toExecute.add(new ServiceExecutor.Fix(checkpoints.take(instance)));
+    toExecute.add(new ServiceWork.Fix(checkpoints.take(instance)));
   }
 
   @Override
   public void install(Checkpoint checkpoint) {
     long time;
+    Bytes keys;
     try {
       time = CheckpointHead.timeMicros(checkpoint.head());
+      keys = new Bytes(HostPart.in(checkpoint.head()));
     } catch (DecodeException e) {
       throw new IllegalStateException("the core installs what it could not read", e);
     }
     int version = protocol.runningOrNull().inspect().viewAt(checkpoint.instance()).serviceVersion();
     toExecute.add(
-        new ServiceExecutor.Install(checkpoint.instance(), time, version, checkpoints.foreign()));
+        new ServiceWork.Install(checkpoint.instance(), time, version, keys, checkpoints.foreign()));
   }
 
   @Override
@@ -314,7 +317,7 @@ final class LoopPorts implements Actions {
     protocol.onNoticed(event, peer);
     if (event == Event.TRANSFER_DONE) {
       // The core reports this exactly where an installed state becomes verified.
-      toExecute.add(new ServiceExecutor.Verified());
+      toExecute.add(new ServiceWork.Verified());
     }
   }
 

@@ -65,7 +65,7 @@ final class OfflineCore {
     return List.copyOf(delivered);
   }
 
-  void onExecuted(ServiceExecutor.Executed executed) {
+  void onExecuted(ServiceWork.Executed executed) {
     core.onExecuted(executed.instance(), executed.results());
   }
 

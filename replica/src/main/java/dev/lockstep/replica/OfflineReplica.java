@@ -42,7 +42,7 @@ final class OfflineReplica {
   private final ServiceReplica.Builder given;
   private final int self;
   private final CommandMarker marker = CommandMarker.inMemory();
-  private final BlockingQueue<ServiceExecutor.Result> results = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ServiceWork.Result> results = new LinkedBlockingQueue<>();
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private Optional<String> warning = Optional.empty();
 
@@ -115,9 +115,7 @@ final class OfflineReplica {
           progress.accept(next);
           List<Record.Decided> part = LogReplay.readPart(log, next, last);
           executor.hand(
-              core.deliver(part).stream()
-                  .<ServiceExecutor.Work>map(ServiceExecutor.Batch::new)
-                  .toList());
+              core.deliver(part).stream().<ServiceWork.Work>map(ServiceWork.Batch::new).toList());
           await(part.size(), core::onExecuted, watch);
           next += part.size();
         }
@@ -133,7 +131,7 @@ final class OfflineReplica {
           View switched = core.view().raisedTo(Extensions.ofService(versions.range().newest()));
           executor.hand(
               List.of(
-                  new ServiceExecutor.Batch(
+                  new ServiceWork.Batch(
                       new Delivery(next, 0, Digest.ZERO, 0, 0, List.of(), switched))));
           await(1, executed -> {}, watch);
         }
@@ -151,7 +149,7 @@ final class OfflineReplica {
 
   private void take(OwnCheckpoint checkpoint, ServiceExecutor executor, OfflineCore core)
       throws InterruptedException {
-    executor.hand(List.of(new ServiceExecutor.Fix(checkpoint)));
+    executor.hand(List.of(new ServiceWork.Fix(checkpoint)));
     while (!checkpoint.hasClosedSnapshot() && !failure.isDone()) {
       Thread.sleep(CommandWatch.LOOK_MILLIS);
     }
@@ -175,12 +173,12 @@ final class OfflineReplica {
     }
   }
 
-  private void await(int instances, Consumer<ServiceExecutor.Executed> listener, CommandWatch watch)
+  private void await(int instances, Consumer<ServiceWork.Executed> listener, CommandWatch watch)
       throws InterruptedException {
     int left = instances;
     while (left > 0 && !failure.isDone()) {
       if (results.poll(CommandWatch.LOOK_MILLIS, TimeUnit.MILLISECONDS)
-          instanceof ServiceExecutor.Executed executed) {
+          instanceof ServiceWork.Executed executed) {
         listener.accept(executed);
         left--;
       } else {

@@ -2,6 +2,8 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.bytes.DecodeException;
+import dev.lockstep.protocol.replica.checkpoint.HostPart;
 import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
@@ -33,6 +35,7 @@ final class OwnCheckpoint {
 
   private volatile boolean givenUp;
   private volatile boolean closedSnapshot;
+  private volatile Supplier<byte[]> hostPart = () -> new byte[0];
 
   // On the checkpoint thread.
   private CheckpointWriter writer;
@@ -59,6 +62,11 @@ final class OwnCheckpoint {
 
   long instance() {
     return instance;
+  }
+
+  /** Before {@link #onFixed}. */
+  void setHostPart(Supplier<byte[]> content) {
+    hostPart = content;
   }
 
   /** The service has fixed its state. On the service's thread. */
@@ -135,7 +143,12 @@ final class OwnCheckpoint {
   }
 
   private CheckpointManifest completed(Bytes head, boolean provisional) throws IOException {
-    CheckpointManifest manifest = writer.complete(head);
+    CheckpointManifest manifest;
+    try {
+      manifest = writer.complete(HostPart.addTo(head, hostPart.get()));
+    } catch (DecodeException e) {
+      throw new IllegalStateException("the core made no head", e);
+    }
     try (CheckpointReader content = writer.read()) {
       readBack.check(content);
     }

@@ -372,10 +372,10 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
   }
 
   /** Results of one bundle of work of the executor. */
-  void onResults(List<ServiceExecutor.Result> results) {
+  void onResults(List<ServiceWork.Result> results) {
     if (replayed != null) {
-      for (ServiceExecutor.Result result : results) {
-        ServiceExecutor.Executed executed = (ServiceExecutor.Executed) result;
+      for (ServiceWork.Result result : results) {
+        ServiceWork.Executed executed = (ServiceWork.Executed) result;
         guarded(() -> replica.onExecuted(executed.instance(), executed.results()));
         replayed.run();
       }
@@ -383,23 +383,25 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
     }
     feed(
         core -> {
-          for (ServiceExecutor.Result result : results) {
-            if (result instanceof ServiceExecutor.Executed executed) {
+          for (ServiceWork.Result result : results) {
+            if (result instanceof ServiceWork.Executed executed) {
               core.onExecuted(executed.instance(), executed.results(), executed.pushes());
-            } else if (result instanceof ServiceExecutor.RanAhead ahead) {
+            } else if (result instanceof ServiceWork.RanAhead ahead) {
               core.onRanAhead(ahead.instance(), ahead.results());
-            } else if (result instanceof ServiceExecutor.RollBack undone) {
+            } else if (result instanceof ServiceWork.RollBack undone) {
               core.onRolledBack(undone.instance());
-            } else if (result instanceof ServiceExecutor.Read read) {
+            } else if (result instanceof ServiceWork.Read read && read.timeMicros() >= 0) {
+              core.time().onRead(read.request(), read.replier(), read.result(), read.timeMicros());
+            } else if (result instanceof ServiceWork.Read read) {
               core.onRead(read.client(), read.request(), read.replier(), read.result());
-            } else if (result instanceof ServiceExecutor.Throttled throttled) {
-              ServiceExecutor.Query query = throttled.query();
+            } else if (result instanceof ServiceWork.Throttled throttled) {
+              ServiceWork.Query query = throttled.query();
               if (query.directOrNull() == null) {
                 core.onReadThrottled(query.request(), query.replier(), throttled.dropped());
               } else if (throttled.dropped()) {
                 query.directOrNull().onDropped();
               }
-            } else if (result instanceof ServiceExecutor.Installed installed) {
+            } else if (result instanceof ServiceWork.Installed installed) {
               core.onInstalled(installed.instance(), installed.done());
             }
           }

@@ -2,8 +2,8 @@ package dev.lockstep.replica;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.replica.ServiceExecutor.Query;
-import dev.lockstep.replica.ServiceExecutor.Throttled;
+import dev.lockstep.replica.ServiceWork.Query;
+import dev.lockstep.replica.ServiceWork.Throttled;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;

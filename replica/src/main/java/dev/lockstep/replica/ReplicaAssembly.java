@@ -72,6 +72,7 @@ final class ReplicaAssembly {
 
   // What the start finds out.
   private StartState.Kind started;
+  private ServiceTimer timer;
   private InetSocketAddress peerAddress;
   private InetSocketAddress clientAddress;
 
@@ -245,6 +246,8 @@ final class ReplicaAssembly {
     try {
       given.approvals.prepare(given.service);
       executor.beforeEachBatch(batch -> given.approvals.enter(batch.instance(), batch.view()));
+      timer = new ServiceTimer(given.service, this::tellDeadline);
+      executor.setTimer(timer);
       executor.start();
       serviceWatch.begin(threads.strangerLoops());
       StartState state =
@@ -274,6 +277,8 @@ final class ReplicaAssembly {
                   protocol.loop().execute(() -> protocol.replay(core, ports, state, part, done)));
       serviceWatch.onReplayed();
       protocol.loop().submit(() -> protocol.start(core, ports, state)).get();
+      executor.hand(List.of()); // a first state may have a deadline too
+      tellDeadline();
       new Upkeep(self, cluster, settings, space, network.trust(), clients, status, threads.reader())
           .begin(protocol.loop());
       ReplicaWatch watch = new ReplicaWatch(given, stored, space, status, metrics.registry());
@@ -313,6 +318,10 @@ final class ReplicaAssembly {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while starting", e);
     }
+  }
+
+  private void tellDeadline() {
+    protocol.post(core -> core.time().onDeadline(timer.wanted()));
   }
 
   private void followViews(Replica core) {

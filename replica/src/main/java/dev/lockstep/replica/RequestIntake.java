@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.api.RequestVerifier;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -15,6 +16,7 @@ import dev.lockstep.protocol.message.Outcome;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ResultDigest;
 import dev.lockstep.protocol.message.Statements;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -124,7 +126,7 @@ final class RequestIntake {
     try {
       UUID client = BatchExecution.uuid(request.client());
       for (byte[] command : Bundle.commands(request)) {
-        if (!requestVerifierOrNull.isValid(client, command)) {
+        if (!isValid(request, client, command)) {
           return false;
         }
       }
@@ -135,6 +137,19 @@ final class RequestIntake {
       counters.serviceException();
       return false;
     }
+  }
+
+  /**
+   * The rules may switch before a keyed command is ordered, so until then both readings must be
+   * valid.
+   */
+  private boolean isValid(Request request, UUID client, byte[] command) {
+    if (request.kind() != Request.Kind.ORDERED || !KeyedCommand.isOne(command)) {
+      return requestVerifierOrNull.isValid(client, command);
+    }
+    return requestVerifierOrNull.isValid(client, KeyedCommand.command(command))
+        && (view.get().rulesVersion() >= RulesVersion.THIRD
+            || requestVerifierOrNull.isValid(client, command));
   }
 
   /** Whether it makes the log longer for a client's sake; to end something is always welcome. */

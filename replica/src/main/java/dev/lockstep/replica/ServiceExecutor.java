@@ -5,11 +5,27 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
-import dev.lockstep.protocol.message.ClientId;
-import dev.lockstep.protocol.message.Request;
+import dev.lockstep.api.TimedService;
+import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ServiceResult;
-import dev.lockstep.protocol.port.ClientPush;
 import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.protocol.replica.checkpoint.HostPart;
+import dev.lockstep.replica.ServiceWork.Batch;
+import dev.lockstep.replica.ServiceWork.Begun;
+import dev.lockstep.replica.ServiceWork.Executed;
+import dev.lockstep.replica.ServiceWork.Fix;
+import dev.lockstep.replica.ServiceWork.Install;
+import dev.lockstep.replica.ServiceWork.Installed;
+import dev.lockstep.replica.ServiceWork.Query;
+import dev.lockstep.replica.ServiceWork.RanAhead;
+import dev.lockstep.replica.ServiceWork.Read;
+import dev.lockstep.replica.ServiceWork.Restore;
+import dev.lockstep.replica.ServiceWork.Result;
+import dev.lockstep.replica.ServiceWork.RollBack;
+import dev.lockstep.replica.ServiceWork.RunAhead;
+import dev.lockstep.replica.ServiceWork.Stop;
+import dev.lockstep.replica.ServiceWork.Verified;
+import dev.lockstep.replica.ServiceWork.Work;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.RunningCommand;
@@ -43,57 +59,6 @@ import org.slf4j.LoggerFactory;
  * Never reads: a client can have any number of them done by one replica, and each vote would wait.
  */
 final class ServiceExecutor {
-  /** Something to run. */
-  sealed interface Work {}
-
-  record Batch(Delivery delivery) implements Work {}
-
-  /** A batch that is not decided yet. Its {@link Batch} follows, or a {@link RollBack}. */
-  record RunAhead(Delivery delivery) implements Work {}
-
-  record RollBack(long instance) implements Work, Result {}
-
-  record Query(ClientId client, Request request, int replier, DirectQueryServer.Call directOrNull)
-      implements Work {
-    Query(ClientId client, Request request, int replier) {
-      this(client, request, replier, null);
-    }
-  }
-
-  /** The state is to be fixed as it is. */
-  record Fix(OwnCheckpoint taking) implements Work {}
-
-  /** The state of others is to be taken up; it is of this instance and ordered time. */
-  record Install(long instance, long timeMicros, int serviceVersion, ForeignCheckpoint from)
-      implements Work {}
-
-  /** The state that was installed last has been verified. */
-  record Verified() implements Work {}
-
-  private record Restore(CheckpointReader checkpoint, long timeMicros, CompletableFuture<Void> done)
-      implements Work {}
-
-  /** The loop began it, and its replies turned out to be long. */
-  private record Begun(BatchExecution execution) implements Work {}
-
-  private record Stop() implements Work {}
-
-  /** What came of it. */
-  sealed interface Result {}
-
-  record Executed(long instance, List<ServiceResult> results, List<ClientPush> pushes)
-      implements Result {}
-
-  record RanAhead(long instance, List<ServiceResult> results) implements Result {}
-
-  record Read(ClientId client, Request request, int replier, ServiceResult result)
-      implements Result {}
-
-  /** A read that is to be answered BUSY; unless it is dropped, another result for it follows. */
-  record Throttled(Query query, boolean dropped) implements Result {}
-
-  record Installed(long instance, boolean done) implements Result {}
-
   private static final Logger LOG = LoggerFactory.getLogger(ServiceExecutor.class);
 
   /** Results that are handed over together. */
@@ -138,11 +103,13 @@ final class ServiceExecutor {
   private final ReadQueue reads = new ReadQueue(accounts, results::add);
 
   private final TentativeBatches tentative;
+  private final KeyTable keys = new KeyTable();
   private final Thread thread;
   private volatile Thread executing;
   private Consumer<Delivery> beforeBatch = delivery -> {};
   private EffectDigests effects;
   private ServiceVersions versions;
+  private ServiceTimer timer;
   private CommandMarker marker = CommandMarker.inMemory();
   private MessageContext.BatchContext last = new MessageContext.BatchContext(0, 0, 0, 0, 0);
 
@@ -174,11 +141,13 @@ final class ServiceExecutor {
     quick =
         replier == null
             && !(state instanceof StoredState)
+            && !(state instanceof TimedService)
             && service instanceof SingleExecutable single
             && single.isQuick();
     tentative = new TentativeBatches(state);
     effects = new EffectDigests(service, null, digest -> {});
     versions = new ServiceVersions(service, onFatal);
+    timer = new ServiceTimer(service, () -> {});
     this.resultBytes = resultBytes;
     times = counters.latencies;
     failures = new ServiceFailures(self, counters, clock);
@@ -193,6 +162,11 @@ final class ServiceExecutor {
   /** Called on the executing thread before the commands of a batch. Set it before the start. */
   void beforeEachBatch(Consumer<Delivery> listener) {
     beforeBatch = listener;
+  }
+
+  /** Set it before the start. */
+  void setTimer(ServiceTimer own) {
+    timer = own;
   }
 
   /** Set it before the start. */
@@ -306,6 +280,7 @@ final class ServiceExecutor {
           if (!executeQueued(bundle == null ? queue.poll() : bundle)) {
             return;
           }
+          timer.review(last, failures);
           executeReads();
           idleNanos = reads.nanosUntilDue(clock.getAsLong());
           if (!results.isEmpty()) {
@@ -385,10 +360,11 @@ final class ServiceExecutor {
 
   private void begin(Restore restore) {
     try {
+      keys.restore(HostPart.in(restore.checkpoint().manifest().head()));
       StartCheckpoint.load(restore.checkpoint(), state);
       startAfter(restore.checkpoint().manifest().instance(), restore.timeMicros());
       restore.done().complete(null);
-    } catch (IOException | RuntimeException | Error e) {
+    } catch (IOException | DecodeException | RuntimeException | Error e) {
       restore.done().completeExceptionally(e);
     }
   }
@@ -401,6 +377,7 @@ final class ServiceExecutor {
   private void fix(OwnCheckpoint taking) {
     try {
       effects.onCheckpoint(taking);
+      taking.setHostPart(keys.fix());
       taking.onFixed(tentative.deliveredState());
     } catch (Throwable e) {
       LOG.error(
@@ -418,6 +395,7 @@ final class ServiceExecutor {
     } else if (work instanceof RollBack rollBack) {
       last = tentative.rollBack(rollBack.instance());
       effects.rollBack(rollBack.instance());
+      keys.rollBack(rollBack.instance());
       return rollBack;
     } else if (work instanceof Begun begun) {
       return delivered(effects.end(begun.execution().finish()));
@@ -432,7 +410,7 @@ final class ServiceExecutor {
               : install.from().restore(state::restore);
       startAfter(install.instance(), install.timeMicros());
       last = last.withServiceVersion(install.serviceVersion());
-      return new Installed(install.instance(), installed);
+      return new Installed(install.instance(), installed && keys.install(install.keys().array()));
     }
     throw new IllegalArgumentException("nothing that has a result: " + work);
   }
@@ -447,7 +425,8 @@ final class ServiceExecutor {
       return query.directOrNull().execute(context, thrown.isVerified());
     }
     ServiceResult result = readExecution.execute(query.client(), query.request(), context);
-    results.add(new Read(query.client(), query.request(), query.replier(), result));
+    long time = context.wasTimeRead() ? last.timestampMicros() : -1;
+    results.add(new Read(query.client(), query.request(), query.replier(), result, time));
     return result.bytes().length();
   }
 
@@ -459,6 +438,7 @@ final class ServiceExecutor {
 
   private Executed delivered(Executed executed) {
     effects.deliver(thrown.isVerified());
+    keys.deliver();
     return executed;
   }
 
@@ -471,9 +451,22 @@ final class ServiceExecutor {
     if (service instanceof ViewFollower follower) {
       follower.enter(delivery.view());
     }
+    keys.begin(delivery);
+    BatchOutbox outbox = new BatchOutbox();
+    timer.fire(last, outbox, marker, failures);
     BiConsumer<MessageContext, Throwable> onThrow = failures::onException;
     return new BatchExecution(
-        delivery, last, service, replier, resultBytes, onThrow, thrown, marker, times);
+        delivery,
+        last,
+        service,
+        replier,
+        outbox,
+        keys,
+        resultBytes,
+        onThrow,
+        thrown,
+        marker,
+        times);
   }
 
   /** Which commands of recent requests threw. */

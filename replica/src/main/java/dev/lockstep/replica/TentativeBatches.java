@@ -6,6 +6,7 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.TimedService;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class TentativeBatches {
   private static final class Entry {
-    final ServiceExecutor.Executed executed;
+    final ServiceWork.Executed executed;
     final MessageContext.BatchContext before;
     final Snapshot forRollback;
 
@@ -37,7 +38,7 @@ final class TentativeBatches {
     @Nullable Snapshot forCheckpoint;
 
     Entry(
-        ServiceExecutor.Executed executed,
+        ServiceWork.Executed executed,
         MessageContext.BatchContext before,
         Snapshot forRollback,
         Snapshot forCheckpoint) {
@@ -65,7 +66,9 @@ final class TentativeBatches {
   /** Direct queries and attestations are answered at once, so they must never see such a batch. */
   static boolean areAllowed(Executable service, Recoverable state) {
     return state.allowsTentativeExecution()
-        && !(service instanceof DirectQueries || service instanceof Attesting);
+        && !(service instanceof DirectQueries
+            || service instanceof Attesting
+            || service instanceof TimedService);
   }
 
   boolean isEmpty() {
@@ -77,17 +80,17 @@ final class TentativeBatches {
    *
    * @param before what reads are told of the last batch in that state
    */
-  ServiceExecutor.Executed run(
-      MessageContext.BatchContext before, Supplier<ServiceExecutor.Executed> batch) {
+  ServiceWork.Executed run(
+      MessageContext.BatchContext before, Supplier<ServiceWork.Executed> batch) {
     Snapshot forRollback = state.snapshot();
     Snapshot forCheckpoint = state.snapshot();
-    ServiceExecutor.Executed executed = batch.get();
+    ServiceWork.Executed executed = batch.get();
     entries.add(new Entry(executed, before, forRollback, forCheckpoint));
     return executed;
   }
 
   /** The oldest batch is delivered. Returns its results. */
-  ServiceExecutor.Executed confirm() {
+  ServiceWork.Executed confirm() {
     Entry oldest = entries.removeFirst();
     oldest.close();
     return oldest.executed;

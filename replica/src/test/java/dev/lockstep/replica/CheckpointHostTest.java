@@ -419,8 +419,8 @@ class CheckpointHostTest {
     Request read = new Request(Request.Kind.UNORDERED, client, 0, 1, Bytes.EMPTY, Bytes.EMPTY);
     executor.submit(
         List.of(
-            new ServiceExecutor.Install(4, TIME, 1, behind.foreign()),
-            new ServiceExecutor.Query(client, read, 0)));
+            new ServiceWork.Install(4, TIME, 1, Bytes.EMPTY, behind.foreign()),
+            new ServiceWork.Query(client, read, 0)));
     MessageContext seen = reads.take();
     assertThat(seen.instance()).isEqualTo(4);
     assertThat(seen.timestampMicros()).isEqualTo(TIME);

@@ -84,10 +84,10 @@ class EffectCheckTest {
   }
 
   private EffectCheck run(First service) throws Exception {
-    return run(service, new ServiceExecutor.Batch(delivery(1, 1)));
+    return run(service, new ServiceWork.Batch(delivery(1, 1)));
   }
 
-  private EffectCheck run(First service, ServiceExecutor.Work... work) throws Exception {
+  private EffectCheck run(First service, ServiceWork.Work... work) throws Exception {
     heard.clear();
     try (EffectFiles files = EffectFiles.open(data)) {
       EffectCheck check = new EffectCheck(0, files, service, View.Mode.BYZANTINE, null, heard::add);
@@ -118,7 +118,7 @@ class EffectCheckTest {
   }
 
   private void assertExecuted() {
-    assertThat(heard).singleElement().isInstanceOf(ServiceExecutor.Executed.class);
+    assertThat(heard).singleElement().isInstanceOf(ServiceWork.Executed.class);
   }
 
   private void assertStopped(String effects) {
@@ -165,19 +165,19 @@ class EffectCheckTest {
   @Test
   void anotherBatchAtTheSameInstanceIsNotCompared() throws Exception {
     run(new First());
-    run(new Second(), new ServiceExecutor.Batch(delivery(1, 2)));
+    run(new Second(), new ServiceWork.Batch(delivery(1, 2)));
     assertExecuted();
   }
 
   @Test
   void aTentativeBatchCountsOnlyOnceItIsDelivered() throws Exception {
-    run(new Second(), new ServiceExecutor.RunAhead(delivery(1, 1)));
+    run(new Second(), new ServiceWork.RunAhead(delivery(1, 1)));
     run(
         new First(),
-        new ServiceExecutor.RunAhead(delivery(1, 9)),
-        new ServiceExecutor.RollBack(1),
-        new ServiceExecutor.RunAhead(delivery(1, 1)),
-        new ServiceExecutor.Batch(delivery(1, 1)));
+        new ServiceWork.RunAhead(delivery(1, 9)),
+        new ServiceWork.RollBack(1),
+        new ServiceWork.RunAhead(delivery(1, 1)),
+        new ServiceWork.Batch(delivery(1, 1)));
     run(new Second());
     assertStopped("replies");
   }
@@ -186,7 +186,7 @@ class EffectCheckTest {
   void anUnverifiedStateLeavesNoDigest() {
     EffectDigests digests = new EffectDigests(new First(), null, heard::add);
     digests.begin(delivery(1, 1));
-    digests.end(new ServiceExecutor.Executed(1, List.of(), List.of()));
+    digests.end(new ServiceWork.Executed(1, List.of(), List.of()));
     digests.deliver(false);
     assertThat(heard).isEmpty();
   }

@@ -126,7 +126,7 @@ class EveryThreadTest {
     ClientId client = new ClientId(0, 1);
     Request read = new Request(Request.Kind.UNORDERED, client, 1, 1, Bytes.EMPTY, Bytes.EMPTY);
     ((ServiceExecutor) field(parts, "executor"))
-        .submit(List.of(new ServiceExecutor.Query(client, read, 0)));
+        .submit(List.of(new ServiceWork.Query(client, read, 0)));
   }
 
   private static List<Thread> threads(String prefix) {

@@ -9,11 +9,11 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Delivery;
-import dev.lockstep.replica.ServiceExecutor.Batch;
-import dev.lockstep.replica.ServiceExecutor.Query;
-import dev.lockstep.replica.ServiceExecutor.Read;
-import dev.lockstep.replica.ServiceExecutor.Result;
-import dev.lockstep.replica.ServiceExecutor.Throttled;
+import dev.lockstep.replica.ServiceWork.Batch;
+import dev.lockstep.replica.ServiceWork.Query;
+import dev.lockstep.replica.ServiceWork.Read;
+import dev.lockstep.replica.ServiceWork.Result;
+import dev.lockstep.replica.ServiceWork.Throttled;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -90,7 +90,7 @@ class ExpensiveReadsTest {
     executor.submit(List.of(read(1)));
     assertThat(results.take()).isInstanceOf(Read.class);
     executor.submit(List.of(write(), read(2)));
-    assertThat(results.take()).isInstanceOf(ServiceExecutor.Executed.class);
+    assertThat(results.take()).isInstanceOf(ServiceWork.Executed.class);
     clock.addAndGet(ReadQueue.BUSY_AFTER_NANOS);
     assertThat(results.take()).isEqualTo(new Throttled(read(2), false));
   }
@@ -110,7 +110,7 @@ class ExpensiveReadsTest {
   void quickWritesStillRunInPlaceWhileAReadIsHeld() throws InterruptedException {
     do {
       executor.submit(List.of(write()));
-      assertThat(results.take()).isInstanceOf(ServiceExecutor.Executed.class);
+      assertThat(results.take()).isInstanceOf(ServiceWork.Executed.class);
       Thread.sleep(1);
     } while (writtenOn != Thread.currentThread());
   }

@@ -16,10 +16,11 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
-import dev.lockstep.replica.ServiceExecutor.Batch;
-import dev.lockstep.replica.ServiceExecutor.Executed;
-import dev.lockstep.replica.ServiceExecutor.Query;
-import dev.lockstep.replica.ServiceExecutor.Result;
+import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
+import dev.lockstep.replica.ServiceWork.Batch;
+import dev.lockstep.replica.ServiceWork.Executed;
+import dev.lockstep.replica.ServiceWork.Query;
+import dev.lockstep.replica.ServiceWork.Result;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CheckpointWriter;
@@ -152,7 +153,7 @@ class ServiceExecutorTest {
 
   @Test
   void aDecidedBatchWaitsForFewOfTheReadsThatCameBeforeIt() throws InterruptedException {
-    List<ServiceExecutor.Work> reads = new ArrayList<>();
+    List<ServiceWork.Work> reads = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       reads.add(read(i % 2 == 0 ? ALICE : BOB, i));
     }
@@ -165,7 +166,7 @@ class ServiceExecutorTest {
     assertThat(service.asked.indexOf("write 1")).isBetween(1, 64);
     assertThat(all).hasSize(501);
     // What is read afterwards sees the batch.
-    ServiceExecutor.Read last = (ServiceExecutor.Read) all.get(500);
+    ServiceWork.Read last = (ServiceWork.Read) all.get(500);
     assertThat(last.result()).isEqualTo(result(5));
   }
 
@@ -206,7 +207,7 @@ class ServiceExecutorTest {
             new ReadBack(null),
             fatal::add);
     executor.start();
-    executor.submit(List.of(new ServiceExecutor.Fix(checkpoints.take(4))));
+    executor.submit(List.of(new ServiceWork.Fix(checkpoints.take(4))));
     assertThat(fatal.poll(20, TimeUnit.SECONDS)).contains("snapshot() failed at instance 4");
     checkpoints.end();
   }
@@ -239,7 +240,7 @@ class ServiceExecutorTest {
     for (int b : state) {
       writer.content().write(b);
     }
-    writer.complete(Bytes.EMPTY);
+    writer.complete(new CheckpointHead(3, List.of(), List.of(), List.of()).encode());
     writer.publish();
     return store.openNewest();
   }
@@ -318,7 +319,7 @@ class ServiceExecutorTest {
       List<Result> results = done.poll(20, TimeUnit.SECONDS);
       other.end();
 
-      assertThat(((ServiceExecutor.Executed) results.get(0)).results())
+      assertThat(((ServiceWork.Executed) results.get(0)).results())
           .extracting(ServiceResult::bytes)
           .containsExactly(
               Bundle.of(new byte[][] {{0}, {1}, {2}}),

@@ -61,7 +61,7 @@ class StoredStateTest {
           BEFORE,
           () -> {
             store.put(new byte[] {(byte) ++batches}, new byte[5 << 20]); // a segment each
-            return new ServiceExecutor.Executed(instance, List.of(), List.of());
+            return new ServiceWork.Executed(instance, List.of(), List.of());
           });
     }
     tentative.confirm();

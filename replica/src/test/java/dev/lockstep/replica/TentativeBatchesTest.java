@@ -57,7 +57,7 @@ class TentativeBatchesTest implements Recoverable {
         new MessageContext.BatchContext(instance - 1, 0, 0, 0, 0),
         () -> {
           value = instance;
-          return new ServiceExecutor.Executed(instance, List.of(), List.of());
+          return new ServiceWork.Executed(instance, List.of(), List.of());
         });
   }
 

@@ -166,4 +166,7 @@ public sealed interface Sighting {
 
   /** The run is over. */
   record Ended() implements Sighting {}
+
+  /** The service of a correct replica has this deadline, which is so far after its last batch. */
+  record DeadlineSet(long micros, long aheadMicros) implements Sighting {}
 }

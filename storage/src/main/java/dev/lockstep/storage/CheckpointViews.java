@@ -7,6 +7,7 @@ import dev.lockstep.protocol.bytes.Decoder;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.ledger.ProvenViews;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
+import dev.lockstep.protocol.replica.checkpoint.HostPart;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public final class CheckpointViews {
   /** The view that ordered the last instance of a checkpoint, by the checkpoint's own word. */
   public static View last(Bytes head, View first) throws LogException {
     CheckpointHead decoded = decode(head, first);
-    return decoded.parts().size() <= PART + 1
+    return HostPart.without(decoded.parts()).size() <= PART + 1
         ? first
         : views(decoded).stream()
             .filter(view -> view.firstInstance() <= decoded.instance())
@@ -92,7 +93,7 @@ public final class CheckpointViews {
 
   private static List<View> views(CheckpointHead head) throws LogException {
     try {
-      if (head.parts().size() <= PART + 1) {
+      if (HostPart.without(head.parts()).size() <= PART + 1) {
         throw new DecodeException("it holds no views");
       }
       Decoder in = new Decoder(head.parts().get(PART).array(), CodecLimits.DEFAULTS);

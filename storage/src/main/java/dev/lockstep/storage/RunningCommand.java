@@ -1,5 +1,6 @@
 package dev.lockstep.storage;
 
+import dev.lockstep.api.TimedService;
 import dev.lockstep.protocol.message.ClientId;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -33,6 +34,8 @@ public record RunningCommand(
   public String describe() {
     if (position == UPGRADE) {
       return "onUpgrade at instance " + instance;
+    } else if (position == TimedService.POSITION) {
+      return "onDeadline at instance " + instance;
     } else if (position < 0) {
       return "a read of client " + client + " after instance " + instance;
     }

@@ -26,7 +26,10 @@ public final class TestClock implements InstantSource {
     now = start;
   }
 
-  /** Moves the clock forward. A service sees the new time with the next ordered command. */
+  /**
+   * Moves the clock forward. A service sees the new time with the next batch, which a deadline or a
+   * read of the time also causes.
+   */
   public synchronized void advance(Duration step) {
     if (step.isNegative()) {
       throw new IllegalArgumentException(

@@ -1,7 +1,10 @@
 package dev.lockstep.testkit;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.MessageContext.BatchContext;
+import dev.lockstep.api.Replier;
+import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.VersionedService;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -82,8 +85,21 @@ public final class TestContexts {
     return unordered(CLIENT);
   }
 
-  /** A read. As in a group, it has the time of the last batch, and not that of the clock. */
+  /** A read. It has the time of the last batch, and not that of the clock. */
   public MessageContext unordered(UUID client) {
     return new MessageContext(last, client, 0, 0, -1);
+  }
+
+  /** Calls a service directly as {@link #CLIENT}, and drops its pushes. */
+  public Invoker invoker(SingleExecutable service) {
+    return invoker(service, CLIENT, (client, message) -> {});
+  }
+
+  /**
+   * Calls a service directly. Each call is a new batch at the clock's time, so a deadline that has
+   * passed fires first. The service's exceptions reach the test.
+   */
+  public Invoker invoker(SingleExecutable service, UUID client, Replier.Outbox pushes) {
+    return new DirectInvoker(this, service, client, pushes);
   }
 }

@@ -17,6 +17,7 @@ import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Regency;
 import dev.lockstep.protocol.replica.facts.RequestCarrier;
+import dev.lockstep.protocol.replica.facts.ServiceDeadline;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.facts.Values;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -70,6 +71,7 @@ abstract class AllFacts {
   final Timeouts timeouts;
   final Clocks clocks;
   final Sessions sessions;
+  final ServiceDeadline deadline;
   final ReplyCache held;
   final CheckpointSchedule schedule;
   final ReplicatedState protocolState;
@@ -110,6 +112,7 @@ abstract class AllFacts {
           Set<Bytes> revoked = views.revoked(instance);
           return !revoked.isEmpty() && revoked.contains(client.bytes());
         });
+    deadline = new ServiceDeadline(clock, sessions::timeMicros);
     held = new ReplyCache(view.limits());
     schedule =
         new CheckpointSchedule(

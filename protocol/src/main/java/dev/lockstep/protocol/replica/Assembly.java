@@ -11,6 +11,7 @@ import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.replica.admission.ReadBarrier;
 import dev.lockstep.protocol.replica.admission.Replies;
 import dev.lockstep.protocol.replica.admission.RequestChecks;
+import dev.lockstep.protocol.replica.admission.StaleReads;
 import dev.lockstep.protocol.replica.catchup.DecisionFetcher;
 import dev.lockstep.protocol.replica.catchup.DecisionServer;
 import dev.lockstep.protocol.replica.catchup.RoundTrips;
@@ -30,6 +31,7 @@ import dev.lockstep.protocol.replica.membership.LatencyReporter;
 import dev.lockstep.protocol.replica.membership.Membership;
 import dev.lockstep.protocol.replica.membership.Retirement;
 import dev.lockstep.protocol.replica.membership.ViewCertifier;
+import dev.lockstep.protocol.replica.ordering.DeadlineWatch;
 import dev.lockstep.protocol.replica.ordering.Decisions;
 import dev.lockstep.protocol.replica.ordering.DurableLead;
 import dev.lockstep.protocol.replica.ordering.InstanceWatch;
@@ -97,6 +99,7 @@ final class Assembly extends CatchUpAssembly {
   final LeaseGrantor leaseGrantor;
   final LeaseHolder leaseHolder;
   final InstanceWatch instanceWatch;
+  final DeadlineWatch deadlineWatch;
   final Decisions decisions;
   final ExecutionQueue executing;
   final RunAhead runAhead;
@@ -175,18 +178,7 @@ final class Assembly extends CatchUpAssembly {
     replies = new Replies(self, views, log, voice, held, ports);
     pushes = new Pushes(voice, rules.progress(), ports);
     lost = new LostRequests(out, sessions, replies);
-    readBarrier =
-        new ReadBarrier(
-            clock,
-            out,
-            window,
-            voice,
-            timeouts,
-            held,
-            replies,
-            config.requestBudgets(),
-            rules.tentative(),
-            ports);
+    readBarrier = readBarrier();
     executing = new ExecutionQueue(views, held, replies, pushes);
     runAhead =
         new RunAhead(
@@ -216,6 +208,7 @@ final class Assembly extends CatchUpAssembly {
     readBarrier.setLeases(leaseHolder);
     instanceWatch =
         new InstanceWatch(clock, window, regency, timeouts, pool, stops, rules.progress());
+    deadlineWatch = deadlineWatch();
     decisions = decisions();
 
     deliverer = deliverer();
@@ -227,6 +220,26 @@ final class Assembly extends CatchUpAssembly {
 
     Occasions.listen(this, ports);
     new Schedule(this).set();
+  }
+
+  private ReadBarrier readBarrier() {
+    return new ReadBarrier(
+        clock,
+        out,
+        window,
+        voice,
+        timeouts,
+        held,
+        replies,
+        new StaleReads(clocks, peers),
+        config.requestBudgets(),
+        rules.tentative(),
+        ports);
+  }
+
+  private DeadlineWatch deadlineWatch() {
+    return new DeadlineWatch(
+        clock, clocks, window, regency, timeouts, deadline, stops, rules.progress());
   }
 
   private Stops stops() {
@@ -408,6 +421,7 @@ final class Assembly extends CatchUpAssembly {
         voice,
         peers,
         clocks,
+        deadline,
         timeouts,
         pool,
         voter,

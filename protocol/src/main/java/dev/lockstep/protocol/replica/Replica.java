@@ -365,6 +365,11 @@ public final class Replica {
     advance();
   }
 
+  /** Events of a service that uses the time. */
+  public TimeEvents time() {
+    return new TimeEvents(parts);
+  }
+
   /** Checkpoints outside the schedule. */
   public ExtraCheckpoints extraCheckpoints() {
     return parts.checkpoints.extra();

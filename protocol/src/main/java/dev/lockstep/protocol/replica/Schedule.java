@@ -78,6 +78,7 @@ final class Schedule {
         parts.lost);
     parts.proposer.watchFillers();
     parts.instanceWatch.onTime();
+    parts.deadlineWatch.onTime();
     parts.leaderWatch.onTime();
     parts.admission.forwardBacklog();
     parts.retirement.onTime();

@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * How long a member or a client may keep others waiting without breaking a rule (RULES 29, 32, 35,
- * 36, 41, 43). Times are in microseconds.
+ * 36, 41, 43, 56). Times are in microseconds.
  */
 @NullMarked
 public interface ProgressRule {
@@ -168,5 +168,23 @@ public interface ProgressRule {
   /** Whether the leader asks for the requests of a client that does not reach it (trace F75). */
   default boolean asksForRelay() {
     return true;
+  }
+
+  /** Whether a deadline of the service has been due for too long (trace F80). */
+  default boolean isDeadlineOverdue(long dueFor, long timeout) {
+    return dueFor > 2 * timeout;
+  }
+
+  /**
+   * How much longer a leader may take for a deadline if it says that its clock is behind (trace
+   * F81).
+   */
+  default long allowanceForClock(long behind, long clockBound) {
+    return Math.max(0, Math.min(behind, clockBound));
+  }
+
+  /** Whether a read that saw a time of this age must see a newer one (trace F82). */
+  default boolean isTimeStale(long age, long clockBound, long baseTimeout) {
+    return age > clockBound + baseTimeout;
   }
 }

@@ -17,7 +17,10 @@ public final class RulesVersion {
   /** The rules of release f31d5d4a. */
   public static final int SECOND = 2;
 
-  /** The newest rules that this release knows. They add versions of the service. */
+  /**
+   * The newest rules that this release knows. They add versions of the service, and idempotency
+   * keys.
+   */
   public static final int THIRD = 3;
 
   private RulesVersion() {}

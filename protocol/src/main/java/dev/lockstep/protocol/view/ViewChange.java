@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -207,6 +208,13 @@ public record ViewChange(
           "the service runs version " + serviceVersion() + ", and can only switch to a later one");
     }
     return upgraded(Extensions.ofService(version));
+  }
+
+  /** The group switches to {@link RulesVersion#THIRD}, and cannot go back. */
+  public ViewChange withThirdRules() {
+    return extensions.values().isEmpty()
+        ? upgraded(new Extensions(Map.of(Extensions.Key.RULES, RulesVersion.THIRD)))
+        : this;
   }
 
   private ViewChange upgraded(Extensions to) {

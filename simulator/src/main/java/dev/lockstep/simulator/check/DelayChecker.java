@@ -55,6 +55,7 @@ final class DelayChecker implements Observer {
   private final CheckContext context;
   private final Surroundings around;
   private final Groups groups;
+  private final DeadlineWait deadline;
   private final CalmClock clock = new CalmClock();
   private final Map<Digest, RequestWait> requests = new LinkedHashMap<>();
   private final Map<Long, Call> calls = new TreeMap<>();
@@ -75,17 +76,26 @@ final class DelayChecker implements Observer {
     this.context = context;
     this.around = around;
     groups = new Groups(context);
+    deadline = new DeadlineWait(context.clockBoundMicros());
   }
 
   @Override
   public void saw(long now, Sighting sighting) {
     groups.saw(sighting);
+    deadline.saw(now, sighting);
     if (clock.saw(now, sighting)) {
       voters.clear();
       openSince.clear();
     }
     if (sighting instanceof Sighting.Polled seen) {
       polled(seen.isCalm());
+      if (seen.isCalm() && context.wrongClocks().isEmpty()) {
+        deadline
+            .dueSince(now, clock.now())
+            .ifPresent(
+                since ->
+                    check("the service's deadline", Math.max(since, progressAt), PER_INSTANCE + 2));
+      }
     } else if (sighting instanceof Sighting.Persisting seen) {
       persisting(seen.replica(), seen.record());
     } else if (sighting instanceof Sighting.Replied seen) {

@@ -79,6 +79,7 @@ public final class ReplicaNode {
             world.config().network().stateBytes(),
             world.config().view().limits().replyCacheBytes(),
             world.config().workload().pushes(),
+            world.config().timing().requestTimeout(),
             world.config().rolls()
                 ? new SimStore(world.config().checkpointing().pieceBytes(), world.flaw())
                 : null);

@@ -137,6 +137,7 @@ final class ReplicaProcess implements SimReplica {
             }
           }
           replica.start(seen, monotonic(), machine.wall());
+          execution.tellDeadline();
         });
     after();
   }

@@ -213,6 +213,10 @@ final class SimExecution {
       pushes.forEach(push -> process.ports().reply(push.client(), push.message()));
       pushes.clear();
     }
+    tellDeadline();
+    if (process.reportsState() && service.deadline() != Long.MAX_VALUE) {
+      world.saw(new Sighting.DeadlineSet(service.deadline(), service.deadline() - service.time()));
+    }
     attest(delivery.instance());
     long replies =
         results.stream()
@@ -253,7 +257,15 @@ final class SimExecution {
           new Sighting.ReadServed(
               process.id(), request.digest(), result.digest(), readAt, service.stateHash()));
     }
-    process.replica().onRead(client, request, replier, result);
+    if (service.time() < 0) {
+      process.replica().onRead(client, request, replier, result);
+    } else {
+      process.replica().time().onRead(request, replier, result, service.time());
+    }
+  }
+
+  void tellDeadline() {
+    process.replica().time().onDeadline(service.deadline());
   }
 
   void snapshot(long instance) {
@@ -272,6 +284,8 @@ final class SimExecution {
 
   /** Replaces the state of the service; false if the content is no state. */
   boolean restore(byte[] content) {
-    return service.restore(content);
+    boolean done = service.restore(content);
+    tellDeadline();
+    return done;
   }
 }

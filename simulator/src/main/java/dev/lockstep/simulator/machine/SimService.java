@@ -25,9 +25,17 @@ import java.util.TreeMap;
  * the hash.
  *
  * <p>In some runs it pushes the result of each write to a register of correct clients: to the first
- * client for even registers, to the second for odd ones.
+ * client for even registers, to the second for odd ones. In those runs it also sets a deadline
+ * after its commands, and its reads ask for the time.
  */
 final class SimService {
+  // Registers that no client writes.
+  private static final long TIME = Long.MIN_VALUE;
+  private static final long DEADLINE = Long.MIN_VALUE + 1;
+
+  /** How far ahead it sets a deadline; 0 if it does not use the time. */
+  private final long delayMicros;
+
   private final Map<Long, Long> registers = new HashMap<>();
   private long history;
   private long contents;
@@ -48,7 +56,9 @@ final class SimService {
   /** Null unless the run has rolling checkpoints. */
   private final SimStore store;
 
-  SimService(int ballast, int resultBytes, boolean pushes, SimStore storeOrNull) {
+  SimService(
+      int ballast, int resultBytes, boolean pushes, long timeoutMicros, SimStore storeOrNull) {
+    delayMicros = pushes ? 5 * timeoutMicros : 0;
     store = storeOrNull;
     copies = pushes ? 1 : 0;
     this.resultBytes = resultBytes;
@@ -64,6 +74,9 @@ final class SimService {
     note(delivery.nonceSeed().a() ^ delivery.nonceSeed().d());
     note(delivery.regency());
     note(delivery.leader());
+    if (delayMicros > 0) {
+      passTime(delivery);
+    }
     List<Bytes> results = new ArrayList<>(delivery.commands().size());
     for (Command command : delivery.commands()) {
       note(command.request().digest().a());
@@ -81,6 +94,25 @@ final class SimService {
       store.change(history);
     }
     return results;
+  }
+
+  private void passTime(Delivery delivery) {
+    registers.put(TIME, delivery.timestampMicros());
+    if (deadline() <= delivery.timestampMicros()) {
+      registers.remove(DEADLINE);
+    }
+    if (!delivery.commands().isEmpty()) {
+      registers.putIfAbsent(DEADLINE, delivery.timestampMicros() + delayMicros);
+    }
+  }
+
+  long deadline() {
+    return registers.getOrDefault(DEADLINE, Long.MAX_VALUE);
+  }
+
+  /** What a read sees, or -1. */
+  long time() {
+    return registers.getOrDefault(TIME, -1L);
   }
 
   private void note(long value) {

@@ -34,6 +34,7 @@ public final class Mutants {
             TentativeMutants.all(),
             TuningMutants.all(),
             ProgressMutants.all(),
+            TimeMutants.all(),
             RecoveryMutants.all(),
             LeaseMutants.all(),
             ServiceMutants.all())

@@ -2,6 +2,7 @@ package dev.lockstep.simulator.plan;
 
 import static dev.lockstep.simulator.plan.RunConfigDraw.chance;
 
+import dev.lockstep.simulator.adversary.catalogue.Obstructers;
 import dev.lockstep.simulator.plan.RunConfig.Workload;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,9 @@ final class WorkloadVariants {
     SplittableRandom random = RunConfigDraw.stream(seed, "workload variants");
     List<String> names = adversaries.values().stream().flatMap(List::stream).toList();
     boolean pushes =
-        chance(random, PUSHES_PERCENT) || names.stream().anyMatch(name -> name.endsWith("-pushes"));
+        chance(random, PUSHES_PERCENT)
+            || names.stream().anyMatch(name -> name.endsWith("-pushes"))
+            || names.contains(Obstructers.NO_FILLERS);
     boolean repeats =
         chance(random, names.isEmpty() ? REPEATS_PERCENT_WITHOUT_LIARS : REPEATS_PERCENT)
             || names.contains(STALE_READS);

@@ -1,6 +1,8 @@
 package dev.lockstep.launch;
 
 import dev.lockstep.network.wire.RulesQuery;
+import dev.lockstep.network.wire.ServiceRange;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -12,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** Refuses a change at which replicas of an older release would halt. */
@@ -25,7 +28,16 @@ final class UpgradeCheck {
   /** Throws {@link GroupException} to refuse. */
   static void run(GroupSession group, View base, ViewChange change) throws InterruptedException {
     if (change.rulesVersion() > base.rulesVersion()) {
-      requireSecondRules(group, base);
+      if (change.rulesVersion() == RulesVersion.SECOND) {
+        require(
+            group,
+            base,
+            RulesQuery.QUESTION,
+            answer -> Arrays.equals(answer, RulesQuery.ANSWER.array()));
+      } else {
+        require(
+            group, base, ServiceRange.QUESTION, answer -> ServiceRange.decode(answer).isPresent());
+      }
     } else if (base.rulesVersion() == RulesVersion.FIRST
         && !change.isKnownToAllReleases()
         && ViewChange.of(base).isKnownToAllReleases()) {
@@ -33,23 +45,17 @@ final class UpgradeCheck {
     }
   }
 
-  private static void requireSecondRules(GroupSession group, View view) {
+  private static void require(
+      GroupSession group, View view, Bytes question, Predicate<byte[]> isKnown) {
     int seconds = Math.min(ANSWER_SECONDS, group.timeoutSeconds());
     Map<Integer, CompletableFuture<byte[]>> answers = new TreeMap<>();
     for (int id : GroupSession.ids(view.everybody().toList())) {
       answers.put(
-          id,
-          group
-              .proxy()
-              .askOne(id, RulesQuery.QUESTION.array())
-              .orTimeout(seconds, TimeUnit.SECONDS));
+          id, group.proxy().askOne(id, question.array()).orTimeout(seconds, TimeUnit.SECONDS));
     }
     answers
         .values()
-        .removeIf(
-            answer ->
-                Arrays.equals(
-                    answer.exceptionally(failure -> null).join(), RulesQuery.ANSWER.array()));
+        .removeIf(answer -> isKnown.test(answer.exceptionally(failure -> new byte[0]).join()));
     if (!answers.isEmpty()) {
       throw new GroupException(
           "nothing was changed: replicas "

@@ -44,6 +44,7 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
   private final Timeouts timeouts;
   private final ReplyCache executed;
   private final Replies replies;
+  private final StaleReads stale;
   private final Reads budget;
   private final TentativeRule rule;
   private final Execution execution;
@@ -78,6 +79,7 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
       Timeouts timeouts,
       ReplyCache executed,
       Replies replies,
+      StaleReads stale,
       RequestBudgets budgets,
       TentativeRule rule,
       Execution execution) {
@@ -88,6 +90,7 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
     this.timeouts = timeouts;
     this.executed = executed;
     this.replies = replies;
+    this.stale = stale;
     budget = new Reads(budgets);
     this.rule = rule;
     this.execution = execution;
@@ -137,6 +140,8 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
   public void release() {
     held.takeUpTo(
         executed.lastInstance(), each -> answer(each.read(), each.replier(), each.result()));
+    stale.takeUpTo(
+        executed.lastInstance(), (read, replier) -> execution.read(read.client(), read, replier));
     long reached = Math.max(executed.lastInstance(), sentAhead);
     while (!waiting.isEmpty() && waiting.getFirst().instance() <= reached) {
       Waiting next = waiting.removeFirst();
@@ -203,20 +208,34 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
     } else if (!rule.holdsRead(seen, executed.lastInstance())) {
       answer(read, replier, result);
     } else if (!held.add(new HeldReads.Held(read, replier, result, seen, clock.now()))) {
-      budget.end(read);
+      end(read);
       drop(read, replier);
     }
   }
 
-  private void answer(Request read, int replier, ServiceResult result) {
+  /** As {@link #onDone}, for a read that asked for the group's time. */
+  public void onDoneAt(Request read, int replier, ServiceResult result, long timeMicros) {
+    long seen = Math.max(executed.lastInstance(), ranAhead);
+    long next = Math.max(seen, window.readBarrier()) + 1;
+    if (!voice.mayAnswerReads() || !stale.defers(read, replier, timeMicros, seen, next)) {
+      onDone(read, replier, result);
+    }
+  }
+
+  private void end(Request read) {
     budget.end(read);
+    stale.onEnded(read);
+  }
+
+  private void answer(Request read, int replier, ServiceResult result) {
+    end(read);
     replies.onRead(read.client(), read, replier, result);
   }
 
   /** The service's host holds a read back, or has dropped it. */
   public void onThrottled(Request read, int replier, boolean dropped) {
     if (dropped) {
-      budget.end(read);
+      end(read);
       out.count(Event.READ_DROPPED);
     }
     out.count(Event.OVER_BUDGET);
@@ -226,8 +245,9 @@ public final class ReadBarrier implements DeliveryListener, RegencyListener {
   /** No read is answered from an unverified state. The clients ask again. */
   @Override
   public void onAdopted(long instance) {
-    waiting.forEach(each -> budget.end(each.read()));
+    waiting.forEach(each -> end(each.read()));
     waiting.clear();
+    stale.takeUpTo(Long.MAX_VALUE, (read, replier) -> end(read));
     sentAhead = 0;
     ranAhead = 0;
   }

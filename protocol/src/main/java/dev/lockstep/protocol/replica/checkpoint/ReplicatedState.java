@@ -118,7 +118,7 @@ public final class ReplicatedState {
 
   private static void restore(List<ReplicatedPart> parts, CheckpointHead head)
       throws DecodeException {
-    if (head.parts().size() != parts.size()) {
+    if (HostPart.without(head.parts()).size() != parts.size()) {
       throw new DecodeException(
           head.parts().size() + " parts in a checkpoint, not " + parts.size());
     }

@@ -137,4 +137,21 @@ public final class Clocks {
         });
     return fitting.isVoteQuorum();
   }
+
+  /**
+   * How much later than this replica the member may notice a time, by what it has told of its
+   * clock.
+   */
+  public long allowance(int member) {
+    Told other = told.of(member);
+    long behind = other.known ? clock.wall() - other.aheadOfMonotonic - clock.now() : 0;
+    return rule.allowanceForClock(behind, views.newest().limits().clockBoundMicros());
+  }
+
+  /** Whether a time of the group is too old for a read (RULES 56). */
+  public boolean isStale(long micros) {
+    return agreed
+        && rule.isTimeStale(
+            clock.wall() - micros, views.newest().limits().clockBoundMicros(), timeouts.base());
+  }
 }

@@ -68,6 +68,9 @@ public final class Peers {
   /** The instance of a checkpoint outside the schedule (RULES 51). */
   private long awaited;
 
+  /** The instance that gives waiting reads a newer time (RULES 56). */
+  private long refreshing;
+
   /**
    * @param statusPeriodMicros how often STATUS is sent
    */
@@ -116,10 +119,20 @@ public final class Peers {
 
   /** The same for a checkpoint, which may be further ahead. */
   public void awaitInstance(long instance) {
+    beginWait();
+    awaited = instance;
+  }
+
+  /** The same for reads that need a newer time. */
+  public void awaitNewerTime(long instance) {
+    beginWait();
+    refreshing = Math.max(refreshing, instance);
+  }
+
+  private void beginWait() {
     if (highestWish() == 0 && views.pendingOrNull() == null) {
       waitingSince = clock.now();
     }
-    awaited = instance;
   }
 
   /** Something was delivered: nobody waits in vain. */
@@ -244,7 +257,8 @@ public final class Peers {
   // -------- who learns
 
   private long ownWish() {
-    long step = awaited > log.last() ? Math.min(awaited, log.last() + 2L * genesis.window()) : 0;
+    long goal = Math.max(awaited, refreshing);
+    long step = goal > log.last() ? Math.min(goal, log.last() + 2L * genesis.window()) : 0;
     return Math.max(step, rule.awaitedConfirmation(confirming, log.last()));
   }
 

@@ -36,6 +36,6 @@ public enum Timer {
   BATCH,
   /** The leader asks for vouches: soon for what has just come, and again after the fetch period. */
   VOUCHES,
-  /** The leader may bring a learner forward by another empty batch: the fetch period. */
+  /** The leader may propose another empty batch: the fetch period, or a deadline of the service. */
   FILLER
 }

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.facts.Proposal;
 import dev.lockstep.protocol.replica.facts.Regency;
+import dev.lockstep.protocol.replica.facts.ServiceDeadline;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.facts.Voice;
@@ -50,6 +51,7 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
   private final Voice voice;
   private final Peers peers;
   private final Clocks clocks;
+  private final ServiceDeadline deadline;
   private final Timeouts timeouts;
   private final RequestPool pool;
   private final Voter voter;
@@ -65,6 +67,8 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
 
   /** The highest instance that it proposed for in the installed regency, or 0. */
   private long lastProposed;
+
+  private long lastProposedTime;
 
   /** Before this time, in microseconds, no empty batch is proposed. */
   private long nextFiller;
@@ -92,6 +96,7 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
       Voice voice,
       Peers peers,
       Clocks clocks,
+      ServiceDeadline deadline,
       Timeouts timeouts,
       RequestPool pool,
       Voter voter,
@@ -110,6 +115,7 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
     this.voice = voice;
     this.peers = peers;
     this.clocks = clocks;
+    this.deadline = deadline;
     this.timeouts = timeouts;
     this.pool = pool;
     this.voter = voter;
@@ -190,9 +196,20 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
     return isUnderWay ? pace.spacedUntil(fresh, limits(), genesis.window()) : Long.MIN_VALUE;
   }
 
-  /** Empty batches bring a learner forward in an idle group, at a bounded rate (RULES 19, 27). */
+  /**
+   * Empty batches bring a learner or the time forward in an idle group, at a bounded rate (RULES
+   * 19, 27, 56).
+   */
   private boolean wantsFiller() {
-    return clock.now() >= nextFiller && peers.somebodyWaits();
+    return clock.now() >= fillerAt();
+  }
+
+  private long fillerAt() {
+    if (peers.somebodyWaits()) {
+      return nextFiller;
+    }
+    boolean isProposed = lastProposed > log.last() && lastProposedTime >= deadline.awaited();
+    return isProposed ? Timers.NEVER : Math.max(nextFiller, deadline.dueAt());
   }
 
   /** Commands that this leader could propose and has not. */
@@ -236,6 +253,7 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
     }
     Batch batch = new Batch(header(instance), references);
     lastProposed = instance;
+    lastProposedTime = batch.header().timestampMicros();
     pace.onProposed(instance, chosen.size(), commands, bytes, clock.now());
     nextFiller = clock.now() + fetchMicros;
     Propose propose = new Propose(instance, regency.installed(), batch, inlined);
@@ -314,10 +332,10 @@ public final class Proposer implements RegencyListener, DeliveryListener, Leader
     return fresh > 0 && ends > clock.now() ? ends : Timers.NEVER;
   }
 
-  /** When a learner may be brought forward by another empty batch, in microseconds. */
+  /** When the next empty batch is wanted, in microseconds. */
   public long fillerDue() {
-    boolean wanted = regency.isLeader() && nextFiller > clock.now() && peers.somebodyWaits();
-    return wanted ? nextFiller : Timers.NEVER;
+    long due = regency.isLeader() ? fillerAt() : Timers.NEVER;
+    return due > clock.now() ? due : Timers.NEVER;
   }
 
   /** When vouches may be asked for again, in microseconds. */

@@ -68,6 +68,7 @@ class AdmissionTest {
                 facts.timeouts,
                 held,
                 replies,
+                new StaleReads(facts.clocks, facts.peers),
                 new RequestBudgets(2, 1 << 20, 1, 1),
                 TentativeRule.STANDARD,
                 facts),

@@ -32,6 +32,7 @@ class ReadBarrierTest {
           facts.timeouts,
           executed,
           new Replies(1, facts.views, facts.log, facts.voice, executed, facts),
+          new StaleReads(facts.clocks, facts.peers),
           new RequestBudgets(BUDGET, 1 << 20, 1, 1),
           TentativeRule.STANDARD,
           facts);

@@ -18,6 +18,7 @@ import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.admission.Pushes;
 import dev.lockstep.protocol.replica.admission.ReadBarrier;
 import dev.lockstep.protocol.replica.admission.Replies;
+import dev.lockstep.protocol.replica.admission.StaleReads;
 import dev.lockstep.protocol.replica.facts.Slot;
 import dev.lockstep.protocol.replica.requests.RequestBudgets;
 import dev.lockstep.protocol.rules.ProgressRule;
@@ -69,6 +70,7 @@ class RunAheadTest implements Execution {
               facts.timeouts,
               held,
               replies,
+              new StaleReads(facts.clocks, facts.peers),
               new RequestBudgets(8, 1 << 20, 1, 1),
               TentativeRule.STANDARD,
               this),

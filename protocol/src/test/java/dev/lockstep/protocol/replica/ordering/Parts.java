@@ -7,6 +7,7 @@ import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.OpenSession;
 import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.replica.facts.ServiceDeadline;
 import dev.lockstep.protocol.replica.facts.Timeouts;
 import dev.lockstep.protocol.replica.kernel.BodyIntake;
 import dev.lockstep.protocol.rules.ProgressRule;
@@ -93,6 +94,7 @@ final class Parts {
             facts.voice,
             facts.peers,
             facts.clocks,
+            new ServiceDeadline(facts.clock, () -> 0),
             facts.timeouts,
             facts.pool,
             voter,

@@ -5,7 +5,8 @@ import dev.lockstep.simulator.adversary.AdversaryContext;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Proposes no empty batch, so that a pending view or a recovering replica waits in an idle group.
+ * Proposes no empty batch, so that a pending view, a deadline or a recovering replica waits in an
+ * idle group.
  */
 @NullMarked
 public final class NoFillers extends Obstructer {

@@ -91,6 +91,18 @@ public final class Audit {
       done++;
       return;
     }
+    if (entry.isDeadline()) {
+      executeGroup();
+      enter(entry.context().instance());
+      if (!service.isDue(entry.context())) {
+        throw new VerificationException(
+            "entry %d of %s is a deadline that the service does not have"
+                .formatted(done, entry.time()));
+      }
+      service.passDeadline(contextOf(entry));
+      done++;
+      return;
+    }
     if (!group.isEmpty()
         && !InnerService.areAdjacent(group.get(group.size() - 1).context(), entry.context())) {
       executeGroup();

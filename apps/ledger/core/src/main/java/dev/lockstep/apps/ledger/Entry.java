@@ -1,6 +1,7 @@
 package dev.lockstep.apps.ledger;
 
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.TimedService;
 import dev.lockstep.crypto.VerificationException;
 import dev.lockstep.protocol.bytes.Bytes;
 import java.nio.ByteBuffer;
@@ -41,6 +42,11 @@ public record Entry(
   /** The group's time when the call was ordered. */
   public Instant time() {
     return Instant.EPOCH.plus(context.timestampMicros(), ChronoUnit.MICROS);
+  }
+
+  /** Whether it records that a deadline of the service came, and no command of a client. */
+  public boolean isDeadline() {
+    return context.position() == TimedService.POSITION;
   }
 
   /** Whether the service executed this command with this result. */

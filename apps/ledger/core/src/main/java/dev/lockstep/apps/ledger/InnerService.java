@@ -5,6 +5,7 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
+import dev.lockstep.api.TimedService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -69,6 +70,23 @@ final class InnerService {
       replies.add(orEmpty(reply));
     }
     return replies;
+  }
+
+  /** Whether the service has a deadline at or before this time. */
+  boolean isDue(MessageContext context) {
+    return service instanceof TimedService timed
+        && guarded(context, () -> timed.nextDeadlineMicros() <= context.timestampMicros(), false);
+  }
+
+  /** For an audit, which sends no pushes. */
+  void passDeadline(MessageContext context) {
+    guarded(
+        context,
+        () -> {
+          ((TimedService) service).onDeadline(context, (client, push) -> {});
+          return true;
+        },
+        false);
   }
 
   byte[] query(byte[] query, MessageContext context) {

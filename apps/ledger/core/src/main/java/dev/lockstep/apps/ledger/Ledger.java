@@ -14,6 +14,8 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.api.TimedService;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.replica.kernel.Outbox;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,6 +52,7 @@ public sealed class Ledger
         ServiceWrapper,
         ServiceWarnings,
         DiskReserve,
+        TimedService,
         AutoCloseable {
   /** The parameter that names the clients who may read commands, or says {@code all}. */
   public static final String AUDITORS = "ledger.auditors";
@@ -122,6 +125,20 @@ public sealed class Ledger
       batch.add(commands[i], contexts.get(i));
     }
     return batch.finish();
+  }
+
+  @Override
+  public long nextDeadlineMicros() {
+    return service instanceof TimedService timed ? timed.nextDeadlineMicros() : NEVER;
+  }
+
+  /** The entry is made even in a full ledger, because no later command may overtake a deadline. */
+  @Override
+  public void onDeadline(MessageContext context, Outbox outbox) {
+    Bytes nothing = new Bytes(Merkle.sha256(new byte[0]));
+    Entry entry = new Entry(Entry.Kind.CALL, context, journal.commandBytes(), 0, nothing, nothing);
+    journal.append(context.instance(), List.of(entry.encode()), new byte[0]);
+    ((TimedService) service).onDeadline(context, outbox);
   }
 
   private Outbox outbox(MessageContext context) {

@@ -46,6 +46,7 @@ public final class LedgerClient implements Invoker {
   record Signed(TreeHead head, Tree tree, int view) {}
 
   private final ServiceProxy proxy;
+  private final Invoker calls;
   private final Sources replicas;
 
   /** For {@link #command}, which asks each replica once. Guarded by itself. */
@@ -71,6 +72,15 @@ public final class LedgerClient implements Invoker {
   private long failedAt;
 
   public LedgerClient(ServiceProxy proxy) {
+    this(proxy, proxy);
+  }
+
+  /**
+   * Sends commands and appends through another invoker of the same proxy, such as one with an
+   * idempotency key.
+   */
+  public LedgerClient(ServiceProxy proxy, Invoker calls) {
+    this.calls = calls;
     this.proxy = proxy;
     replicas = new Sources(this::stores, FETCH_PATIENCE);
   }
@@ -97,12 +107,12 @@ public final class LedgerClient implements Invoker {
    * @throws IllegalArgumentException for one of the service's {@link ReadOnlyCommands}
    */
   public Recorded call(byte[] command) {
-    return recorded(proxy.invokeOrdered(Operation.CALL.with(command)));
+    return recorded(calls.invokeOrdered(Operation.CALL.with(command)));
   }
 
   /** The same without blocking. */
   public CompletableFuture<Recorded> callAsync(byte[] command) {
-    return proxy.invokeOrderedAsync(Operation.CALL.with(command)).thenApply(this::recorded);
+    return calls.invokeOrderedAsync(Operation.CALL.with(command)).thenApply(this::recorded);
   }
 
   /** Records the SHA-256 of a document, without the service. Returns the index of the entry. */
@@ -110,7 +120,7 @@ public final class LedgerClient implements Invoker {
     if (sha256.length != Merkle.HASH_BYTES) {
       throw new IllegalArgumentException("a SHA-256 hash has 32 bytes, not " + sha256.length);
     }
-    return recorded(proxy.invokeOrdered(Operation.APPEND.with(sha256))).index();
+    return recorded(calls.invokeOrdered(Operation.APPEND.with(sha256))).index();
   }
 
   private Recorded recorded(byte[] reply) {
@@ -282,7 +292,7 @@ public final class LedgerClient implements Invoker {
 
   @Override
   public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
-    return proxy.invokeOrderedAsync(Operation.CALL.with(operation)).thenApply(LedgerClient::result);
+    return calls.invokeOrderedAsync(Operation.CALL.with(operation)).thenApply(LedgerClient::result);
   }
 
   @Override
@@ -294,11 +304,16 @@ public final class LedgerClient implements Invoker {
 
   @Override
   public byte[] invokeOrdered(byte[] operation) {
-    return result(proxy.invokeOrdered(Operation.CALL.with(operation)));
+    return result(calls.invokeOrdered(Operation.CALL.with(operation)));
   }
 
   @Override
   public byte[] invokeUnordered(byte[] operation) {
     return result(proxy.invokeUnordered(Operation.CALL.with(operation)));
+  }
+
+  @Override
+  public LedgerClient withIdempotencyKey(String key) {
+    return new LedgerClient(proxy, calls.withIdempotencyKey(key));
   }
 }

@@ -129,7 +129,8 @@ final class SignedHistory {
       index++;
     }
     byte[] next = entry(index);
-    if (next != null && Entry.decode(next).context().instance() <= instance) {
+    boolean commandsMayFollow = entries.size() == 1 && Entry.decode(entries.get(0)).isDeadline();
+    if (next != null && !commandsMayFollow && Entry.decode(next).context().instance() <= instance) {
       throw SignerError.conflict(
           "entry %d (instance %d) is no longer made".formatted(index, instance));
     }

@@ -1,0 +1,121 @@
+package dev.lockstep.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The bytes of a command with an idempotency key, and of its reply. Programs use {@link
+ * Invoker#withIdempotencyKey}.
+ *
+ * <pre>
+ * command   8 fixed bytes, 16 bytes of the key's SHA-256, 16 bytes of the request's, the service's command
+ * reply     u8 {@link Status}, the service's reply
+ * </pre>
+ */
+@NullMarked
+public final class KeyedCommand {
+  /** The longest key, in characters. */
+  public static final int MAX_KEY_LENGTH = 255;
+
+  private static final int HASH_BYTES = 16;
+  private static final byte[] MAGIC = {(byte) 0xff, 'K', 'E', 'Y', 'E', 'D', 0, 1};
+  private static final int HEAD_BYTES = MAGIC.length + 2 * HASH_BYTES;
+
+  /** What became of the command. The ordinals are part of the format. */
+  public enum Status {
+    /** Executed now. */
+    FIRST,
+    /** Executed before, with this reply. */
+    REPEATED,
+    /** Executed before, and the service threw. */
+    THREW,
+    /** Executed before; there was no room for its reply. */
+    NOT_HELD,
+    /** The key belongs to another request. */
+    REUSED,
+    /** The client has no room for another key. */
+    FULL;
+
+    /** A reply with this status. */
+    public byte[] with(byte[] result) {
+      return ByteBuffer.allocate(1 + result.length).put((byte) ordinal()).put(result).array();
+    }
+
+    /** The status of a reply. */
+    public static Status of(byte[] reply) {
+      if (reply.length == 0 || reply[0] < 0 || reply[0] >= values().length) {
+        throw new InvocationException(
+            InvocationException.Outcome.MAY_HAVE_EXECUTED,
+            "the group did not understand the idempotency key");
+      }
+      return values()[reply[0]];
+    }
+  }
+
+  private KeyedCommand() {}
+
+  /**
+   * Puts a key on a command.
+   *
+   * @param request what must be equal in each repetition: the command, or what it was made from
+   */
+  public static byte[] of(String key, byte[] request, byte[] command) {
+    try {
+      MessageDigest sha = MessageDigest.getInstance("SHA-256");
+      return ByteBuffer.allocate(HEAD_BYTES + command.length)
+          .put(MAGIC)
+          .put(sha.digest(key.getBytes(UTF_8)), 0, HASH_BYTES)
+          .put(sha.digest(request), 0, HASH_BYTES)
+          .put(command)
+          .array();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+
+  /** Whether the bytes have a key. */
+  public static boolean isOne(byte[] bytes) {
+    return bytes.length >= HEAD_BYTES
+        && bytes[0] == MAGIC[0]
+        && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
+  }
+
+  /** The two hashes of a keyed command. */
+  public static ByteBuffer hashes(byte[] keyed) {
+    return ByteBuffer.wrap(keyed, MAGIC.length, 2 * HASH_BYTES);
+  }
+
+  /** The service's command, whether or not the bytes have a key. */
+  public static byte[] command(byte[] bytes) {
+    return isOne(bytes) ? Arrays.copyOfRange(bytes, HEAD_BYTES, bytes.length) : bytes;
+  }
+
+  /**
+   * The service's part of a reply.
+   *
+   * @throws InvocationException if there is none
+   */
+  public static byte[] result(byte[] reply) {
+    return switch (Status.of(reply)) {
+      case FIRST, REPEATED -> Arrays.copyOfRange(reply, 1, reply.length);
+      case THREW -> throw new CommandThrewException(Throwable.class.getName());
+      case NOT_HELD ->
+          throw new InvocationException(
+              InvocationException.Outcome.EXECUTED,
+              "the command was executed before, but its reply was too long to keep");
+      case REUSED ->
+          throw new InvocationException(
+              InvocationException.Outcome.REFUSED,
+              "the idempotency key belongs to another command");
+      case FULL ->
+          throw new InvocationException(
+              InvocationException.Outcome.BUSY,
+              "the group has no room for another idempotency key of this client until older ones expire");
+    };
+  }
+}

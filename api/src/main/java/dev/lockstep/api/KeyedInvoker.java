@@ -1,0 +1,53 @@
+package dev.lockstep.api;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** Puts one idempotency key on each ordered call. */
+@NullMarked
+record KeyedInvoker(Invoker plain, String key) implements Invoker {
+  KeyedInvoker {
+    if (key.isEmpty() || key.length() > KeyedCommand.MAX_KEY_LENGTH) {
+      throw new IllegalArgumentException(
+          "an idempotency key has 1 to " + KeyedCommand.MAX_KEY_LENGTH + " characters");
+    }
+  }
+
+  private static InvocationException unsupported() {
+    return new InvocationException(
+        InvocationException.Outcome.REFUSED,
+        "idempotency keys need one group under rules version 3; run 'lockstep view upgrade-rules DIR --to 3'");
+  }
+
+  @Override
+  public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
+    return plain.keepsIdempotencyKeys()
+        ? plain
+            .invokeOrderedAsync(KeyedCommand.of(key, operation, operation))
+            .thenApply(KeyedCommand::result)
+        : CompletableFuture.failedFuture(unsupported());
+  }
+
+  @Override
+  public byte[] invokeOrdered(byte[] operation) {
+    if (!plain.keepsIdempotencyKeys()) {
+      throw unsupported();
+    }
+    return KeyedCommand.result(plain.invokeOrdered(KeyedCommand.of(key, operation, operation)));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
+    return plain.invokeUnorderedAsync(operation);
+  }
+
+  @Override
+  public byte[] invokeUnordered(byte[] operation) {
+    return plain.invokeUnordered(operation);
+  }
+
+  @Override
+  public Invoker withIdempotencyKey(String other) {
+    return plain.withIdempotencyKey(other);
+  }
+}

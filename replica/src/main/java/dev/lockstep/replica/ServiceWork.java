@@ -1,0 +1,73 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Request;
+import dev.lockstep.protocol.message.ServiceResult;
+import dev.lockstep.protocol.port.ClientPush;
+import dev.lockstep.protocol.port.Delivery;
+import dev.lockstep.storage.CheckpointReader;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link ServiceExecutor} is given, and what it gives back. */
+@NullMarked
+final class ServiceWork {
+  private ServiceWork() {}
+
+  /** Something to run. */
+  sealed interface Work {}
+
+  record Batch(Delivery delivery) implements Work {}
+
+  /** A batch that is not decided yet. Its {@link Batch} follows, or a {@link RollBack}. */
+  record RunAhead(Delivery delivery) implements Work {}
+
+  record RollBack(long instance) implements Work, Result {}
+
+  record Query(
+      ClientId client, Request request, int replier, DirectQueryServer.@Nullable Call directOrNull)
+      implements Work {
+    Query(ClientId client, Request request, int replier) {
+      this(client, request, replier, null);
+    }
+  }
+
+  /** The state is to be fixed as it is. */
+  record Fix(OwnCheckpoint taking) implements Work {}
+
+  /** The state of others is to be taken up; it is of this instance and ordered time. */
+  record Install(
+      long instance, long timeMicros, int serviceVersion, Bytes keys, ForeignCheckpoint from)
+      implements Work {}
+
+  /** The state that was installed last has been verified. */
+  record Verified() implements Work {}
+
+  record Restore(CheckpointReader checkpoint, long timeMicros, CompletableFuture<Void> done)
+      implements Work {}
+
+  /** The loop began it, and its replies turned out to be long. */
+  record Begun(BatchExecution execution) implements Work {}
+
+  record Stop() implements Work {}
+
+  /** What came of it. */
+  sealed interface Result {}
+
+  record Executed(long instance, List<ServiceResult> results, List<ClientPush> pushes)
+      implements Result {}
+
+  record RanAhead(long instance, List<ServiceResult> results) implements Result {}
+
+  /** The time is the one that the read asked for, or -1. */
+  record Read(ClientId client, Request request, int replier, ServiceResult result, long timeMicros)
+      implements Result {}
+
+  /** A read that is to be answered BUSY; unless it is dropped, another result for it follows. */
+  record Throttled(Query query, boolean dropped) implements Result {}
+
+  record Installed(long instance, boolean done) implements Result {}
+}

@@ -1,0 +1,49 @@
+package dev.lockstep.simulator.mutant;
+
+import dev.lockstep.protocol.rules.ProgressRule;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Broken rules of deadlines, and of the time that reads see (RULES 56). */
+@NullMarked
+final class TimeMutants {
+  private static final String TEST = "ServiceTimeTest";
+
+  private TimeMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        Mutants.stalls("deadline-unwatched", "no follower times a deadline of the service")
+            .in(
+                ProgressRule.class,
+                new ProgressRule() {
+                  @Override
+                  public boolean isDeadlineOverdue(long dueFor, long timeout) {
+                    return false;
+                  }
+                })
+            .onlyIn(TEST, "in drawn runs, the next call reaches the deadline"),
+        Mutants.stalls(
+                "slow-clock-excuses",
+                "a leader gets any time for a deadline by saying that its clock is behind")
+            .in(
+                ProgressRule.class,
+                new ProgressRule() {
+                  @Override
+                  public long allowanceForClock(long behind, long clockBound) {
+                    return behind;
+                  }
+                })
+            .onlyIn(TEST, "the leader must also withhold empty batches in an idle group"),
+        Mutants.stalls("reads-see-old-time", "a read sees the time of the last batch, however old")
+            .in(
+                ProgressRule.class,
+                new ProgressRule() {
+                  @Override
+                  public boolean isTimeStale(long age, long clockBound, long baseTimeout) {
+                    return false;
+                  }
+                })
+            .onlyIn(TEST, "the simulated results do not depend on the time"));
+  }
+}
