@@ -44,6 +44,7 @@
     <module>config</module>
     <module>network</module>
     <module>services</module>
+    <module>typed</module>
     <module>replica</module>
     <module>client</module>
     <module>rocksdb</module>
@@ -193,6 +194,11 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-services</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-typed</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

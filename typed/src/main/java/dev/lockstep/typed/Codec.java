@@ -1,0 +1,41 @@
+package dev.lockstep.typed;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The canonical JSON of one Java type, as each version of the service has it. */
+@NullMarked
+interface Codec {
+  /**
+   * In place of a version. A client ignores unknown fields, and leaves out later ones that have no
+   * value.
+   */
+  int CLIENT = Integer.MAX_VALUE;
+
+  /** Throws {@link Mismatch} for a value that could not be read back. */
+  void write(Object value, StringBuilder out, int version);
+
+  /** Reads from the current token to the value's last one, or throws {@link Mismatch}. */
+  Object read(JsonParser in, int version) throws IOException;
+
+  /**
+   * Adds one line for each part of the type. Services store these lines, so their form is fixed.
+   */
+  void describe(String path, int version, List<String> lines);
+
+  /** The members of its schema object in OpenAPI 3.0. */
+  String schema(int version);
+
+  /** The highest {@link Since} within it. */
+  default int newestVersion() {
+    return 1;
+  }
+
+  /** What a later field has in data from before its version; null if the type has no such value. */
+  default @Nullable Object absent() {
+    return null;
+  }
+}

@@ -1,0 +1,63 @@
+package dev.lockstep.typed;
+
+import dev.lockstep.api.TimedService;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * At most one timer for each key, in the replicated state. See {@link TypedService#timers}.
+ *
+ * @param <K> the key, as in a {@link StoredMap}
+ */
+@NullMarked
+public final class Timers<K> {
+  private final Scope scope;
+  private final String name;
+  private final byte[] prefix;
+  private final KeyCodec keys;
+  private final Consumer<K> action;
+
+  Timers(Scope scope, String name, Class<K> key, Consumer<K> action) {
+    this.scope = scope;
+    this.name = name;
+    this.action = action;
+    prefix = StoreLayout.ENTRY.prefix(name);
+    keys = KeyCodec.of(key, "the key of the timers '" + name + "'");
+    scope.declare(name, (version, lines) -> lines.add(name + " timer: " + keys.shape()));
+  }
+
+  /** Sets or moves the key's timer. One whose time has passed fires in the next batch. */
+  public void set(K key, Instant time) {
+    scope.writing(name);
+    long micros =
+        TimeUnit.MICROSECONDS.convert(
+            Duration.ofSeconds(time.getEpochSecond(), time.getNano() + 999L));
+    scope.timers.set(
+        keys.encode(prefix, key),
+        Math.min(Math.max(micros, scope.nextMicros()), TimedService.NEVER - 1));
+  }
+
+  /** Removes the key's timer, and returns whether it had one. */
+  public boolean cancel(K key) {
+    scope.writing(name);
+    return scope.timers.cancel(keys.encode(prefix, key));
+  }
+
+  /** When the key's timer fires; empty if it has fired or was never set. */
+  public Optional<Instant> get(K key) {
+    long micros = scope.timers.timeOf(keys.encode(prefix, key));
+    return micros == TimedService.NEVER
+        ? Optional.empty()
+        : Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+  }
+
+  @SuppressWarnings("unchecked") // the codec was made for K
+  void fire(byte[] timer) {
+    action.accept((K) keys.decode(timer, prefix.length));
+  }
+}

@@ -1,0 +1,174 @@
+package dev.lockstep.typed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import dev.lockstep.api.CommandThrewException;
+import dev.lockstep.api.InvocationException;
+import dev.lockstep.api.Invoker;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls a {@link TypedService} through its interface. A call fails with the service's {@link
+ * RefusedException}, or with an {@link InvocationException} if it has no result. Safe for any
+ * number of threads.
+ *
+ * <pre>{@code
+ * TypedClient<Tally> client = TypedClient.of(Tally.class, proxy);
+ * long sum = client.service().add(apples);
+ * CompletableFuture<Long> later = client.callAsync(tally -> tally.add(apples));
+ * }</pre>
+ *
+ * @param <T> the interface
+ */
+@NullMarked
+public final class TypedClient<T> {
+  private record Call(TypedMethod method, byte[] command) {}
+
+  private final Class<T> api;
+  private final Map<String, TypedMethod> methods;
+  private final Invoker invoker;
+
+  private TypedClient(Class<T> api, Map<String, TypedMethod> methods, Invoker invoker) {
+    this.api = api;
+    this.methods = methods;
+    this.invoker = invoker;
+  }
+
+  /**
+   * A client that calls through a {@code ServiceProxy} or any other invoker, which stays the
+   * caller's to close.
+   */
+  public static <T> TypedClient<T> of(Class<T> api, Invoker invoker) {
+    return new TypedClient<>(api, TypedMethod.allOf(api), invoker);
+  }
+
+  /** A client for one command; see {@link Invoker#withIdempotencyKey}. */
+  public TypedClient<T> withIdempotencyKey(String key) {
+    return new TypedClient<>(api, methods, invoker.withIdempotencyKey(key));
+  }
+
+  /** The service, whose methods wait for their results. */
+  public T service() {
+    return proxy(
+        call -> {
+          try {
+            return result(
+                call,
+                TypedCalls.result(
+                    call.method.isRead()
+                        ? invoker.invokeUnordered(call.command)
+                        : invoker.invokeOrdered(call.command)));
+          } catch (CommandThrewException e) {
+            throw TypedCalls.threw();
+          }
+        });
+  }
+
+  /**
+   * Makes a call without blocking. The future completes as that of {@link
+   * Invoker#invokeOrderedAsync}.
+   *
+   * @param call calls exactly one method, and returns its result untouched
+   */
+  @SuppressWarnings("unchecked") // R is the method's result type
+  public <R> CompletableFuture<R> callAsync(Function<T, R> call) {
+    List<Call> made = new ArrayList<>(1);
+    Object returned = call.apply(recorder(made));
+    Call only = only(made);
+    if (!Objects.equals(returned, placeholder(only))) {
+      throw new IllegalArgumentException(
+          "return the method's result untouched, and use thenApply on the future");
+    }
+    return send(only).thenApply(json -> (R) result(only, json));
+  }
+
+  /** As {@link #callAsync}, for a void method. */
+  public CompletableFuture<Void> runAsync(Consumer<T> call) {
+    List<Call> made = new ArrayList<>(1);
+    call.accept(recorder(made));
+    return send(only(made)).thenRun(() -> {});
+  }
+
+  private T recorder(List<Call> made) {
+    return proxy(
+        call -> {
+          made.add(call);
+          return placeholder(call);
+        });
+  }
+
+  /** Unusual numbers, so that arithmetic on them shows. */
+  private static @Nullable Object placeholder(Call call) {
+    Class<?> type = call.method.method().getReturnType();
+    if (type == long.class) {
+      return -7_777_777_777L;
+    } else if (type == int.class) {
+      return -777_777_777;
+    }
+    return type == boolean.class ? false : null;
+  }
+
+  private static Call only(List<Call> made) {
+    if (made.size() != 1) {
+      throw new IllegalArgumentException(
+          "call exactly one method of the service, not " + made.size());
+    }
+    return made.get(0);
+  }
+
+  private CompletableFuture<byte[]> send(Call call) {
+    return TypedCalls.result(
+        call.method.isRead()
+            ? invoker.invokeUnorderedAsync(call.command)
+            : invoker.invokeOrderedAsync(call.command));
+  }
+
+  private static @Nullable Object result(Call call, byte[] json) {
+    Codec codec = call.method.result();
+    try {
+      return codec == null ? null : CanonicalJson.read(json, 0, codec, Codec.CLIENT);
+    } catch (Mismatch | RefusedException e) {
+      throw new InvocationException(
+          InvocationException.Outcome.EXECUTED,
+          "the reply does not fit this client's interface: "
+              + (e instanceof Mismatch mismatch
+                  ? mismatch.sentence("the result")
+                  : e.getMessage()));
+    }
+  }
+
+  private T proxy(Function<Call, @Nullable Object> handler) {
+    return api.cast(
+        Proxy.newProxyInstance(
+            api.getClassLoader(),
+            new Class<?>[] {api},
+            (self, method, arguments) -> {
+              if (method.getDeclaringClass() == Object.class) {
+                return method.getName().equals("equals")
+                    ? self == arguments[0]
+                    : method.invoke(this);
+              } else if (method.isDefault()) {
+                return InvocationHandler.invokeDefault(self, method, arguments);
+              }
+              TypedMethod typed = requireNonNull(methods.get(method.getName()));
+              return handler.apply(
+                  new Call(
+                      typed,
+                      typed.takesArgument()
+                          ? CanonicalJson.write(
+                              method.getName() + " ", typed.argument(), arguments[0], Codec.CLIENT)
+                          : method.getName().getBytes(UTF_8)));
+            }));
+  }
+}
