@@ -58,9 +58,11 @@ class NewCommandTest {
       group.ok("up @g --service com.example.myservice.TallyService --classpath " + classes);
       try (ServiceProxy proxy =
           ServiceProxy.builder(ClientDirectory.open(group.path("g/client"))).build()) {
-        assertThat(proxy.invokeOrdered("add a 1".getBytes(StandardCharsets.UTF_8)))
+        assertThat(
+                proxy.invokeOrdered(
+                    "add {\"name\":\"a\",\"amount\":1}".getBytes(StandardCharsets.UTF_8)))
             .asString()
-            .isEqualTo("error: max-names is 0");
+            .isEqualTo("refused too-many-names max-names is 0");
       }
     }
   }

@@ -327,7 +327,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
         throw bad("--parameter names " + pair[0] + " twice");
       }
     }
-    if (named.containsKey(ReservedParameters.RULES)) {
+    if (named.containsKey(ReservedParameters.RULES)
+        || named.containsKey(ReservedParameters.LATER_RULES)) {
       throw bad("--parameter cannot name " + ReservedParameters.RULES + "; use --rules");
     }
     if (named.containsKey(ReservedParameters.STORE)) {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record Access(
     InetSocketAddress address, String token, List<String> hostNames, @Nullable Tls tls) {
+  private static final String SCHEME = "Bearer ";
+
   /** PEM files: a certificate chain and its private key. */
   public record Tls(Path certificate, Path key) {}
 
@@ -49,7 +51,12 @@ public record Access(
    */
   void checkSource(List<String> hosts, @Nullable String origin) {
     if (hosts.size() != 1 || !isOwn(hosts.get(0))) {
-      throw Problem.notExecuted(403, "foreign-host", "The Host header does not name this server.");
+      throw Problem.notExecuted(
+          403,
+          "foreign-host",
+          "The Host header is '"
+              + String.join(", ", hosts)
+              + "', which does not name this server. A gateway behind a proxy needs that name, without the port, as --host-name.");
     } else if (origin != null && !origin.equalsIgnoreCase(scheme() + "://" + hosts.get(0))) {
       throw Problem.notExecuted(
           403, "foreign-origin", "Requests from other web pages are refused.");
@@ -68,14 +75,23 @@ public record Access(
                 || Arrays.equals(literal, address.getAddress().getAddress())));
   }
 
+  private static boolean isBearer(String authorization) {
+    return authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
+  }
+
+  boolean isToken(@Nullable String authorization) {
+    return authorization != null
+        && isBearer(authorization)
+        && MessageDigest.isEqual(
+            authorization.substring(SCHEME.length()).strip().getBytes(UTF_8),
+            token.getBytes(UTF_8));
+  }
+
   void checkToken(@Nullable String authorization) {
-    String scheme = "Bearer ";
-    if (authorization == null
-        || !authorization.regionMatches(true, 0, scheme, 0, scheme.length())) {
+    if (authorization == null || !isBearer(authorization)) {
       throw Problem.notExecuted(
           401, "missing-token", "Send the header 'Authorization: Bearer TOKEN'.");
-    } else if (!MessageDigest.isEqual(
-        authorization.substring(scheme.length()).strip().getBytes(UTF_8), token.getBytes(UTF_8))) {
+    } else if (!isToken(authorization)) {
       throw Problem.notExecuted(401, "wrong-token", "The bearer token is not this server's.");
     }
   }

@@ -28,14 +28,17 @@ final class Dispatcher {
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+  /** Whoever has one token. */
+  private record Caller(Access access, List<Route> routes, IdempotencyKeys keys) {}
+
   private final Context loop;
   private final Access access;
   private final Bounds bounds;
-  private final List<Route> routes;
+  private final List<Caller> callers = new ArrayList<>();
   private final Connections connections;
   private final Executor workers;
   private final WebServer.Listener listener;
-  private final IdempotencyKeys keys;
+
   private long buffered;
   private int calls;
   private int streams;
@@ -44,18 +47,25 @@ final class Dispatcher {
       Context loop,
       Access access,
       Bounds bounds,
-      List<Route> routes,
+      Map<String, List<Route>> routesByToken,
       Connections connections,
       Executor workers,
       WebServer.Listener listener) {
     this.loop = loop;
     this.access = access;
     this.bounds = bounds;
-    this.routes = List.copyOf(routes);
+
     this.connections = connections;
     this.workers = workers;
     this.listener = listener;
-    keys = new IdempotencyKeys(bounds.bufferedBytes(), System::nanoTime);
+    routesByToken.forEach(
+        (token, routes) ->
+            callers.add(
+                new Caller(
+                    new Access(access.address(), token, access.hostNames(), access.tls()),
+                    List.copyOf(routes),
+                    new IdempotencyKeys(
+                        bounds.bufferedBytes() / routesByToken.size(), System::nanoTime))));
   }
 
   void handle(HttpServerRequest request) {
@@ -80,9 +90,15 @@ final class Dispatcher {
     request.connection().close();
   }
 
+  private static Response unstarted(Throwable failure, boolean hasKey) {
+    Problem problem = Problem.of(failure, true);
+    return (hasKey ? problem.ofKeyedRequest() : problem).response();
+  }
+
   /** One request, from its head to its response. */
   private final class Exchange {
     private final HttpServerRequest request;
+    private final Caller caller;
     private final long began = System.nanoTime();
     private final List<byte[]> parts = new ArrayList<>();
     private String name = "none";
@@ -93,6 +109,13 @@ final class Dispatcher {
 
     Exchange(HttpServerRequest request) {
       this.request = request;
+      caller =
+          callers.size() == 1
+              ? callers.get(0)
+              : callers.stream()
+                  .filter(each -> each.access.isToken(request.getHeader("Authorization")))
+                  .findFirst()
+                  .orElse(callers.get(0));
     }
 
     /** Runs a step that comes before the call, unless the request is answered. */
@@ -102,7 +125,7 @@ final class Dispatcher {
           step.run();
         }
       } catch (RuntimeException e) {
-        send(Problem.of(e, true).response());
+        send(unstarted(e, request.headers().contains(IdempotencyKeys.HEADER)));
       }
     }
 
@@ -111,9 +134,10 @@ final class Dispatcher {
       access.checkSource(request.headers().getAll("Host"), request.getHeader("Origin"));
       String[] path = Objects.requireNonNullElse(request.path(), "").split("/", -1);
       Set<String> methods = new TreeSet<>();
-      for (Route route : routes) {
+      String method = isHead() ? "GET" : request.method().name();
+      for (Route route : caller.routes) {
         Map<String, String> variables = route.match(path);
-        if (variables != null && route.spec.method.equals(request.method().name())) {
+        if (variables != null && route.spec.method.equals(method)) {
           receive(route, variables);
           return;
         } else if (variables != null) {
@@ -131,12 +155,17 @@ final class Dispatcher {
               .withHeader("Allow", allowed));
     }
 
+    private boolean isHead() {
+      return request.method().name().equals("HEAD");
+    }
+
     private void receive(Route route, Map<String, String> variables) {
       name = route.name();
       if (!route.spec.isOpen) {
-        access.checkToken(request.getHeader("Authorization"));
+        caller.access.checkToken(request.getHeader("Authorization"));
         connections.authenticated(request.connection());
       }
+      Preconditions.check(route, request.headers()::contains);
       Map<String, String> query = Request.parseQuery(request.query(), route);
       Route.Content body = route.spec.body;
       String type = Objects.requireNonNullElse(request.getHeader("Content-Type"), "");
@@ -221,16 +250,19 @@ final class Dispatcher {
           headers.put(each.name(), String.join(", ", request.headers().getAll(each.name())));
         }
       }
-      Request call = new Request(variables, query, headers, takeParts());
-      String key = route.spec.isReadOnly ? null : request.getHeader(IdempotencyKeys.HEADER);
+      Request call = new Request(variables, query, headers, takeParts(), null);
+      String key = request.getHeader(IdempotencyKeys.HEADER);
+      String head = name + " " + request.uri() + " " + headers;
+      Route.Family family = route.spec.family;
       CompletableFuture<Response> result =
-          key == null
-              ? start(route, call)
-              : keys.once(
-                  key,
-                  name + " " + request.uri() + " " + headers,
-                  call.body(),
-                  () -> start(route, call));
+          (family == null ? completedFuture(route) : family.select(call))
+              .thenCompose(
+                  chosen ->
+                      key == null || chosen.spec.isReadOnly
+                          ? start(chosen, call)
+                          : caller.keys.once(
+                              key, head, call.body(), keyed -> start(chosen, call.with(keyed))))
+              .exceptionally(failure -> unstarted(failure, key != null));
       isCalling = true;
       calls++;
       result.thenAccept(
@@ -273,7 +305,7 @@ final class Dispatcher {
       if (response.headers.getOrDefault("Content-Type", "").startsWith("text/html")) {
         out.putHeader("Content-Security-Policy", POLICY);
       }
-      if (response.events != null) {
+      if (response.events != null && !isHead()) {
         streams++;
         new Subscriber(loop, request).start(response.events, () -> streams--);
         return;

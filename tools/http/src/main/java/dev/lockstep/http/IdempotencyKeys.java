@@ -2,6 +2,7 @@ package dev.lockstep.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.KeyedCommand;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -11,20 +12,20 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers results by their {@code Idempotency-Key}. When it is full, it refuses new keys instead
- * of forgetting one early. Thread-safe.
+ * Joins requests with one {@code Idempotency-Key}, and remembers the results that their group does
+ * not. When it is full, it refuses new keys instead of forgetting one early. Thread-safe.
  */
 @NullMarked
 final class IdempotencyKeys {
   static final String HEADER = "Idempotency-Key";
   static final Duration KEPT = Duration.ofMinutes(10);
-  private static final int KEY_MAX = 255;
+  private static final int KEY_MAX = KeyedCommand.MAX_KEY_LENGTH;
   private static final int ENTRY_BYTES = 600;
 
   private record Call(byte[] fingerprint, CompletableFuture<Response> result) {}
@@ -49,26 +50,38 @@ final class IdempotencyKeys {
    * @param start returns a future that does not fail
    */
   CompletableFuture<Response> once(
-      String key, String head, byte[] body, Supplier<CompletableFuture<Response>> start) {
+      String key,
+      String head,
+      byte[] body,
+      Function<KeyedRequest, CompletableFuture<Response>> start) {
     if (key.isEmpty() || key.length() > KEY_MAX) {
       throw Problem.badRequest("An " + HEADER + " has 1 to " + KEY_MAX + " characters.");
     }
     Call call = new Call(fingerprint(head, body), new CompletableFuture<>());
     Call first = register(key, call);
     if (first == null) {
-      start
-          .get()
+      KeyedRequest keyed = new KeyedRequest(key, call.fingerprint);
+      keyed
+          .run(() -> start.apply(keyed))
           .thenAccept(
               response -> {
-                ended(key, response);
+                ended(key, response, keyed.isKeptInGroup());
                 call.result.complete(response);
               });
       return call.result;
     } else if (!Arrays.equals(first.fingerprint, call.fingerprint)) {
-      throw Problem.notExecuted(
-          422, "key-reused", "This " + HEADER + " belongs to another request.");
+      throw reused();
     }
-    return first.result.thenApply(response -> response.withHeader("Idempotent-Replayed", "true"));
+    return first.result.thenApply(IdempotencyKeys::replayed);
+  }
+
+  static Problem reused() {
+    return Problem.notExecuted(
+        422, "key-reused", "This " + HEADER + " belongs to another request.");
+  }
+
+  static Response replayed(Response response) {
+    return response.withHeader("Idempotent-Replayed", "true");
   }
 
   private synchronized @Nullable Call register(String key, Call call) {
@@ -85,8 +98,8 @@ final class IdempotencyKeys {
   }
 
   /** A call that found no room or no group was not executed, so its repetition may try again. */
-  private synchronized void ended(String key, Response response) {
-    if (response.status == 429 || response.status == 503) {
+  private synchronized void ended(String key, Response response, boolean isKeptInGroup) {
+    if (isKeptInGroup || response.asksForRetry()) {
       calls.remove(key);
     } else {
       long size = (long) ENTRY_BYTES + key.length() + response.body.length;

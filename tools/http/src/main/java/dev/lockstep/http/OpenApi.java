@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Describes routes in OpenAPI 3.0. */
@@ -24,13 +27,33 @@ public final class OpenApi {
 
   /** The routes, and one more that describes them at {@code /openapi.json}. */
   public static List<Route> described(String title, String version, List<Route> routes) {
-    OpenApi api = new OpenApi();
     List<Route> all = new ArrayList<>(routes);
     all.add(
         Route.get("/openapi.json", "getDescription", "This description.")
             .returns(Object.class)
             .open()
-            .async(request -> completedFuture(Response.json(api.root))));
+            .async(
+                request ->
+                    members(all)
+                        .thenApply(known -> Response.json(describe(title, version, known)))));
+    describe(title, version, all); // refuses a type without a schema now
+    return all;
+  }
+
+  private static CompletableFuture<List<Route>> members(List<Route> routes) {
+    CompletableFuture<List<Route>> known = completedFuture(List.of());
+    for (Route route : routes) {
+      Route.Family family = route.spec.family;
+      known =
+          known.thenCombine(
+              family == null ? completedFuture(List.of(route)) : family.all(),
+              (first, more) -> Stream.concat(first.stream(), more.stream()).toList());
+    }
+    return known;
+  }
+
+  private static ObjectNode describe(String title, String version, List<Route> all) {
+    OpenApi api = new OpenApi();
     api.root.put("openapi", "3.0.3").putObject("info").put("title", title).put("version", version);
     api.root.putArray("security").addObject().putArray("token");
     all.forEach(route -> api.add(route.spec));
@@ -38,7 +61,7 @@ public final class OpenApi {
         .withObject("/components/securitySchemes/token")
         .put("type", "http")
         .put("scheme", "bearer");
-    return all;
+    return api.root;
   }
 
   private void add(Route.Builder route) {
@@ -93,6 +116,13 @@ public final class OpenApi {
   }
 
   private void content(ObjectNode holder, Route.Content content) {
+    if (content.schema() != null) {
+      holder
+          .putObject("content")
+          .putObject(content.mediaType())
+          .putRawValue("schema", new RawValue(content.schema()));
+      return;
+    }
     holder
         .putObject("content")
         .putObject(content.mediaType())

@@ -73,6 +73,20 @@ public final class Problem extends RuntimeException {
     return new Problem(status, code, detail(), outcome, true, data);
   }
 
+  /**
+   * This attempt did not reach its key, so it cannot tell what an earlier one did. A repetition
+   * can.
+   */
+  Problem ofKeyedRequest() {
+    return new Problem(
+        status,
+        code,
+        detail(),
+        status == 429 || status == 503 ? InvocationException.Outcome.MAY_EXECUTE : outcome,
+        true,
+        data);
+  }
+
   /** The problem for the failure of a call that may change something. */
   public static Problem of(Throwable failure) {
     return of(failure, false);

@@ -2,6 +2,7 @@ package dev.lockstep.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.Invoker;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -18,16 +19,32 @@ public final class Request {
   private final Map<String, String> query;
   private final Map<String, String> headers;
   private final byte[] body;
+  private final @Nullable KeyedRequest keyed;
 
   Request(
       Map<String, String> variables,
       Map<String, String> query,
       Map<String, String> headers,
-      byte[] body) {
+      byte[] body,
+      @Nullable KeyedRequest keyed) {
+    this.keyed = keyed;
     this.variables = variables;
     this.query = query;
     this.headers = headers;
     this.body = body;
+  }
+
+  Request with(KeyedRequest key) {
+    return new Request(variables, query, headers, body, key);
+  }
+
+  /**
+   * The invoker for this request's calls, with which the group itself keeps the request's {@code
+   * Idempotency-Key}. Make the calls one after the other, and choose them by the request and the
+   * earlier results alone. Without it, only this process remembers the key.
+   */
+  public Invoker calls(Invoker group) {
+    return keyed != null && group.keepsIdempotencyKeys() ? keyed.through(group) : group;
   }
 
   /** Splits a query string, and refuses parameters that the route does not have. */

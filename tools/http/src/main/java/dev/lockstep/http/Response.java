@@ -62,4 +62,8 @@ public final class Response {
     more.put(name, value);
     return new Response(status, more, body, events);
   }
+
+  boolean asksForRetry() {
+    return status == 429 || status == 503;
+  }
 }

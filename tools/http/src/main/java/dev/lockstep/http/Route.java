@@ -33,8 +33,24 @@ public final class Route {
 
   record Parameter(String name, String place, Class<?> type, String description) {}
 
-  /** The type is a record, {@code String} or {@code byte[]}. */
-  record Content(String mediaType, Class<?> type) {}
+  /** The type is a record, {@code String} or {@code byte[]}, unless a schema is given. */
+  record Content(String mediaType, Class<?> type, @Nullable String schema) {
+    Content(String mediaType, Class<?> type) {
+      this(mediaType, type, null);
+    }
+  }
+
+  /**
+   * Routes under one path that are known only at run time. They take the parameters of the route
+   * that stands for them.
+   */
+  public interface Family {
+    /** Those to describe. */
+    CompletableFuture<List<Route>> all();
+
+    /** The one for a request. Fails with a {@link Problem} if there is none. */
+    CompletableFuture<Route> select(Request request);
+  }
 
   final Builder spec;
   final boolean blocks;
@@ -100,6 +116,7 @@ public final class Route {
     final Map<String, String> replyHeaders = new LinkedHashMap<>();
     @Nullable Content body;
     @Nullable Content reply;
+    @Nullable Family family;
     boolean isReadOnly;
     boolean isOpen;
     boolean takesRest;
@@ -147,6 +164,18 @@ public final class Route {
       return this;
     }
 
+    /** The body is JSON by this OpenAPI schema, which the handler checks. */
+    public Builder acceptsJson(String schema) {
+      body = new Content(JSON, Object.class, schema);
+      return this;
+    }
+
+    /** The reply is JSON by this OpenAPI schema. */
+    public Builder returnsJson(String schema) {
+      reply = new Content(JSON, Object.class, schema);
+      return this;
+    }
+
     /** The reply is text of this media type. */
     public Builder returnsText(String mediaType) {
       reply = new Content(mediaType, String.class);
@@ -179,6 +208,15 @@ public final class Route {
     /** The handler runs on a worker thread. */
     public Route blocking(Function<Request, Response> handler) {
       return new Route(this, true, handler.andThen(CompletableFuture::completedFuture));
+    }
+
+    /** The route stands for these. */
+    public Route family(Family members) {
+      family = members;
+      return async(
+          request ->
+              CompletableFuture.failedFuture(
+                  new IllegalStateException("a family is no member of another")));
     }
 
     private static Content content(Class<?> type) {

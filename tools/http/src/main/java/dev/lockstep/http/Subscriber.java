@@ -32,13 +32,14 @@ final class Subscriber {
     request
         .response()
         .setChunked(true)
+        .putHeader("X-Accel-Buffering", "no")
         .closeHandler(
             closed -> {
               unsubscribe.run();
               loop.owner().cancelTimer(timer);
               onEnd.run();
             });
-    request.response().write(": listening\n\n");
+    request.response().write(": listening\n\n" + stream.opening);
   }
 
   private void send(byte[] event) {

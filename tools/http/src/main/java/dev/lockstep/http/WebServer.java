@@ -15,6 +15,7 @@ import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -77,12 +78,22 @@ public final class WebServer implements AutoCloseable {
    */
   public static WebServer start(Access access, Bounds bounds, List<Route> routes, Listener listener)
       throws IOException {
+    return start(access, bounds, Map.of(access.token(), routes), listener);
+  }
+
+  /**
+   * The same with several tokens in place of that of the access. The first one's open routes serve
+   * everybody else.
+   */
+  public static WebServer start(
+      Access access, Bounds bounds, Map<String, List<Route>> routesByToken, Listener listener)
+      throws IOException {
     HttpServerOptions options = options(access);
     WebServer server = new WebServer(access);
     Context loop = server.vertx.getOrCreateContext();
     Connections connections = new Connections(server.vertx, bounds);
     Dispatcher dispatcher =
-        new Dispatcher(loop, access, bounds, routes, connections, server.workers, listener);
+        new Dispatcher(loop, access, bounds, routesByToken, connections, server.workers, listener);
     try {
       server.port =
           server

@@ -261,7 +261,7 @@ class WebServerTest {
                 key,
                 "",
                 new byte[0],
-                () -> completedFuture(Response.text("" + calls.incrementAndGet())));
+                keyed -> completedFuture(Response.text("" + calls.incrementAndGet())));
     call.accept("a");
     now.set(IdempotencyKeys.KEPT.toNanos() - 1);
     assertThatThrownBy(() -> call.accept("b")).hasMessageContaining("full");
@@ -323,5 +323,36 @@ class WebServerTest {
     }
     assertThat(readers.get(0).getInputStream().readNBytes(size).length).isLessThan(size);
     assertThat(readers.get(1).getInputStream().readNBytes(size).length).isEqualTo(size);
+  }
+
+  @Test
+  void preconditionThatARouteDoesNotDescribeIsRefused() throws IOException {
+    for (String header :
+        List.of("If-Match", "if-none-match", "If-Unmodified-Since", "If-Modified-Since")) {
+      assertRefused(post("/hold", header + ": *\r\n", "a"), 400, "unsupported-precondition");
+    }
+    assertRefused(
+        get("/read").replace("Host:", "If-Match: *\r\nHost:"), 400, "cannot check If-Match");
+    assertThat(held).isEmpty();
+  }
+
+  @Test
+  void headIsAGetWithoutItsBody() throws IOException {
+    Socket socket =
+        send(
+            get("/echo/one").replace("GET", "HEAD")
+                + get("/events").replace("GET", "HEAD")
+                + get("/echo/two"));
+    assertThat(readUntil(socket, "\r\n\r\n")).startsWith("HTTP/1.1 200");
+    assertThat(readUntil(socket, "\r\n\r\n"))
+        .startsWith("HTTP/1.1 200")
+        .contains("text/event-stream");
+    assertThat(response(socket)).startsWith("HTTP/1.1 200").endsWith("two");
+  }
+
+  @Test
+  void proxyIsToldWhatItNeeds() throws IOException {
+    assertRefused(get("/echo/a").replace("localhost", "upstream"), 403, "'upstream', which");
+    assertThat(readUntil(send(get("/events")), "listening")).contains("X-Accel-Buffering: no");
   }
 }

@@ -20,10 +20,7 @@ import dev.lockstep.services.Services;
 import dev.lockstep.services.command.QuotaService;
 import java.io.File;
 import java.io.IOException;
-import java.net.MalformedURLException;
-import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,21 +187,6 @@ public record ChosenService(ServiceRecord named, boolean isChange) {
   }
 
   private URLClassLoader loader() {
-    List<URL> urls = new ArrayList<>();
-    for (Path place : places(named.classpath())) {
-      if (!Files.exists(place)) {
-        throw new IllegalArgumentException(
-            "--classpath names "
-                + place
-                + ", which does not exist (without that option, the recorded class path is used)");
-      }
-      try {
-        urls.add(place.toUri().toURL());
-      } catch (MalformedURLException e) {
-        throw new IllegalArgumentException(
-            "--classpath names " + place + ", which is not a valid path", e);
-      }
-    }
-    return new URLClassLoader(urls.toArray(URL[]::new), ChosenService.class.getClassLoader());
+    return ServiceClassLoader.of(named.classpath());
   }
 }

@@ -8,4 +8,9 @@ import org.jspecify.annotations.NullMarked;
 public interface Receipts extends Invoker {
   /** The receipt of the last ordered call, in the form that {@code ledger verify} reads. */
   String lastReceipt();
+
+  /** The same with commands that go through another invoker of its proxy. */
+  default Receipts through(Invoker calls) {
+    return this;
+  }
 }

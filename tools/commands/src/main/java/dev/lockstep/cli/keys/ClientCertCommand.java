@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -97,6 +98,7 @@ public final class ClientCertCommand implements Callable<Integer> {
       issued = cluster.certifyClient(name, life, request);
     }
     ClientId id = issued.id();
+    UUID uuid = new UUID(id.high(), id.low());
     Instant end = issued.certificate().getNotAfter().toInstant();
     Path made = Clients.folder(cluster, name);
     PrintWriter out = spec.commandLine().getOut();
@@ -104,6 +106,7 @@ public final class ClientCertCommand implements Callable<Integer> {
       Map<String, Object> summary = new LinkedHashMap<>();
       summary.put("name", name);
       summary.put("id", id.toString());
+      summary.put("uuid", uuid.toString());
       summary.put("directory", made.toString());
       summary.put("expires", end.toString());
       Json.print(out, summary);
@@ -111,6 +114,7 @@ public final class ClientCertCommand implements Callable<Integer> {
       out.printf(
           "Client %s (%s) is in %s/%s.%n",
           name, id, made, request == null ? "" : "; its owner must add key.pem");
+      out.printf("A service's MessageContext names it %s.%n", uuid);
       out.printf("Its certificate expires at %s.%n", end);
       out.flush();
     }

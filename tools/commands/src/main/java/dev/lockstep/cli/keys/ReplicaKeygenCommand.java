@@ -103,7 +103,7 @@ public final class ReplicaKeygenCommand implements Callable<Integer> {
       Owner.generateKey(directory, id, made);
     }
     if (rulesVersion > RulesVersion.FIRST) {
-      ReleaseMark.addTo(made.getParent());
+      ReleaseMark.addTo(made.getParent(), rulesVersion);
     }
     PrintWriter out = spec.commandLine().getOut();
     out.printf(

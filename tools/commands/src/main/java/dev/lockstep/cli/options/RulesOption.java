@@ -14,9 +14,9 @@ import picocli.CommandLine.Option;
 public final class RulesOption {
   @Option(
       names = "--rules",
-      paramLabel = "1|2",
+      paramLabel = "1|2|3",
       description =
-          "The version of the rules. Replicas of earlier releases need 1 (default: 2 where possible).")
+          "The version of the group's rules. Replicas of release 0.4 need 2, and earlier ones 1 (default: 3 where possible).")
   private @Nullable Integer version;
 
   /** Made by picocli. */
@@ -24,19 +24,20 @@ public final class RulesOption {
 
   /** The version for a group with the replicas of these public files. */
   public int version(List<Path> publicFiles) throws IOException {
-    if (version != null && version != RulesVersion.FIRST && version != RulesVersion.SECOND) {
-      throw new IOException("--rules is " + version + " but must be 1 or 2");
+    if (version != null && (version < RulesVersion.FIRST || version > RulesVersion.THIRD)) {
+      throw new IOException("--rules is " + version + " but must be 1, 2 or 3");
     }
+    int newest = RulesVersion.THIRD;
     for (Path file : publicFiles) {
-      if (!ReleaseMark.isIn(file)) {
-        if (version != null && version == RulesVersion.SECOND) {
-          throw new IOException(
-              file
-                  + " was made by or for an older release; found the group with --rules 1, and switch later");
-        }
-        return RulesVersion.FIRST;
+      newest = Math.min(newest, Math.max(RulesVersion.FIRST, ReleaseMark.version(file)));
+      if (version != null && version > newest) {
+        throw new IOException(
+            file
+                + " was made by or for an older release; found the group with --rules "
+                + newest
+                + ", and switch later");
       }
     }
-    return version == null ? RulesVersion.SECOND : version;
+    return version == null ? newest : version;
   }
 }

@@ -89,6 +89,7 @@ record ProjectTemplate(String name, String javaPackage) {
             "pom.xml",
             "README.md",
             ".gitignore",
+            "src/main/java/" + packageFolder() + "/Tally.java",
             "src/main/java/" + packageFolder() + "/TallyService.java",
             "src/main/java/" + packageFolder() + "/TallyClient.java",
             "src/main/resources/simplelogger.properties",

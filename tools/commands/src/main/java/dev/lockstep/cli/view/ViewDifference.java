@@ -156,6 +156,8 @@ public final class ViewDifference {
                             : before.limits().policy().tunedUntilMicros()));
     if (after.serviceVersion() > shown.serviceVersion()) {
       shown = shown.withServiceVersion(after.serviceVersion());
+    } else if (!after.extensions().values().isEmpty()) {
+      shown = shown.withThirdRules();
     }
     if (!(after.upgradesRules() ? shown.withUpgradedRules() : shown).equals(after)) {
       lines.add("- " + before);

@@ -7,29 +7,43 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /** The {@code lockstep view upgrade-rules} command. */
 @Command(
     name = "upgrade-rules",
     description = {
-      "Switch the group to version 2 of the rules. This cannot be undone.",
-      "From then on the managers of the current view, not the founders, set quotas and access"
-          + " rules. All members and learners must run this release; clients need not."
+      "Switch the group to a later version of the rules. This cannot be undone.",
+      "From version 2 on, the managers of the current view, not the founders, set quotas and access"
+          + " rules. Version 3 keeps idempotency keys in the group. All members and learners must run this release; clients need not."
     },
     mixinStandardHelpOptions = true)
 @NullMarked
 public final class ViewUpgradeRulesCommand implements Callable<Integer> {
   @ParentCommand private ViewCommand view;
 
+  @Option(
+      names = "--to",
+      paramLabel = "2|3",
+      defaultValue = "2",
+      description = "The version (default: ${DEFAULT-VALUE}).")
+  private int version;
+
   /** Made by picocli. */
   ViewUpgradeRulesCommand() {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (version != RulesVersion.SECOND && version != RulesVersion.THIRD) {
+      throw new IOException("--to is " + version + " but must be 2 or 3");
+    }
     try (GroupSession group = view.open()) {
-      if (group.manager().view().rulesVersion() == RulesVersion.FIRST) {
-        group.change(ViewChange::withUpgradedRules);
+      if (group.manager().view().rulesVersion() < version) {
+        group.change(
+            version == RulesVersion.SECOND
+                ? ViewChange::withUpgradedRules
+                : ViewChange::withThirdRules);
       }
       group.say("The group runs under rules version %d.", group.manager().view().rulesVersion());
       return 0;

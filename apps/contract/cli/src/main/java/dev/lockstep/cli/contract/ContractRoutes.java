@@ -124,7 +124,9 @@ final class ContractRoutes {
     Receipts receipts = receipts(request);
     Result result;
     try {
-      result = call.apply(new ContractClient(receipts == null ? group.invoker() : receipts));
+      result =
+          call.apply(
+              new ContractClient(receipts == null ? request.calls(group.invoker()) : receipts));
     } catch (ServiceException e) {
       throw ServiceProblems.of(e);
     }
@@ -145,6 +147,7 @@ final class ContractRoutes {
       case "true" ->
           Applications.extension(group.parameters())
               .receipts(group.proxy().orElseThrow())
+              .map(receipts -> receipts.through(request.calls(group.invoker())))
               .orElseThrow(
                   () -> Problem.badRequest("This group has no ledger, so there are no receipts."));
       default -> throw Problem.badRequest("The parameter receipt is true or false.");

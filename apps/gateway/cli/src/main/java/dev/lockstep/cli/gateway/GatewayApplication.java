@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Registers {@code lockstep gateway} and {@code lockstep console}. */
+/** Registers {@code lockstep gateway}, {@code lockstep console} and {@code lockstep call}. */
 @NullMarked
 public final class GatewayApplication implements Application {
   /** Called by {@link java.util.ServiceLoader}. */
@@ -27,12 +27,16 @@ public final class GatewayApplication implements Application {
 
   @Override
   public List<String> names() {
-    return List.of(name(), "console");
+    return List.of(name(), "console", "call");
   }
 
   @Override
   public Class<?> command(String name) {
-    return name.equals(name()) ? command() : ConsoleCommand.class;
+    return switch (name) {
+      case "console" -> ConsoleCommand.class;
+      case "call" -> CallCommand.class;
+      default -> command();
+    };
   }
 
   @Override

@@ -1,13 +1,19 @@
 package dev.lockstep.cli.gateway;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.gateway.Gateway;
+import dev.lockstep.cli.Application;
+import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.cluster.Connector;
+import dev.lockstep.cli.cluster.ServiceClassLoader;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.web.LocalSecret;
 import dev.lockstep.cli.web.Serving;
+import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.Access;
+import dev.lockstep.http.Route;
 import dev.lockstep.replica.BuildInfo;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,8 +22,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,6 +51,8 @@ import picocli.CommandLine.Spec;
 @NullMarked
 final class GatewayCommand implements Callable<Integer> {
   private static final int MAX_TIMEOUT_SECONDS = 300;
+  private static final String TOKEN = "gateway.token";
+  private static final String HEADER = "gateway.header";
 
   @Parameters(
       paramLabel = "DIR",
@@ -96,6 +109,20 @@ final class GatewayCommand implements Callable<Integer> {
       description = "Read the token from this file, and write none into the client's folder.")
   private @Nullable Path givenToken;
 
+  @Option(
+      names = "--client",
+      paramLabel = "DIR",
+      description =
+          "The folder of a further client. A request with that folder's token acts as that client. May be repeated.")
+  private List<Path> clients = new ArrayList<>();
+
+  @Option(
+      names = "--classpath",
+      paramLabel = "PATH",
+      description =
+          "Jars and folders with an Application that adds routes, and for --start with the service. A typed service's routes need none.")
+  private String classpath = "";
+
   @Spec private CommandSpec spec;
 
   /** Made by picocli. */
@@ -109,35 +136,77 @@ final class GatewayCommand implements Callable<Integer> {
   }
 
   private void serve(Serving serving) throws IOException, InterruptedException {
-    try (Connector.Connection connection =
-        Connector.overNetwork(directory, Duration.ofSeconds(timeout))) {
-      GatewayRoutes served = GatewayRoutes.of(directory, connection.invoker(), service);
-      Path tokenFile = givenToken != null ? givenToken : served.folder().resolve("gateway.token");
-      Path headerFile = served.folder().resolve("gateway.header");
-      String token;
-      if (givenToken != null) {
-        token = LocalSecret.given(givenToken);
-      } else {
-        LocalSecret.requireWritable(served.folder(), "--token-file");
-        token = LocalSecret.in(tokenFile);
-        LocalSecret.write(headerFile, "Authorization: Bearer " + token);
+    List<Connector.Connection> connections = new ArrayList<>();
+    try {
+      List<Application> applications = applications();
+      Map<String, List<Route>> routes = new LinkedHashMap<>();
+      List<GatewayRoutes> all = new ArrayList<>();
+      for (Path folder : Stream.concat(Stream.of(directory), clients.stream()).toList()) {
+        Connector.Connection connection =
+            Connector.overNetwork(folder, Duration.ofSeconds(timeout));
+        connections.add(connection);
+        GatewayRoutes served =
+            GatewayRoutes.of(folder, connection.invoker(), service, applications);
+        String token =
+            all.isEmpty() && givenToken != null
+                ? LocalSecret.given(givenToken)
+                : token(served.folder());
+        if (routes.put(token, served.routes()) != null) {
+          throw new IOException(folder + " has the same token as another client of this gateway");
+        }
+        all.add(served);
       }
       try (Gateway gateway =
-          new Gateway(access(token), BuildInfo.version(), served.commandBytes(), served.routes())) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (!served.isServiceKnown()) {
-          out.println(
-              "No replica here names the group's service; give --service for its own routes.");
-        }
-        out.printf("The gateway listens on %s. Its token is in %s.", gateway.address(), tokenFile);
-        out.println(
-            givenToken != null
-                ? ""
-                : " Try:%n  curl -H @%s %s/health".formatted(headerFile, gateway.address()));
-        out.flush();
+          new Gateway(access(""), BuildInfo.version(), all.get(0).commandBytes(), routes)) {
+        announce(gateway, all.get(0), connections.get(0).invoker());
         serving.await();
       }
+    } finally {
+      connections.forEach(Connector.Connection::close);
     }
+  }
+
+  private List<Application> applications() throws IOException {
+    try {
+      return classpath.isEmpty()
+          ? Applications.all()
+          : ServiceLoader.load(Application.class, ServiceClassLoader.of(classpath)).stream()
+              .map(ServiceLoader.Provider::get)
+              .toList();
+    } catch (IllegalArgumentException | ServiceConfigurationError e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static String token(Path folder) throws IOException {
+    LocalSecret.requireWritable(folder, "--token-file");
+    String token = LocalSecret.in(folder.resolve(TOKEN));
+    LocalSecret.write(folder.resolve(HEADER), "Authorization: Bearer " + token);
+    return token;
+  }
+
+  private void announce(Gateway gateway, GatewayRoutes served, Invoker invoker) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (!served.isServiceKnown()) {
+      out.println(
+          "No replica here names the group's service; give --service for its own routes, unless it is a typed one.");
+    }
+    if (!invoker.keepsIdempotencyKeys()) {
+      out.println(
+          "Only this process remembers idempotency keys"
+              + (invoker instanceof ServiceProxy
+                  ? ", until 'lockstep view upgrade-rules DIR --to 3'."
+                  : "."));
+    }
+    out.printf(
+        "The gateway listens on %s. Its token is in %s.",
+        gateway.address(), givenToken != null ? givenToken : served.folder().resolve(TOKEN));
+    out.println(
+        givenToken != null
+            ? ""
+            : " Try:%n  curl -H @%s %s/health"
+                .formatted(served.folder().resolve(HEADER), gateway.address()));
+    out.flush();
   }
 
   private void checkOptions() {
@@ -174,8 +243,14 @@ final class GatewayCommand implements Callable<Integer> {
     }
     int code = exists ? 0 : run("init", "--", folder);
     if (code == 0) {
-      code =
-          service == null ? run("up", "--", folder) : run("up", "--service", service, "--", folder);
+      List<String> up = new ArrayList<>(List.of("up", "--", folder));
+      if (service != null) {
+        up.addAll(1, List.of("--service", service));
+      }
+      if (service != null && service.contains(".") && !classpath.isEmpty()) {
+        up.addAll(1, List.of("--classpath", classpath));
+      }
+      code = run(up.toArray(String[]::new));
     }
     if (code == 0) {
       spec.commandLine().getOut().printf("The replicas run until 'lockstep down %s'.%n", folder);

@@ -3,6 +3,8 @@ package dev.lockstep.cli.gateway;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.gateway.GroupRoutes;
 import dev.lockstep.apps.gateway.ServiceRoutes;
+import dev.lockstep.apps.gateway.TypedRoutes;
+import dev.lockstep.cli.Application;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.GroupExtension;
@@ -36,12 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List<Route> routes) {
-  static GatewayRoutes of(Path directory, Invoker invoker, @Nullable String named)
+  static GatewayRoutes of(
+      Path directory, Invoker invoker, @Nullable String named, List<Application> applications)
       throws IOException {
     if (invoker instanceof RoutingClient store) {
       List<Route> routes = new ArrayList<>(ServiceRoutes.calls(store, true));
       routes.addAll(
-          ofApplications(
+          of(
+              applications,
               new ServedGroup(store, Optional.empty(), Map.of(), KeyValueService.class.getName())));
       // Counting all keys asks every group that owns some.
       routes.add(
@@ -61,15 +65,23 @@ record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List
             ServiceRoutes.calls(
                 proxy.reportingExceptions(), !extension.equals(GroupExtension.NONE)));
     routes.add(ServiceRoutes.pushes(proxy));
+    if (!service.startsWith("dev.lockstep.services.") && extension.service().isEmpty()) {
+      routes.add(TypedRoutes.of(proxy));
+    }
     routes.addAll(
-        ofApplications(
+        of(
+            applications,
             new ServedGroup(proxy, Optional.of(proxy), client.cluster().parameters(), service)));
     routes.addAll(GroupRoutes.of(client.cluster(), proxy));
     return new GatewayRoutes(client.path(), proxy.maxOperationBytes(), !service.isEmpty(), routes);
   }
 
   static List<Route> ofApplications(ServedGroup group) {
-    return Applications.all().stream()
+    return of(Applications.all(), group);
+  }
+
+  private static List<Route> of(List<Application> applications, ServedGroup group) {
+    return applications.stream()
         .flatMap(application -> application.routes(group).stream())
         .toList();
   }

@@ -13,11 +13,12 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Serves a group over HTTP, as one of its clients. */
@@ -40,21 +41,31 @@ public final class Gateway implements AutoCloseable {
    */
   public Gateway(Access access, String version, int commandBytes, List<Route> routes)
       throws IOException {
-    List<Route> all = new ArrayList<>(routes);
-    all.add(
+    this(access, version, commandBytes, Map.of(access.token(), routes));
+  }
+
+  /** The same as several clients, each with its own token. */
+  public Gateway(
+      Access access, String version, int commandBytes, Map<String, List<Route>> routesByToken)
+      throws IOException {
+    Route metrics =
         Route.get("/metrics", "getMetrics", "The gateway's metrics, for Prometheus.")
             .returnsText("text/plain")
             .blocking(
                 request ->
                     Response.of(
                         "text/plain; version=0.0.4; charset=utf-8",
-                        meters.scrape().getBytes(UTF_8))));
+                        meters.scrape().getBytes(UTF_8)));
+    Map<String, List<Route>> all = new LinkedHashMap<>(routesByToken);
+    all.replaceAll(
+        (token, routes) ->
+            OpenApi.described(
+                "Lockstep gateway",
+                version,
+                Stream.concat(routes.stream(), Stream.of(metrics)).toList()));
     server =
         WebServer.start(
-            access,
-            Bounds.forBodiesOf(Math.max(commandBytes, LEAST_BODY_BYTES)),
-            OpenApi.described("Lockstep gateway", version, all),
-            this::count);
+            access, Bounds.forBodiesOf(Math.max(commandBytes, LEAST_BODY_BYTES)), all, this::count);
   }
 
   private void count(String route, int status, long nanos) {

@@ -1,5 +1,6 @@
 package dev.lockstep.apps.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.lockstep.api.Invoker;
@@ -9,15 +10,17 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.EventStream;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that pass bytes to and from any service. */
 @NullMarked
 public final class ServiceRoutes {
-  record Push(long instance, int position, int index, byte[] message) {}
+  record Push(long instance, int position, int index, byte[] message, @Nullable String text) {}
 
   private ServiceRoutes() {}
 
@@ -41,7 +44,9 @@ public final class ServiceRoutes {
                 "Have the service execute a command, in the total order.")
             .accepts(byte[].class)
             .returns(byte[].class)
-            .async(request -> invoker.invokeOrderedAsync(request.body()).thenApply(response)),
+            .async(
+                request ->
+                    request.calls(invoker).invokeOrderedAsync(request.body()).thenApply(response)),
         Route.post("/v1/queries", "query", "Have the service answer a linearizable read.")
             .readOnly()
             .accepts(byte[].class)
@@ -51,12 +56,20 @@ public final class ServiceRoutes {
 
   /** Pushes as events. It replaces the proxy's push listener. */
   public static Route pushes(ServiceProxy proxy) {
-    EventStream events = new EventStream();
+    EventStream events = new EventStream("missed", Map.of());
     proxy.onPush(
         new PushListener() {
           @Override
           public void onPush(long instance, int position, int index, byte[] message) {
-            events.publish("push", new Push(instance, position, index, message));
+            String text = new String(message, UTF_8);
+            events.publish(
+                "push",
+                new Push(
+                    instance,
+                    position,
+                    index,
+                    message,
+                    Arrays.equals(text.getBytes(UTF_8), message) ? text : null));
           }
 
           @Override

@@ -74,11 +74,11 @@ final class KvRoutes {
             .accepts(byte[].class)
             .returns(Written.class)
             .returnsHeader("ETag", tag)
-            .async(explained(kv::put)),
+            .async(explained(request -> writing(invoker, request).put(request))),
         keyed(Route.delete(path, "deleteValue", "Remove a key."))
             .header(IF_MATCH, ifMatch)
             .returns(Deleted.class)
-            .async(explained(kv::delete)),
+            .async(explained(request -> writing(invoker, request).delete(request))),
         Route.get(
                 "/v1/kv", "listValues", "Read a page of a range, in the order of the keys' bytes.")
             .query("from", String.class, "The first key.")
@@ -92,6 +92,10 @@ final class KvRoutes {
             .query("encoding", String.class, ENCODING)
             .returns(Page.class)
             .async(explained(kv::range)));
+  }
+
+  private static KvRoutes writing(Invoker invoker, Request request) {
+    return new KvRoutes(new KeyValueStore(request.calls(invoker)));
   }
 
   private static Route.Builder keyed(Route.Builder route) {

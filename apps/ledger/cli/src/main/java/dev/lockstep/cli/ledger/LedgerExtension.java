@@ -102,7 +102,7 @@ final class LedgerExtension implements GroupExtension {
 
   @Override
   public Optional<Receipts> receipts(ServiceProxy proxy) {
-    return Optional.of(new LedgerReceipts(new LedgerClient(proxy)));
+    return Optional.of(new LedgerReceipts(proxy, proxy));
   }
 
   @Override

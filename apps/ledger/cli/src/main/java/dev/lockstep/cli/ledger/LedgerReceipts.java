@@ -1,18 +1,27 @@
 package dev.lockstep.cli.ledger;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.ledger.LedgerClient;
 import dev.lockstep.cli.cluster.Receipts;
+import dev.lockstep.client.ServiceProxy;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /** Gives another application's commands their receipts. */
 @NullMarked
 final class LedgerReceipts implements Receipts {
+  private final ServiceProxy proxy;
   private final LedgerClient ledger;
   private volatile long lastIndex = -1;
 
-  LedgerReceipts(LedgerClient ledger) {
-    this.ledger = ledger;
+  LedgerReceipts(ServiceProxy proxy, Invoker calls) {
+    this.proxy = proxy;
+    ledger = new LedgerClient(proxy, calls);
+  }
+
+  @Override
+  public Receipts through(Invoker calls) {
+    return new LedgerReceipts(proxy, calls);
   }
 
   private byte[] noted(LedgerClient.Recorded recorded) {

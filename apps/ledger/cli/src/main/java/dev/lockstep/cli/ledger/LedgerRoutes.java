@@ -136,11 +136,14 @@ final class LedgerRoutes {
     if (!hash.matches("\\p{XDigit}{64}")) {
       throw Problem.badRequest("The field 'sha256' must have 64 hexadecimal digits.");
     }
-    return Response.json(new Recorded(ledger.append(HexFormat.of().parseHex(hash)), null));
+    return Response.json(
+        new Recorded(
+            new LedgerClient(proxy, request.calls(proxy)).append(HexFormat.of().parseHex(hash)),
+            null));
   }
 
   private CompletableFuture<Response> call(Request request) {
-    return ledger
+    return new LedgerClient(proxy, request.calls(proxy))
         .callAsync(request.body())
         .handle(
             (done, failure) -> {

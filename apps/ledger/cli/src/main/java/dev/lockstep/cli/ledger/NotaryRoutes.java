@@ -73,7 +73,7 @@ final class NotaryRoutes {
     Transaction transaction = transaction(request.json(Spend.class));
     Outcome outcome;
     try {
-      outcome = notary.commit(transaction);
+      outcome = new NotaryClient(new LedgerClient(proxy, request.calls(proxy))).commit(transaction);
     } catch (InvocationException e) {
       throw Problem.of(e).safeToRetry();
     }

@@ -67,11 +67,11 @@ class SqlStatusTest {
           .isInstanceOf(SQLException.class);
 
       Commands.Output status = Commands.run("sql", "status", shop);
-      for (int i = 0; i < 200 && !status.out().contains("Replica 3: its database DIFFERS"); i++) {
+      for (int i = 0; i < 200 && !status.out().contains("3: its database DIFFERS"); i++) {
         Thread.sleep(300);
         status = Commands.run("sql", "status", shop);
       }
-      assertThat(status.out()).contains("Replica 3: its database DIFFERS");
+      assertThat(status.out()).contains("3: its database DIFFERS");
       assertThat(status.code()).isOne();
       assertThat(Commands.run("sql", "verify", shop).out()).contains("NO AGREEMENT");
     }

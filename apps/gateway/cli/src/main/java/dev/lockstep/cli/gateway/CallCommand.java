@@ -1,0 +1,170 @@
+package dev.lockstep.cli.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import dev.lockstep.api.Invoker;
+import dev.lockstep.api.KeyedCommand;
+import dev.lockstep.apps.gateway.Descriptions;
+import dev.lockstep.cli.ClientFolders;
+import dev.lockstep.cli.Text;
+import dev.lockstep.cli.options.BuildVersion;
+import dev.lockstep.cli.options.Quantities;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.typed.RefusedException;
+import dev.lockstep.typed.ServiceDescription;
+import dev.lockstep.typed.TypedCalls;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code lockstep call} command. */
+@Command(
+    name = "call",
+    description = {
+      "Call a method of a typed service, and print its result as JSON.",
+      "Without a method, list the methods."
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true,
+    versionProvider = BuildVersion.class)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+@NullMarked
+final class CallCommand implements Callable<Integer> {
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description = "The folder of a client or of a cluster.")
+  private Path directory;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "METHOD",
+      description = "The name of the method.")
+  private @Nullable String method;
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "JSON",
+      description = "Its argument, or - to read that from standard input.")
+  private String argument = "";
+
+  @Option(
+      names = "--idempotency-key",
+      paramLabel = "KEY",
+      description = "A repetition with the same key gets the first result.")
+  private @Nullable String key;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
+      defaultValue = "30",
+      description = "How long to wait for the replicas (default: ${DEFAULT-VALUE}).")
+  private int timeout;
+
+  @Option(
+      names = "--json",
+      description = "List the methods as JSON, with the schemas of their arguments and results.")
+  private boolean json;
+
+  @Spec private CommandSpec spec;
+
+  /** Made by picocli. */
+  CallCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (timeout < 1) {
+      throw new ParameterException(spec.commandLine(), "--timeout must be at least 1");
+    } else if (key != null && (key.isEmpty() || key.length() > KeyedCommand.MAX_KEY_LENGTH)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--idempotency-key must have 1 to " + KeyedCommand.MAX_KEY_LENGTH + " characters");
+    }
+    try (ServiceProxy proxy =
+        ClientFolders.connect(ClientFolders.open(directory), Duration.ofSeconds(timeout))) {
+      Optional<ServiceDescription> found = Descriptions.ask(proxy).get();
+      String name = Objects.requireNonNullElse(method, "");
+      Supplier<IOException> lacking =
+          () -> new IOException(Descriptions.lacks(found, Text.printable(name)));
+      ServiceDescription service = found.orElseThrow(lacking);
+      if (method == null) {
+        list(service);
+      } else {
+        invoke(proxy, service.find(name).orElseThrow(lacking));
+      }
+      spec.commandLine().getOut().flush();
+      return 0;
+    } catch (ExecutionException e) {
+      throw new IOException(requireNonNull(e.getCause()).getMessage(), e);
+    } catch (RefusedException e) {
+      throw new IOException(e.code() + ": " + Text.printable(String.valueOf(e.getMessage())), e);
+    }
+  }
+
+  private void list(ServiceDescription service) throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    if (!json) {
+      service
+          .operations()
+          .forEach(
+              each ->
+                  out.println(
+                      each.name()
+                          + (each.argument().isPresent() ? " JSON" : "")
+                          + (each.isRead() ? " (read)" : "")));
+      return;
+    }
+    ObjectNode root = JsonNodeFactory.instance.objectNode().put("version", service.version());
+    for (ServiceDescription.Operation each : service.operations()) {
+      ObjectNode node =
+          root.withArrayProperty("methods")
+              .addObject()
+              .put("name", each.name())
+              .put("read", each.isRead());
+      each.argument().ifPresent(schema -> node.putRawValue("argument", new RawValue(schema)));
+      each.result().ifPresent(schema -> node.putRawValue("result", new RawValue(schema)));
+    }
+    out.println(root);
+  }
+
+  private void invoke(ServiceProxy proxy, ServiceDescription.Operation operation)
+      throws IOException {
+    int most = proxy.maxOperationBytes();
+    byte[] command =
+        TypedCalls.command(
+            operation.name(),
+            argument.equals("-") ? System.in.readNBytes(most) : argument.getBytes(UTF_8));
+    if (command.length > most) {
+      throw new IOException(
+          "the argument is too long: this group's commands have at most " + most + " bytes");
+    }
+    Invoker invoker = key == null ? proxy : proxy.withIdempotencyKey(key);
+    byte[] result =
+        TypedCalls.result(
+            operation.isRead() ? invoker.invokeUnordered(command) : invoker.invokeOrdered(command));
+    if (result.length > 0) {
+      spec.commandLine().getOut().println(new String(result, UTF_8));
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.lockstep.cli.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.api.ClientIdentity;
+import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.cli.fixtures.TestGroup;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+class TypedRoutesTest extends GroupTest {
+  private static final String KEY = "Idempotency-Key";
+  private static final String SERVICE = " --service " + Bank.Service.class.getName();
+  private static final String TEN = "{\"amount\":10}";
+
+  private static String call(RunningGateway gateway, String method, String json, String... headers)
+      throws Exception {
+    return gateway.ask("POST", "/v1/service/" + method, json, headers);
+  }
+
+  @Test
+  void serviceInALedgerIsCalledUpgradedAndAudited() throws Exception {
+    group.init("--replicas 1 --ledger --parameter ledger.auditors=all");
+    group.ok("up @g" + SERVICE);
+    String bob =
+        ClientIdentity.parse(group.json("client-cert @g bob").get("uuid").asText()).toString();
+    try (RunningGateway one = RunningGateway.of(group, "@g --client @g/client-bob");
+        RunningGateway other = RunningGateway.of(group, "@g")) {
+      assertThat(call(one, "pay", TEN, KEY, "k")).isEqualTo("200 10");
+      HttpResponse<String> again = other.call("POST", "/v1/service/pay", TEN, KEY, "k");
+      assertThat(again.body()).isEqualTo("10\n");
+      assertThat(again.headers().firstValue("Idempotent-Replayed")).contains("true");
+      assertThat(call(other, "pay", "{\"amount\":11}", KEY, "k"))
+          .startsWith("422")
+          .contains("key-reused");
+      assertThat(call(one, "pay", "{\"amount\":-1}"))
+          .startsWith("422")
+          .contains("not-positive", "not_executed");
+      assertThat(call(one, "pay", "{\"amount\":" + Long.MAX_VALUE + "}"))
+          .startsWith("500")
+          .contains("service-threw")
+          .doesNotContain("overflow");
+      assertThat(call(one, "pay", "{}")).startsWith("400").contains("'amount' is missing");
+      assertThat(call(one, "reset", null)).startsWith("404").contains("version 1");
+      assertThat(
+              one.json("/openapi.json").at("/paths/~1v1~1service~1pay/post/requestBody").toString())
+          .contains("\"required\":[\"amount\"]");
+      String token = Files.readString(group.path("g/client-bob/gateway.token")).strip();
+      assertThat(
+              RunningGateway.send(
+                      one.request("/v1/service/me")
+                          .setHeader("Authorization", "Bearer " + token)
+                          .POST(HttpRequest.BodyPublishers.noBody()),
+                      HttpResponse.BodyHandlers.ofString())
+                  .body())
+          .contains(bob);
+      assertThat(call(one, "me", null)).startsWith("200").doesNotContain(bob);
+      assertThat(call(one, "schedule", "\"PT0.1S\"")).isEqualTo("204 ");
+      TestGroup.await("the timer", () -> call(one, "total", null).equals("200 110"));
+      Instant idle = Instant.now();
+      Thread.sleep(1500);
+      assertThat(Instant.parse(call(one, "time", null).split("\"")[1])).isAfter(idle);
+      assertThat(group.ok("call @g pay " + TEN)).isEqualToIgnoringNewLines("120");
+      assertThat(group.refused("call @g pay {}")).contains("invalid-argument");
+      group.ok("view upgrade-service @g");
+      TestGroup.await("the new route", () -> call(one, "reset", null).equals("204 "));
+    }
+    group.ok("ledger mirror @g @mirror --commands");
+    group.ok("trust @g @trust");
+    group.ok("ledger audit @mirror --trust @trust" + SERVICE);
+  }
+
+  @Test
+  void olderGroupKeepsKeysAfterItsSwitchAndThroughARestore() throws Exception {
+    startOne("--rules 2");
+    assertThat(group.refused("call @g")).contains("no typed service");
+    try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
+      assertThat(gateway.command.await("(Only this process.*)")).contains("--to 3");
+      assertThat(group.ok("view upgrade-rules @g --to 3")).contains("version 3");
+      assertThat(gateway.ask("PUT", "/v1/kv/a", "1")).startsWith("200");
+      assertThat(gateway.ask("DELETE", "/v1/kv/a", null, "If-Match", "*", KEY, "k"))
+          .startsWith("200");
+    }
+    group.ok("backup @g/replica-0 @backup");
+    loseData(0);
+    restore("@backup", "");
+    try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
+      assertThat(gateway.ask("DELETE", "/v1/kv/a", null, "If-Match", "*", KEY, "k"))
+          .startsWith("200");
+      assertThat(gateway.ask("DELETE", "/v1/kv/a", null, "If-Match", "*")).startsWith("412");
+    }
+  }
+}
