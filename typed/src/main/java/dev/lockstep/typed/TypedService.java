@@ -11,7 +11,6 @@ import dev.lockstep.api.SortedStore;
 import dev.lockstep.api.StoredService;
 import dev.lockstep.api.TimedService;
 import dev.lockstep.api.VersionedService;
-import dev.lockstep.protocol.replica.kernel.Outbox;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
