@@ -3,11 +3,16 @@ package dev.lockstep.config;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ClusterTrust;
+import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +108,27 @@ public final class Clients {
         ClientSettings.defaults(),
         temporary,
         directory.views());
+  }
+
+  /**
+   * The clients of which a cluster's folder shows that they cannot connect: by its {@code
+   * revoked-clients}, or by an expired certificate.
+   */
+  public static Set<ClientId> shutOut(Path folder) throws IOException {
+    Set<ClientId> found = new HashSet<>(RevokedClients.read(folder.resolve(RevokedClients.FILE)));
+    try (DirectoryStream<Path> clients = Files.newDirectoryStream(folder, FIRST + "*")) {
+      for (Path each : clients) {
+        try {
+          ClientCertificate client = ClientCertificate.load(each);
+          if (client.certificate().getNotAfter().toInstant().isBefore(Instant.now())) {
+            found.add(client.id());
+          }
+        } catch (IOException notAClientOrNotReadable) {
+          // It shows nothing.
+        }
+      }
+    }
+    return found;
   }
 
   private static boolean isRevoked(ClusterDirectory directory, ClientCertificate client)

@@ -66,7 +66,7 @@ public final class RevokedClients {
     return !before.containsAll(revoked);
   }
 
-  private static Set<ClientId> read(Path file) throws IOException {
+  static Set<ClientId> read(Path file) throws IOException {
     Set<ClientId> read = new HashSet<>();
     int number = 0;
     try {

@@ -44,6 +44,13 @@ public record ReplicaCredentials(
         (EdECPrivateKey) KeyPairs.ed25519().getPrivate());
   }
 
+  /** A replica of which only this file with its signing key is left. It gets a new TLS key. */
+  public static ReplicaCredentials withSigningKey(Path file, String name) throws IOException {
+    ReplicaCredentials fresh = generate(name);
+    return new ReplicaCredentials(
+        fresh.tlsKey, fresh.tlsCertificate, (EdECPrivateKey) Pem.readPrivateKey(file, "Ed25519"));
+  }
+
   /** The same replica with a new TLS key. */
   public ReplicaCredentials withNewTlsKey() {
     KeyPair tls = KeyPairs.p256();
@@ -87,8 +94,8 @@ public record ReplicaCredentials(
 
   /** Writes the two files of the TLS key in place of those that are there. */
   public void replaceTls(Path directory) throws IOException {
-    Files.delete(directory.resolve(TLS_KEY));
-    Files.delete(directory.resolve(TLS_CERTIFICATE));
+    Files.deleteIfExists(directory.resolve(TLS_KEY));
+    Files.deleteIfExists(directory.resolve(TLS_CERTIFICATE));
     writeTls(directory);
   }
 

@@ -172,16 +172,41 @@ public final class HistoryReplay {
   public Digest stateHash(
       long instance, Function<ServiceHost, ? extends Executable> service, Path scratch)
       throws IOException, InterruptedException {
-    Path copy = scratch.resolve("first");
-    copy(data, copy);
-    OfflineReplica replica = offline(service, copy);
-    replica.run(instance, OfflineReplica.Ending.CHECKPOINT, progress);
-    if (replica.refusal().isPresent()) {
-      throw new IOException(data + " cannot be replayed: " + replica.refusal().get());
-    }
+    Path copy = execute(instance, service, scratch, OfflineReplica.Ending.CHECKPOINT, () -> {});
     try (CheckpointReader taken = CheckpointStore.readNewest(copy, cluster.clusterDigest())) {
       return taken.manifest().stateHash();
     }
+  }
+
+  /**
+   * Executes the history up to an instance, and then runs an action, which may read the service and
+   * its store.
+   */
+  public void inspect(
+      long instance,
+      Function<ServiceHost, ? extends Executable> service,
+      Path scratch,
+      Runnable action)
+      throws IOException, InterruptedException {
+    execute(instance, service, scratch, OfflineReplica.Ending.NOTHING, action);
+  }
+
+  private Path execute(
+      long instance,
+      Function<ServiceHost, ? extends Executable> service,
+      Path scratch,
+      OfflineReplica.Ending ending,
+      Runnable action)
+      throws IOException, InterruptedException {
+    Path folder = scratch.resolve("first");
+    copy(data, folder);
+    OfflineReplica replica = offline(service, folder);
+    replica.atEnd(action);
+    replica.run(instance, ending, progress);
+    if (replica.refusal().isPresent()) {
+      throw new IOException(data + " cannot be replayed: " + replica.refusal().get());
+    }
+    return folder;
   }
 
   private StateCopy.Result copy(Path from, Path to) throws IOException {

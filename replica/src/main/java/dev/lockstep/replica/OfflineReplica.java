@@ -45,6 +45,7 @@ final class OfflineReplica {
   private final BlockingQueue<ServiceWork.Result> results = new LinkedBlockingQueue<>();
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private Optional<String> warning = Optional.empty();
+  private Runnable atEnd = () -> {};
 
   OfflineReplica(ServiceReplica.Builder given) {
     this.given = given;
@@ -62,6 +63,11 @@ final class OfflineReplica {
 
   Optional<String> warning() {
     return warning;
+  }
+
+  /** Runs after a successful execution, while the store is still open. */
+  void atEnd(Runnable inspection) {
+    atEnd = inspection;
   }
 
   /** Executes up to an instance, and records the digests that the copy lacks. Once. */
@@ -136,6 +142,9 @@ final class OfflineReplica {
           await(1, executed -> {}, watch);
         }
         warning = check.warning();
+        if (!failure.isDone()) {
+          atEnd.run();
+        }
       } finally {
         executor.end();
         segments.end(() -> {});

@@ -122,7 +122,8 @@ public final class ByteReader {
     return count;
   }
 
-  boolean hasMore() {
+  /** Whether any bytes are left to read. */
+  public boolean hasMore() {
     return position < input.length;
   }
 

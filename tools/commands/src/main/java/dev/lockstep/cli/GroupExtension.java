@@ -2,6 +2,8 @@ package dev.lockstep.cli;
 
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.cli.backup.BackupState;
+import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.cluster.NodeProcesses;
 import dev.lockstep.cli.cluster.Receipts;
 import dev.lockstep.client.ServiceProxy;
@@ -91,6 +93,16 @@ public interface GroupExtension {
    * @throws dev.lockstep.launch.GroupException to refuse the change
    */
   default void checkChange(GroupSession group, ViewChange change) throws InterruptedException {}
+
+  /** What a view change would lose. It is refused unless the operator gives up each by name. */
+  default List<Loss> losses(GroupSession group, ViewChange change) {
+    return List.of();
+  }
+
+  /** The same for a restore into this group, which lacks the successors of lost members. */
+  default List<Loss> losses(BackupState backup, ViewChange group) throws IOException {
+    return List.of();
+  }
 
   /** The application's command with this statement, if it has one. */
   default Optional<ManagerCommand> managerCommand(byte[] statement) {

@@ -1,11 +1,16 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.InvocationException;
 import dev.lockstep.cli.cluster.DialWarnings;
+import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Opens a {@link GroupSession} for a command. */
@@ -26,6 +31,12 @@ public final class GroupSessions {
   }
 
   public static GroupSession.Listener listener(PrintWriter out, GroupExtension extension) {
+    return listener(out, extension, false, List.of());
+  }
+
+  /** A forced change skips the application's checks, and only lists what it loses. */
+  public static GroupSession.Listener listener(
+      PrintWriter out, GroupExtension extension, boolean isForced, List<String> givenUp) {
     DialWarnings dialWarnings = new DialWarnings();
     return new GroupSession.Listener() {
       @Override
@@ -35,7 +46,25 @@ public final class GroupSessions {
 
       @Override
       public void check(GroupSession group, ViewChange change) throws InterruptedException {
-        extension.checkChange(group, change);
+        Optional<String> refusal =
+            Loss.refusal(losses(group, change), name -> isForced || givenUp.contains(name), out);
+        if (refusal.isPresent()) {
+          throw new GroupException(refusal.get());
+        } else if (!isForced) {
+          extension.checkChange(group, change);
+        }
+      }
+
+      private List<Loss> losses(GroupSession group, ViewChange change) {
+        try {
+          return extension.losses(group, change);
+        } catch (InvocationException e) {
+          if (!isForced) {
+            throw e;
+          }
+          progress("WARNING: the service does not tell what this change loses: " + e.getMessage());
+          return List.of();
+        }
       }
 
       @Override

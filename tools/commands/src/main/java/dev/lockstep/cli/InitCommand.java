@@ -209,6 +209,13 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     return names;
   }
 
+  /**
+   * The version of the application's service in a new group, if the group's rules have versions.
+   */
+  protected int firstServiceVersion() {
+    return 1;
+  }
+
   /** Lets an application add its own files. */
   protected void afterCreate(ClusterDirectory made) throws IOException {}
 
@@ -333,6 +340,9 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
     }
     if (named.containsKey(ReservedParameters.STORE)) {
       throw bad("--parameter cannot name " + ReservedParameters.STORE + "; use --store");
+    }
+    if (rules >= RulesVersion.THIRD && firstServiceVersion() > 1) {
+      named.putIfAbsent(ReservedParameters.SERVICE_VERSION, "" + firstServiceVersion());
     }
     quota.forEach(
         (key, value) -> {

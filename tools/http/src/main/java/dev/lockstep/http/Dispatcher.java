@@ -279,7 +279,8 @@ final class Dispatcher {
       return (route.blocks
               ? given.thenComposeAsync(route.handler, workers)
               : given.thenCompose(route.handler))
-          .exceptionally(failure -> Problem.of(failure, route.spec.isReadOnly).response());
+          .exceptionally(
+              failure -> call.explain(Problem.of(failure, route.spec.isReadOnly)).response());
     }
 
     void send(Response response) {

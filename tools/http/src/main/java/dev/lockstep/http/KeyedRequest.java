@@ -32,7 +32,7 @@ final class KeyedRequest {
     return steps.get() > 0;
   }
 
-  /** Runs the route. If an earlier attempt was told to try again, this is that next try. */
+  /** Runs the route. If the service told an earlier attempt to slow down, this is the next try. */
   CompletableFuture<Response> run(Supplier<CompletableFuture<Response>> route) {
     isReplay = false;
     return route
@@ -42,7 +42,7 @@ final class KeyedRequest {
               if (!isReplay) {
                 return completedFuture(response);
               }
-              return response.asksForRetry()
+              return response.status == 429
                   ? run(route)
                   : completedFuture(IdempotencyKeys.replayed(response));
             });

@@ -134,6 +134,10 @@ public final class Problem extends RuntimeException {
         : new Problem(500, code, detail, outcome, false, null);
   }
 
+  boolean isUnavailable() {
+    return status == 503;
+  }
+
   private String detail() {
     String text = String.valueOf(getMessage());
     return text.length() > DETAIL_MAX ? text.substring(0, DETAIL_MAX) + "..." : text;

@@ -47,6 +47,12 @@ public final class Request {
     return keyed != null && group.keepsIdempotencyKeys() ? keyed.through(group) : group;
   }
 
+  Problem explain(Problem problem) {
+    return keyed != null && keyed.isKeptInGroup() && problem.isUnavailable()
+        ? problem.ofKeyedRequest()
+        : problem;
+  }
+
   /** Splits a query string, and refuses parameters that the route does not have. */
   static Map<String, String> parseQuery(@Nullable String text, Route route) {
     Map<String, String> query = new HashMap<>();

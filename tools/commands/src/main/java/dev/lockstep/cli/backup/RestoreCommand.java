@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.LocalReplica;
+import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.view.ViewDifference;
@@ -11,6 +12,7 @@ import dev.lockstep.cli.view.ViewSetManagersCommand;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Durability;
+import dev.lockstep.config.KeptKey;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ReplicaDirectory;
@@ -28,7 +30,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -103,8 +107,11 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--accept-loss",
       description =
-          "Restore under rules version 1, although the application cannot then protect itself: a notary's states can be spent twice, for example.")
+          "Restore under rules version 1, although the application cannot then protect itself: a notary's states can be spent twice, for example. Also gives up every secret that the restore endangers.")
   private boolean acceptsLoss;
+
+  @Option(names = "--give-up", paramLabel = "NAME", split = ",", description = Loss.HELP)
+  private List<String> givenUp = new ArrayList<>();
 
   @Spec private CommandSpec spec;
 
@@ -124,7 +131,8 @@ public final class RestoreCommand implements Callable<Integer> {
     List<Integer> lost = changes.leaving();
     View today = plan.today();
     List<ReplicaDirectory> here = replicasHere(target, today);
-    if (here.isEmpty() && lost.isEmpty()) {
+    List<KeptKey> bare = KeptKey.find(target, today, lost);
+    if (here.isEmpty() && bare.isEmpty() && lost.isEmpty()) {
       throw new IOException(
           directory
               + " holds no folder of replicas "
@@ -134,7 +142,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (joinCode == null
         && !newGeneration
         && plan.couldJoin()
-        && here.size() + lost.size() < today.everybody().count()) {
+        && here.size() + bare.size() + lost.size() < today.everybody().count()) {
       throw new IOException(
           target.clusterFile()
               + " already names a restore of this backup. To join it, add the --join option"
@@ -142,13 +150,16 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     plan.requireNothingUndone();
     GroupExtension extension = Applications.extensionOf(target);
-    if (!lost.isEmpty()) {
+    if (!lost.isEmpty() || !bare.isEmpty()) {
       extension.checkJoin();
     }
     if (joinCode == null && plan.group().rulesVersion() == RulesVersion.FIRST) {
       warnOrRefuse(out, extension);
     }
     Provenance provenance = provenance(kept, target, out);
+    if (joinCode == null) {
+      requireNoLoss(out, extension, kept, plan.group());
+    }
     out.println(saved.describe());
     sayOrigin(out, kept, provenance);
     Divergence found = DivergenceMarks.read(backup.resolve(Backup.STATE));
@@ -185,7 +196,10 @@ public final class RestoreCommand implements Callable<Integer> {
           "Would give replicas %s%s the state in %s, in a group of %s%s. Everything"
               + " decided after it would be discarded, including acknowledged writes. Add"
               + " --forget-later-decisions to restore.%n",
-          here.stream().map(each -> each.settings().id()).toList(),
+          Stream.concat(
+                  here.stream().map(each -> each.settings().id()), bare.stream().map(KeptKey::id))
+              .sorted()
+              .toList(),
           lost.isEmpty() ? "" : " and the successors in this folder",
           backup,
           describe(plan.group()),
@@ -196,6 +210,12 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     // First: what follows is for a group that forgets, and signs under another name.
     target = plan.begin(here.isEmpty() ? Durability.DURABLE : here.get(0).settings().durability());
+    for (KeptKey each : bare) {
+      target = each.rebuild(target);
+      out.printf(
+          "Rebuilt %s from its signing key. It has a new TLS key, so every machine and client needs this cluster.yaml, also those that are restored already.%n",
+          each.folder());
+    }
     here = replicasHere(target, target.view());
     for (ReplicaDirectory replica : here) {
       if (target.view().rulesVersion() > RulesVersion.FIRST) {
@@ -243,6 +263,22 @@ public final class RestoreCommand implements Callable<Integer> {
                     TextNode.valueOf(named.service()), TextNode.valueOf(named.classpath())));
   }
 
+  private void requireNoLoss(
+      PrintWriter out, GroupExtension extension, Backup kept, ViewChange group) throws IOException {
+    ViewChange staying = group;
+    for (int id : changes.leaving()) {
+      staying = staying.without(id);
+    }
+    Optional<String> refusal =
+        Loss.refusal(
+            extension.losses(new BackupState(kept), staying),
+            name -> acceptsLoss || givenUp.contains(name),
+            out);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
+  }
+
   private void warnOrRefuse(PrintWriter out, GroupExtension extension) throws IOException {
     String danger = extension.dangerUnderFirstRules().orElse(null);
     if (danger != null && !acceptsLoss) {
@@ -270,7 +306,9 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException {
     List<ReplicaDirectory> here = new ArrayList<>();
     for (int id : view.everybody().map(View.Member::replica).toList()) {
-      if (changes.leaving().contains(id) || !Files.isDirectory(target.replica(id))) {
+      if (changes.leaving().contains(id)
+          || !Files.isDirectory(target.replica(id))
+          || KeptKey.isIn(target.replica(id))) {
         continue;
       }
       ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));

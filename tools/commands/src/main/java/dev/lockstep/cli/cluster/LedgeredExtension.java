@@ -5,6 +5,7 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.backup.BackupState;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.GroupSession;
@@ -87,5 +88,15 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   @Override
   public void checkCommand(Application.CoreCommand command, Path folder) throws IOException {
     inner.checkCommand(command, folder);
+  }
+
+  @Override
+  public List<Loss> losses(GroupSession group, ViewChange change) {
+    return inner.losses(group, change);
+  }
+
+  @Override
+  public List<Loss> losses(BackupState backup, ViewChange group) throws IOException {
+    return inner.losses(backup, group);
   }
 }

@@ -7,7 +7,6 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.protocol.view.RulesVersion;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** The base of the {@code init} of an application that has a {@link QuotaCommand}. */
@@ -26,7 +25,7 @@ public abstract class StoredInitCommand extends InitCommand {
       throw new IllegalArgumentException(
           "no earlier release has 'lockstep "
               + application
-              + "', so its groups need rules version 2");
+              + "', so its groups need rules version 2 or 3");
     }
   }
 
@@ -46,12 +45,5 @@ public abstract class StoredInitCommand extends InitCommand {
   protected String describeQuota(String size) {
     return "The state quota is %s; 'lockstep %s quota DIR SIZE' changes it."
         .formatted(size, application);
-  }
-
-  @Override
-  public Set<String> unsupportedOptions() {
-    Set<String> names = super.unsupportedOptions();
-    names.add("--rules");
-    return names;
   }
 }

@@ -3,8 +3,6 @@ package dev.lockstep.cli.view;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.CommandFailure;
-import dev.lockstep.cli.GroupExtension;
-import dev.lockstep.cli.GroupSessions;
 import dev.lockstep.cli.HostConverter;
 import dev.lockstep.cli.LocalReplicas;
 import dev.lockstep.cli.cluster.ChosenService;
@@ -84,12 +82,7 @@ public final class ViewCommand implements Runnable {
       description = "Only write the change to this file, for 'approve' and 'submit'.")
   private Path proposal;
 
-  @Option(
-      names = "--force",
-      scope = ScopeType.INHERIT,
-      description =
-          "Remove members even if too few of the others have a ledger's whole archive, and change the policy, the rules or the service's version even if replicas seem to run older code.")
-  private boolean force;
+  @Mixin private ForceOptions force;
 
   @Spec private CommandSpec spec;
 
@@ -117,13 +110,8 @@ public final class ViewCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "--timeout is " + timeout + " but must be at least 1");
     }
-    GroupSession group =
-        force
-            ? GroupSessions.open(folder.open(), out(), timeout, GroupExtension.NONE)
-            : GroupSessions.open(folder.open(), out(), timeout);
-    if (force) {
-      group.assumeUpgraded();
-    }
+    GroupSession group = force.open(folder.open(), out(), timeout);
+
     if (proposal != null) {
       group.proposeTo(proposal);
     }

@@ -63,6 +63,25 @@ class ContractAndSecretRoutesTest extends GroupTest {
     try (RunningGateway gateway = RunningGateway.of(group, "@g")) {
       assertThat(gateway.ask("PUT", "/v1/secrets/db/root", "hunter2")).startsWith("200");
       assertThat(gateway.ask("GET", "/v1/secrets/db/root", null)).isEqualTo("200 hunter2");
+      String tag =
+          gateway
+              .call("GET", "/v1/secrets/db/root", null)
+              .headers()
+              .firstValue("ETag")
+              .orElseThrow();
+      assertThat(gateway.ask("PUT", "/v1/secrets/db/root", "no", "If-None-Match", "*"))
+          .startsWith("412");
+      String[] once = {"If-Match", tag, "Idempotency-Key", "first"};
+      String written = gateway.ask("PUT", "/v1/secrets/db/root", "hunter3", once);
+      assertThat(written).startsWith("200");
+      assertThat(gateway.ask("PUT", "/v1/secrets/db/root", "no", "If-Match", tag))
+          .startsWith("412");
+      assertThat(gateway.ask("DELETE", "/v1/secrets/db/root", null, "If-Match", tag))
+          .startsWith("400");
+      try (RunningGateway other = RunningGateway.of(group, "@g")) {
+        assertThat(other.ask("PUT", "/v1/secrets/db/root", "hunter3", once)).isEqualTo(written);
+      }
+      assertThat(gateway.ask("GET", "/v1/secrets/db/root", null)).isEqualTo("200 hunter3");
       String grant = "{\"client\":\"c1-2\",\"right\":\"reader\"}";
       assertThat(gateway.ask("POST", "/v1/secret-access/db/root", grant, JSON)).startsWith("20");
       assertThat(gateway.ask("GET", "/v1/secret-history/db/root", null))

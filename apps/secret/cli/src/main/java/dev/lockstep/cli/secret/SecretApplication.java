@@ -1,17 +1,20 @@
 package dev.lockstep.cli.secret;
 
+import dev.lockstep.apps.secret.Recovery;
 import dev.lockstep.apps.secret.Resumption;
 import dev.lockstep.apps.secret.SecretClient;
-import dev.lockstep.apps.secret.SecretInfo;
+import dev.lockstep.apps.secret.SecretDecision;
 import dev.lockstep.apps.secret.SecretService;
 import dev.lockstep.cli.Application;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.backup.BackupState;
+import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.cli.web.ServedGroup;
 import dev.lockstep.http.Route;
-import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,35 +71,27 @@ public final class SecretApplication implements Application, GroupExtension {
     return true;
   }
 
-  /** A member may leave only if each secret that it holds keeps f shares more than it needs. */
   @Override
-  public void checkChange(GroupSession group, ViewChange change) {
-    List<Integer> before = GroupSession.ids(group.manager().view().members());
-    List<Integer> after = GroupSession.ids(change.members());
-    if (after.containsAll(before)) {
-      return;
-    }
-    List<SecretInfo> endangered =
-        new SecretClient(group.proxy(), Duration.ofSeconds(group.timeoutSeconds()))
-            .list().stream()
-                .filter(each -> each.sharesAmong(after) < each.sharesAmong(before))
-                .filter(each -> each.sharesAmong(after) < each.threshold() + change.faults())
-                .toList();
-    if (!endangered.isEmpty()) {
-      SecretInfo first = endangered.get(0);
-      throw new GroupException(
-          "nothing was changed: the secret '%s'%s would keep %d shares, and needs %d to outlast faults; have the owners run 'lockstep secret reshare', or risk the loss with --force"
-              .formatted(
-                  first.name(),
-                  endangered.size() > 1 ? ", like " + (endangered.size() - 1) + " more," : "",
-                  first.sharesAmong(after),
-                  first.threshold() + change.faults()));
-    }
+  public List<Loss> losses(GroupSession group, ViewChange change) {
+    Dangers dangers = new Dangers(ViewChange.of(group.manager().view()), change, false);
+    return dangers.arePossible()
+        ? dangers.to(new SecretClient(group.proxy(), Duration.ZERO).list())
+        : List.of();
+  }
+
+  @Override
+  public List<Loss> losses(BackupState backup, ViewChange group) throws IOException {
+    Dangers dangers = new Dangers(ViewChange.of(backup.view()), group, true);
+    return dangers.arePossible()
+        ? dangers.to(backup.read(SecretService::new, Recovery::list))
+        : List.of();
   }
 
   @Override
   public Optional<ManagerCommand> managerCommand(byte[] statement) {
-    return Resumption.proposedBy(statement).map(ResumeCommand.Resume::new);
+    return Resumption.proposedBy(statement)
+        .<ManagerCommand>map(ResumeCommand.Resume::new)
+        .or(() -> SecretDecision.proposedBy(statement).map(ManagerCommands.Decide::new));
   }
 
   @Override

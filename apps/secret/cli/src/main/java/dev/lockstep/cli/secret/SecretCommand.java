@@ -1,6 +1,7 @@
 package dev.lockstep.cli.secret;
 
 import dev.lockstep.apps.secret.SecretClient;
+import dev.lockstep.apps.secret.SecretService;
 import dev.lockstep.cli.managers.QuotaCommand;
 import dev.lockstep.cli.managers.StoredInitCommand;
 import dev.lockstep.client.ServiceProxy;
@@ -32,7 +33,11 @@ import picocli.CommandLine.Command;
       AccessCommands.History.class,
       ShareCommands.Status.class,
       ShareCommands.Reshare.class,
+      ManagerCommands.Promote.class,
+      ManagerCommands.Discard.class,
+      ManagerCommands.Creators.class,
       ResumeCommand.class,
+      RecoverCommand.class,
       SecretCommand.Quota.class
     })
 @NullMarked
@@ -45,6 +50,11 @@ final class SecretCommand {
   static final class Init extends StoredInitCommand {
     Init() {
       super("secret", Map.of(SecretApplication.MARK, SecretApplication.VERSION), "100000B");
+    }
+
+    @Override
+    protected int firstServiceVersion() {
+      return SecretService.VERSION;
     }
 
     @Override

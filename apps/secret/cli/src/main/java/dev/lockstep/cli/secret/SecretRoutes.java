@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Secrets over HTTP. The gateway encrypts and decrypts, so it sees their values. */
@@ -23,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 final class SecretRoutes {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final String ONE = "/v1/secrets/{name}";
+  private static final String IF_MATCH = "If-Match";
+  private static final String IF_NONE_MATCH = "If-None-Match";
+  private static final String TAG = "The version of the secret, in quotes.";
 
   record Secrets(List<Shown.Secret> secrets) {}
 
@@ -52,7 +57,8 @@ final class SecretRoutes {
                 explained(request -> Response.json(new Secrets(Shown.secrets(secrets, proxy))))),
         named(Route.get(ONE, "getSecret", "Read a value. The group records the read."))
             .returns(byte[].class)
-            .blocking(explained(request -> Response.bytes(secrets.get(request.path("name"))))),
+            .returnsHeader("ETag", TAG)
+            .blocking(explained(this::get)),
         named(
                 Route.put(
                     ONE,
@@ -60,8 +66,13 @@ final class SecretRoutes {
                     "Create a secret that the gateway's client owns, or replace its value."))
             .query(
                 "coOwner", boolean.class, "true to replace a secret that another client created.")
+            .header(
+                IF_MATCH,
+                "ETags of which the secret must have one, or * if it must have any value.")
+            .header(IF_NONE_MATCH, "ETags that it must not have, or * if it must have no value.")
             .accepts(byte[].class)
             .returns(Shown.Secret.class)
+            .returnsHeader("ETag", TAG)
             .blocking(explained(this::put)),
         named(Route.delete(ONE, "deleteSecret", "Delete the value and the readers of a secret."))
             .blocking(explained(this::delete)),
@@ -92,17 +103,53 @@ final class SecretRoutes {
     if (request.body().length == 0) {
       throw Problem.badRequest("The value is empty.");
     }
+    String coOwner = request.query("coOwner").orElse("false");
+    if (!List.of("true", "false").contains(coOwner)) {
+      throw Problem.badRequest("The parameter coOwner is true or false.");
+    }
+    LongPredicate expected =
+        request
+            .header(IF_MATCH)
+            .map(SecretRoutes::matching)
+            .orElse(version -> true)
+            .and(
+                request
+                    .header(IF_NONE_MATCH)
+                    .map(SecretRoutes::matching)
+                    .orElse(version -> false)
+                    .negate());
     SecretInfo written =
-        switch (request.query("coOwner").orElse("false")) {
-          case "false" -> secrets.put(request.path("name"), request.body(), List.of());
-          case "true" -> secrets.putAsCoOwner(request.path("name"), request.body(), List.of());
-          default -> throw Problem.badRequest("The parameter coOwner is true or false.");
-        };
-    return Response.json(Shown.secret(written, proxy.view()));
+        writing(request)
+            .putIf(
+                expected, request.path("name"), request.body(), List.of(), coOwner.equals("true"));
+    return Response.json(Shown.secret(written, proxy.view()))
+        .withHeader("ETag", tag(written.version()));
+  }
+
+  private static LongPredicate matching(String header) {
+    List<String> tags = Stream.of(header.split(",", -1)).map(String::strip).toList();
+    if (!tags.stream().allMatch(each -> each.matches("\\*|\"[0-9]+\""))) {
+      throw Problem.badRequest(
+          "A precondition takes * or ETags with their quotes, such as \"12\".");
+    }
+    return version -> version > 0 && (tags.contains("*") || tags.contains(tag(version)));
+  }
+
+  private static String tag(long version) {
+    return "\"" + version + "\"";
+  }
+
+  private SecretClient writing(Request request) {
+    return new SecretClient(proxy, request.calls(proxy), PATIENCE);
+  }
+
+  private Response get(Request request) {
+    SecretClient.Opened opened = secrets.open(request.path("name"));
+    return Response.bytes(opened.value()).withHeader("ETag", tag(opened.info().version()));
   }
 
   private Response delete(Request request) {
-    secrets.delete(request.path("name"));
+    writing(request).delete(request.path("name"));
     return Response.empty();
   }
 
@@ -114,8 +161,8 @@ final class SecretRoutes {
                 () -> Problem.badRequest("The client is not an identity like c12ab-34cd."));
     switch (access.right()) {
       case "reader", "owner" ->
-          secrets.grant(request.path("name"), client, access.right().equals("owner"));
-      case "none" -> secrets.revoke(request.path("name"), client);
+          writing(request).grant(request.path("name"), client, access.right().equals("owner"));
+      case "none" -> writing(request).revoke(request.path("name"), client);
       default -> throw Problem.badRequest("The right is reader, owner or none.");
     }
     return Response.empty();
@@ -131,10 +178,12 @@ final class SecretRoutes {
         String detail = String.valueOf(e.getMessage());
         throw switch (e.reason()) {
           case UNKNOWN -> Problem.notExecuted(404, "not-found", detail);
-          case NOT_A_READER, NOT_AN_OWNER -> Problem.notExecuted(403, "forbidden", detail);
+          case OTHER_VERSION -> Problem.notExecuted(412, "precondition-failed", detail);
+          case NOT_A_READER, NOT_AN_OWNER, MAY_NOT_CREATE ->
+              Problem.notExecuted(403, "forbidden", detail);
           case INVALID_NAME -> Problem.badRequest(detail);
           case TOO_LARGE -> Problem.notExecuted(413, "too-large", detail);
-          case TOO_FEW_MEMBERS, TOO_FEW_SHARES, HELD ->
+          case TOO_FEW_MEMBERS, HIGH_THRESHOLD, TOO_FEW_SHARES, HELD ->
               Problem.notExecuted(503, "unavailable", detail);
           default -> Problem.notExecuted(409, "conflict", detail);
         };

@@ -3,15 +3,23 @@ package dev.lockstep.cli.secret;
 import dev.lockstep.apps.secret.SecretClient;
 import dev.lockstep.apps.secret.SecretException;
 import dev.lockstep.apps.secret.SecretInfo;
+import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.Clients;
+import dev.lockstep.protocol.bytes.Bytes;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,25 +46,49 @@ final class ShareCommands {
       name = "status",
       description = {
         "Show how many more members each secret can lose.",
-        "The exit code is 1 if a secret should be shared again, or reads wait for 'resume'."
+        "The exit code is 1 if a secret should be shared again or has no usable owner, or reads wait for 'resume'."
       })
   static final class Status extends StoreCommand {
     @Option(names = "--json", description = JSON)
     private boolean json;
 
     @Override
-    void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) {
-      List<Shown.Secret> all = Shown.secrets(secrets, proxy);
+    void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
+      List<SecretInfo> infos = secrets.list();
+      List<Shown.Secret> all =
+          infos.stream().map(info -> Shown.secret(info, proxy.view())).toList();
+      List<Bytes> unusable = new ArrayList<>(proxy.view().revokedIdentities());
+      Clients.shutOut(
+              ClientFolders.open(directory()).clusterFile().toAbsolutePath().resolveSibling(""))
+          .forEach(each -> unusable.add(each.bytes()));
+      Set<String> stranded =
+          infos.stream()
+              .filter(info -> !info.hasOwnerOutside(unusable))
+              .map(SecretInfo::name)
+              .collect(Collectors.toCollection(TreeSet::new));
       if (json) {
-        Json.print(out, Map.of("secrets", all));
+        Json.print(out, Json.fields("secrets", all, "without_usable_owner", stranded));
       } else if (all.isEmpty()) {
         out.println("There are no secrets.");
       } else {
-        all.forEach(each -> out.println(describe(each, proxy.view().faults())));
+        all.forEach(
+            each ->
+                out.println(
+                    describe(each, proxy.view().faults())
+                        + (stranded.contains(each.name()) ? "; NO USABLE OWNER" : "")));
       }
       if (secrets.pendingResumption().isPresent()) {
         throw new CommandFailure(
             "the group was restored; its managers check 'lockstep secret list', and run 'lockstep secret resume'");
+      }
+      if (!stranded.isEmpty()) {
+        throw new CommandFailure(
+            "%d of %d secrets have only revoked or expired owners; renew one, or have the managers run 'lockstep secret promote' or 'lockstep secret discard'"
+                .formatted(stranded.size(), all.size()));
+      }
+      if (all.stream().anyMatch(each -> each.spare() < 0)) {
+        throw new CommandFailure(
+            "some secrets are lost; try 'lockstep secret recover' with a backup, and then write them again or delete them");
       }
       long stale = all.stream().filter(Shown.Secret::stale).count();
       if (stale > 0) {
@@ -73,7 +105,9 @@ final class ShareCommands {
               secret.shares(),
               secret.threshold(),
               secret.spare() < 0 ? "LOST" : "can lose " + secret.spare() + " more",
-              secret.threshold() <= faults ? "; f replicas CAN READ IT" : "",
+              secret.threshold() <= Math.max(1, faults)
+                  ? (faults == 0 ? "; each replica" : "; f replicas") + " CAN READ IT"
+                  : "",
               secret.stale()
                   ? "; for " + String.join(" or ", secret.owners()) + " to reshare"
                   : "");
@@ -91,12 +125,19 @@ final class ShareCommands {
         description = "The secrets (default: all that it owns and that need it).")
     private List<String> names = new ArrayList<>();
 
+    @Option(
+        names = "--threshold",
+        paramLabel = "N",
+        description =
+            "How many shares give the value (default: as before, and at least f+1). It falls only for secrets that you name.")
+    private @Nullable Integer threshold;
+
     @Override
     void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) {
       List<String> failures = new ArrayList<>();
       for (String name : names.isEmpty() ? stale(secrets, proxy, out) : names) {
         try {
-          out.println(describeWrite(secrets.reshare(name), proxy));
+          out.println(describeWrite(secrets.reshare(name, wanted(secrets, name)), proxy));
           out.flush();
         } catch (SecretException e) {
           failures.add(String.valueOf(e.getMessage()));
@@ -109,9 +150,18 @@ final class ShareCommands {
       }
     }
 
-    private static List<String> stale(SecretClient secrets, ServiceProxy proxy, PrintWriter out) {
+    private OptionalInt wanted(SecretClient secrets, String name) {
+      return threshold == null
+              || (names.isEmpty() && secrets.describe(name).threshold() > threshold)
+          ? OptionalInt.empty()
+          : OptionalInt.of(threshold);
+    }
+
+    private List<String> stale(SecretClient secrets, ServiceProxy proxy, PrintWriter out) {
       List<Shown.Secret> stale =
-          Shown.secrets(secrets, proxy).stream().filter(Shown.Secret::stale).toList();
+          Shown.secrets(secrets, proxy).stream()
+              .filter(each -> each.stale() || (threshold != null && each.threshold() < threshold))
+              .toList();
       List<String> own =
           stale.stream()
               .filter(each -> each.owners().contains(ClientNames.show(proxy.id())))

@@ -24,7 +24,8 @@ final class Shown {
       List<String> readers,
       @Field("How many of the present members have a share.") int shares,
       @Field("How many shares give the value.") int threshold,
-      @Field("Whether an owner should share it again for the present members.") boolean stale) {
+      @Field("Whether an owner should share it again for the present members.") boolean stale,
+      @Field("Whether the group has revoked all its owners.") boolean ownerless) {
     /** How many more members it can lose; negative if it is lost. */
     int spare() {
       return shares - threshold;
@@ -33,7 +34,9 @@ final class Shown {
 
   record HistoryEntry(
       String time,
-      @Field("put, read, delete, grant-reader, grant-owner or revoke.") String action,
+      @Field(
+              "put, reshare, read, refused-read, delete, grant-reader, grant-owner, revoke, promote or discard.")
+          String action,
       long version,
       String client,
       @Field("Whom a grant or a revocation concerns.") String subject,
@@ -57,7 +60,8 @@ final class Shown {
         info.sharesAmong(members),
         info.threshold(),
         !info.holders().equals(members.stream().sorted().toList())
-            || info.threshold() != view.faults() + 1);
+            || info.threshold() < Math.max(SecretInfo.LEAST_THRESHOLD, view.faults() + 1),
+        !info.hasOwnerOutside(view.revokedIdentities()));
   }
 
   static List<HistoryEntry> history(SecretClient secrets, String name) {

@@ -32,6 +32,21 @@ import picocli.CommandLine.Parameters;
 final class ValueCommands {
   private ValueCommands() {}
 
+  static void requireNew(Path file) throws IOException {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException(file + " exists already; choose a new file");
+    }
+  }
+
+  static void writePrivate(Path file, byte[] value) throws IOException {
+    if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+    Files.write(
+        file, value, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+  }
+
   @Command(
       name = "put",
       description = {
@@ -59,6 +74,12 @@ final class ValueCommands {
             "Replace a secret that another client created. Its owners and readers can read the new value.")
     private boolean coOwner;
 
+    @Option(
+        names = "--if-version",
+        paramLabel = "N",
+        description = "Write only if the secret has this version; 0 if it must have no value.")
+    private @Nullable Long expected;
+
     @Override
     void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
       List<UUID> added = new ArrayList<>();
@@ -71,7 +92,8 @@ final class ValueCommands {
             "the value is empty, so nothing was written; 'lockstep secret delete' removes a secret");
       }
       SecretInfo info =
-          coOwner ? secrets.putAsCoOwner(name, value, added) : secrets.put(name, value, added);
+          secrets.putIf(
+              version -> expected == null || version == expected, name, value, added, coOwner);
       out.println(ShareCommands.describeWrite(info, proxy));
     }
 
@@ -105,22 +127,12 @@ final class ValueCommands {
 
     @Override
     void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
-      if (file != null && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-        throw new IOException(file + " exists already; choose a new file");
+      if (file != null) {
+        requireNew(file);
       }
       byte[] value = secrets.get(name);
       if (file != null) {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-          Files.createFile(
-              file,
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
-        Files.write(
-            file,
-            value,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.SYNC);
+        writePrivate(file, value);
       } else if (Terminals.isAttached()) {
         out.println(Text.harmless(new String(value, StandardCharsets.UTF_8).stripTrailing()));
       } else {

@@ -26,7 +26,29 @@ public record Event(
     DELETE,
     GRANT_READER,
     GRANT_OWNER,
-    REVOKE
+    REVOKE,
+    /** A new version of which its writer says that it has the same value. */
+    RESHARE,
+    /**
+     * All refused reads of one client. Those beyond 256 clients are counted for the nil identity.
+     */
+    REFUSED_READ,
+    /** The managers made a reader an owner. The client only submitted that. */
+    PROMOTE,
+    /** The managers deleted the secret, and freed its name. */
+    DISCARD
+  }
+
+  /** As clients of release 0.4 can read it. */
+  Event inFirstVersion() {
+    Kind nearest =
+        switch (kind) {
+          case RESHARE -> Kind.PUT;
+          case PROMOTE -> Kind.GRANT_OWNER;
+          case DISCARD -> Kind.DELETE;
+          default -> kind;
+        };
+    return new Event(nearest, version, client, subject, time, count, last);
   }
 
   static Instant instant(long micros) {

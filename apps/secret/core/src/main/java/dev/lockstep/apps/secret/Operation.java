@@ -28,7 +28,30 @@ enum Operation {
   HISTORY,
 
   /** No name. Answers the generation of the last {@link #RESUME}, as bytes. */
-  RESUMED;
+  RESUMED,
+  /**
+   * From here on, version 2. A flag: whether it is a reshare. A flag: whether the threshold may
+   * fall. Then as {@link #PUT}.
+   */
+  WRITE,
+  /** A {@link SecretDecision}, bytes the managers' approval. Answers whether that was valid. */
+  DECIDE,
+  /** No name. Answers the {@link CreationRules}. */
+  RULES,
+  /** As {@link #HISTORY}, which shows the kinds of version 2 as their nearest in version 1. */
+  EVENTS,
+  /** i64 ignored. Answers the {@link Event}s of all refused reads. */
+  REFUSALS,
+  /** i64 ignored. Answers a page with the {@link Event} that created the secret. */
+  CREATION;
 
   static final int FORMAT = 0x71;
+
+  boolean isIn(int serviceVersion) {
+    return compareTo(WRITE) < 0 || serviceVersion >= SecretService.VERSION;
+  }
+
+  boolean isOrdered() {
+    return compareTo(DESCRIBE) < 0 || this == WRITE || this == DECIDE;
+  }
 }

@@ -1,5 +1,7 @@
 package dev.lockstep.apps.secret;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.services.command.ByteReader;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.NullMarked;
@@ -35,6 +38,15 @@ record Records(SortedStore store) {
 
   /** The whole key. Holds the generation of the last {@link Resumption}. */
   private static final byte[] RESUMED = {'g'};
+
+  /** Followed by a client. Holds the event of its refused reads. */
+  private static final char REFUSED = 'x';
+
+  /** Holds the event that created a name again after the managers had freed it. */
+  private static final char RECREATED = 'c';
+
+  /** The whole key. */
+  private static final byte[] RULES = {'p'};
 
   /** So many reads of one secret by one client can be under way. */
   private static final int ONE_TIME_KEYS = 64;
@@ -204,6 +216,93 @@ record Records(SortedStore store) {
 
   void history(String name, long from, ByteWriter reply) {
     page(eventKey(name, Math.max(0, from)), after(EVENT, name), reply);
+  }
+
+  /** As {@link #history}, with the kinds of version 1. */
+  void firstHistory(String name, long from, ByteWriter reply) {
+    store.scan(
+        eventKey(name, Math.max(0, from)),
+        after(EVENT, name),
+        (key, value) ->
+            reply
+                    .flag(true)
+                    .bytes(event(value).inFirstVersion().writeTo(new ByteWriter()).toByteArray())
+                    .size()
+                < PAGE_BYTES);
+    reply.flag(false);
+  }
+
+  private static Event event(byte[] stored) {
+    try {
+      return Event.read(new ByteReader(stored));
+    } catch (RefusedException e) {
+      throw new IllegalStateException("a stored event is forged", e);
+    }
+  }
+
+  void refusals(String name, ByteWriter reply) {
+    page(first(REFUSED, name), after(REFUSED, name), reply);
+  }
+
+  /**
+   * They are kept apart from the other events, so that strangers can neither bury those nor fill
+   * the store.
+   */
+  void logRefusal(SecretInfo info, MessageContext context) {
+    UUID client = context.client();
+    if (store.length(refusalKey(info, client)) < 0) {
+      int[] count = {0};
+      store.scan(
+          first(REFUSED, info.name()),
+          after(REFUSED, info.name()),
+          (key, value) -> ++count[0] < SecretInfo.MAX_CLIENTS);
+      client = count[0] < SecretInfo.MAX_CLIENTS ? client : new UUID(0, 0);
+    }
+    byte[] before = store.get(refusalKey(info, client));
+    Instant now = Event.instant(context.timestampMicros());
+    put(
+        refusalKey(info, client),
+        before == null
+            ? new Event(Event.Kind.REFUSED_READ, info.version(), client, client, now, 1, now)
+            : event(before).again(now));
+  }
+
+  private static byte[] refusalKey(SecretInfo info, UUID client) {
+    return key(REFUSED, info.name(), 0).client(client).toByteArray();
+  }
+
+  void markRecreated(String name, long event) {
+    store.put(first(RECREATED, name), requireNonNull(store.get(eventKey(name, event))));
+  }
+
+  Optional<Event> recreation(String name) {
+    return Optional.ofNullable(store.get(first(RECREATED, name))).map(Records::event);
+  }
+
+  void creation(String name, ByteWriter reply) {
+    if (recreation(name).isPresent()) {
+      page(first(RECREATED, name), after(RECREATED, name), reply);
+    } else {
+      page(eventKey(name, 0), eventKey(name, 1), reply);
+    }
+  }
+
+  CreationRules rules() throws RefusedException {
+    byte[] stored = store.get(RULES);
+    return stored == null ? CreationRules.NONE : CreationRules.read(new ByteReader(stored));
+  }
+
+  void setRules(CreationRules rules) {
+    store.put(RULES, rules.writeTo(new ByteWriter()).toByteArray());
+  }
+
+  List<String> names() {
+    List<String> names = new ArrayList<>();
+    store.scan(
+        new byte[] {INFO},
+        new byte[] {INFO + 1},
+        (key, value) -> names.add(new String(key, 1, key.length - 2, StandardCharsets.UTF_8)));
+    return names;
   }
 
   private void page(byte[] from, byte[] to, ByteWriter reply) {

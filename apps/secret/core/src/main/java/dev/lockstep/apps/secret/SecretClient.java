@@ -1,5 +1,6 @@
 package dev.lockstep.apps.secret;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.apps.secret.SecretException.Reason;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.bytes.Encoder;
@@ -14,13 +15,17 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -45,7 +50,9 @@ public final class SecretClient {
   private final Duration patience;
   private final SecureRandom random = new SecureRandom();
 
-  private record Opened(SecretInfo info, byte[] value) {}
+  /** A value, with what was public of its secret when it was read. */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record Opened(SecretInfo info, byte[] value) {}
 
   /**
    * A client.
@@ -53,9 +60,14 @@ public final class SecretClient {
    * @param patience how long to wait for the members' keys or shares
    */
   public SecretClient(ServiceProxy proxy, Duration patience) {
+    this(proxy, proxy, patience);
+  }
+
+  /** A client whose commands and reads go through another invoker of the same proxy. */
+  public SecretClient(ServiceProxy proxy, Invoker calls, Duration patience) {
     this.proxy = proxy;
     this.patience = patience;
-    remote = new Remote(proxy, Operation.FORMAT);
+    remote = new Remote(calls, Operation.FORMAT);
     cluster = proxy.cluster();
   }
 
@@ -64,23 +76,48 @@ public final class SecretClient {
    * readers are added.
    */
   public SecretInfo put(String name, byte[] value, List<UUID> readers) {
+    return putIf(version -> true, name, value, readers, false);
+  }
+
+  /**
+   * As {@link #put} or {@link #putAsCoOwner}, but only if the secret has an expected version when
+   * it is written.
+   *
+   * @param expected is given 0 for a secret without a value
+   */
+  public SecretInfo putIf(
+      LongPredicate expected, String name, byte[] value, List<UUID> readers, boolean asCoOwner) {
     requireAllowedSize(name, value);
-    long version = 0;
+    SecretInfo before = asCoOwner ? describe(name) : describeOrNew(name);
+    // Anybody can take a name first, make this client an owner too, and wait for the value.
+    if (!asCoOwner && !before.owners().isEmpty() && !creator(name).equals(proxy.id())) {
+      throw new SecretException(
+          name,
+          before.owners().contains(proxy.id()) ? Reason.CREATED_BY_ANOTHER : Reason.NOT_AN_OWNER);
+    } else if (!expected.test(before.isDeleted() ? 0 : before.version())) {
+      throw new SecretException(name, Reason.OTHER_VERSION);
+    }
+    return write(before, value, readers, Math.max(before.threshold(), leastThreshold()), false);
+  }
+
+  private SecretInfo describeOrNew(String name) {
     try {
-      SecretInfo before = describe(name);
-      // Anybody can take a name first, make this client an owner too, and wait for the value.
-      if (!creator(name).equals(proxy.id())) {
-        boolean isOwner = before.owners().contains(proxy.id());
-        throw new SecretException(name, isOwner ? Reason.CREATED_BY_ANOTHER : Reason.NOT_AN_OWNER);
-      }
-      version = before.version();
+      return describe(name);
     } catch (SecretException e) {
       if (e.reason() != Reason.UNKNOWN) {
         throw e;
       }
+      return new SecretInfo(name, 0, 0, 0, List.of(), List.of(), List.of());
     }
-    write(name, version + 1, value, readers);
-    return describe(name);
+  }
+
+  private int leastThreshold() {
+    return Math.max(SecretInfo.LEAST_THRESHOLD, proxy.view().faults() + 1);
+  }
+
+  /** Once the group has answered, the proxy knows its version. */
+  private boolean has(Operation operation) {
+    return operation.isIn(proxy.view().serviceVersion());
   }
 
   /**
@@ -88,9 +125,7 @@ public final class SecretClient {
    * value, so check them with {@link #describe} first. The readers are added.
    */
   public SecretInfo putAsCoOwner(String name, byte[] value, List<UUID> readers) {
-    requireAllowedSize(name, value);
-    write(name, describe(name).version() + 1, value, readers);
-    return describe(name);
+    return putIf(version -> true, name, value, readers, true);
   }
 
   private static void requireAllowedSize(String name, byte[] value) {
@@ -100,9 +135,13 @@ public final class SecretClient {
   }
 
   private UUID creator(String name) {
-    return call(name, command(Operation.HISTORY, name).i64(0), false, in -> page(in, Event::read))
+    return events(has(Operation.CREATION) ? Operation.CREATION : Operation.HISTORY, name)
         .get(0)
         .client();
+  }
+
+  private List<Event> events(Operation operation, String name) {
+    return call(name, command(operation, name).i64(0), false, in -> page(in, Event::read));
   }
 
   /** Reads a value. The group records that first. */
@@ -110,14 +149,26 @@ public final class SecretClient {
     return open(name).value;
   }
 
-  /** Writes the value again under a new key, for the present members. Only an owner can. */
+  /**
+   * Writes the value again under a new key, for the present members. Only an owner can. The
+   * threshold never falls.
+   */
   public SecretInfo reshare(String name) {
+    return reshare(name, OptionalInt.empty());
+  }
+
+  /** The same, so that this many shares give the value: at least 2, and more than f. */
+  public SecretInfo reshare(String name, OptionalInt threshold) {
     if (!describe(name).owners().contains(proxy.id())) {
       throw new SecretException(name, Reason.NOT_AN_OWNER);
     }
     Opened opened = open(name);
-    write(name, opened.info.version() + 1, opened.value, List.of());
-    return describe(name);
+    return write(
+        opened.info,
+        opened.value,
+        List.of(),
+        threshold.orElse(Math.max(opened.info.threshold(), leastThreshold())),
+        true);
   }
 
   /** Removes the value and the readers. The name stays with its owners, and its history stays. */
@@ -132,6 +183,13 @@ public final class SecretClient {
 
   /** Takes all rights from a client. It still knows what it has read. */
   public void revoke(String name, UUID client) {
+    SecretInfo now = describe(name);
+    if (client.equals(proxy.id())
+        && now.owners().contains(client)
+        && !now.with(now.owners().stream().filter(each -> !each.equals(client)).toList(), List.of())
+            .hasOwnerOutside(proxy.view().revokedIdentities())) {
+      throw new SecretException(name, Reason.LAST_OWNER);
+    }
     call(name, command(Operation.REVOKE, name).client(client), true, reply -> true);
   }
 
@@ -155,7 +213,32 @@ public final class SecretClient {
 
   /** The events of a secret, the oldest first. */
   public List<Event> history(String name) {
-    return pages(name, read -> command(Operation.HISTORY, name).i64(read.size()), Event::read);
+    describe(name);
+    Operation operation = has(Operation.EVENTS) ? Operation.EVENTS : Operation.HISTORY;
+    List<Event> all = pages(name, read -> command(operation, name).i64(read.size()), Event::read);
+    if (has(Operation.REFUSALS)) {
+      all.addAll(events(Operation.REFUSALS, name));
+      all.sort(Comparator.comparing(Event::time));
+    }
+    return all;
+  }
+
+  /** Who may create which names; empty while the group runs version 1 of the service. */
+  public Optional<CreationRules> creationRules() {
+    quota().usage();
+    return has(Operation.RULES)
+        ? Optional.of(
+            call(
+                "",
+                Remote.command(Operation.FORMAT, Operation.RULES).text(""),
+                false,
+                CreationRules::read))
+        : Optional.empty();
+  }
+
+  /** Returns false if the approval is not valid, or another decision came first. */
+  public boolean decide(SecretDecision decision, byte[] approval) {
+    return call(decision.name(), decision.command().bytes(approval), true, ByteReader::flag);
   }
 
   /**
@@ -184,24 +267,46 @@ public final class SecretClient {
   }
 
   /** The group has just answered, so the proxy knows the current view. */
-  private void write(String name, long version, byte[] value, List<UUID> readers) {
+  private SecretInfo write(
+      SecretInfo before, byte[] value, List<UUID> readers, int threshold, boolean isReshare) {
+    String name = before.name();
+    long version = before.version() + 1;
     View view = proxy.view();
     if (view.mode() != View.Mode.BYZANTINE) {
       throw new SecretException(name, Reason.UNSAFE_GROUP);
+    } else if (threshold < leastThreshold()) {
+      throw new SecretException(name, Reason.LOW_THRESHOLD);
     }
     SortedMap<Integer, byte[]> keys = keys(view);
     if (keys.size() <= 2 * view.faults()) {
       throw new SecretException(name, Reason.TOO_FEW_MEMBERS);
+    } else if (keys.size() - view.faults() < threshold) {
+      throw new SecretException(name, Reason.HIGH_THRESHOLD);
     }
     Envelope envelope =
         Sharing.seal(
-            value,
-            new Binding(cluster, name, version, proxy.id()),
-            view.faults() + 1,
-            keys,
-            random);
-    ByteWriter command = envelope.writeTo(command(Operation.PUT, name).i64(version));
-    call(name, SecretInfo.writeClients(command, readers), true, reply -> true);
+            value, new Binding(cluster, name, version, proxy.id()), threshold, keys, random);
+    // Version 1 would not notice a deletion during the wait for the keys.
+    if (isReshare && !has(Operation.WRITE) && describe(name).isDeleted()) {
+      throw new SecretException(name, Reason.CHANGED);
+    }
+    ByteWriter command =
+        has(Operation.WRITE)
+            ? command(Operation.WRITE, name).flag(isReshare).flag(threshold < before.threshold())
+            : command(Operation.PUT, name);
+    call(
+        name,
+        SecretInfo.writeClients(envelope.writeTo(command.i64(version)), readers),
+        true,
+        reply -> true);
+    return new SecretInfo(
+        name,
+        version,
+        value.length,
+        threshold,
+        envelope.holders(),
+        before.owners().isEmpty() ? List.of(proxy.id()) : before.owners(),
+        Stream.concat(before.readers().stream(), readers.stream()).toList());
   }
 
   /** Each key comes over the connection that authenticates its member, so nobody can swap it. */
@@ -221,7 +326,8 @@ public final class SecretClient {
     return view.members().stream().map(View.Member::replica).toList();
   }
 
-  private Opened open(String name) {
+  /** As {@link #get}, with the version of the value. */
+  public Opened open(String name) {
     if (pendingResumption().isPresent()) {
       throw new SecretException(name, Reason.HELD);
     }

@@ -27,7 +27,15 @@ public final class SecretException extends RuntimeException {
         "another client created it and chose who can read it, so it was not written; check its history, then write as a co-owner"),
     IS_AN_OWNER("that client is an owner; to make it only a reader, revoke it first"),
     HELD(
-        "the group was restored, and gives no value until its managers have run 'lockstep secret resume'");
+        "the group was restored, and gives no value until its managers have run 'lockstep secret resume'"),
+    MAY_NOT_CREATE(
+        "the managers have not let this client create such a name; see 'lockstep secret creators'"),
+    LOW_THRESHOLD(
+        "its threshold must be at least 2 and above f, and falls only with 'lockstep secret reshare NAME --threshold N'"),
+    HIGH_THRESHOLD(
+        "its threshold needs f more members than that, and too few gave their keys; start or add members, or lower it with 'lockstep secret reshare NAME --threshold N'"),
+    OTHER_VERSION("it does not have the expected version, so it was not written"),
+    TOO_MANY_RULES("there would be more than " + CreationRules.MAX_PREFIXES + " prefixes");
 
     private final String text;
 

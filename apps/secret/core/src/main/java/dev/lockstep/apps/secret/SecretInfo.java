@@ -1,5 +1,7 @@
 package dev.lockstep.apps.secret;
 
+import dev.lockstep.protocol.bytes.Bytes;
+import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
@@ -28,6 +30,9 @@ public record SecretInfo(
     List<Integer> holders,
     List<UUID> owners,
     List<UUID> readers) {
+  /** With one share, each member could read alone. */
+  public static final int LEAST_THRESHOLD = 2;
+
   static final int MAX_NAME_BYTES = 200;
   static final int MAX_CLIENTS = 256;
   private static final Pattern NAME =
@@ -52,6 +57,16 @@ public record SecretInfo(
   /** How many of these members have a share. */
   public int sharesAmong(Collection<Integer> members) {
     return (int) holders.stream().filter(members::contains).count();
+  }
+
+  /** Whether it has an owner that is not among a view's revoked identities. */
+  public boolean hasOwnerOutside(Collection<Bytes> revoked) {
+    return owners.stream()
+        .anyMatch(
+            each ->
+                !revoked.contains(
+                    new ClientId(each.getMostSignificantBits(), each.getLeastSignificantBits())
+                        .bytes()));
   }
 
   boolean mayRead(UUID client) {

@@ -3,6 +3,7 @@ package dev.lockstep.apps.secret;
 import dev.lockstep.api.DirectQueries;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.VersionedService;
 import dev.lockstep.apps.secret.SecretException.Reason;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
@@ -22,10 +23,23 @@ import org.jspecify.annotations.Nullable;
  * answers {@link DirectQueries}.
  */
 @NullMarked
-public final class SecretService extends StoredQuotaService implements DirectQueries {
+public final class SecretService extends StoredQuotaService
+    implements DirectQueries, VersionedService {
+  /**
+   * Version 2 adds the managers' decisions and more kinds of events, and guards thresholds and
+   * deletions.
+   */
+  public static final int VERSION = 2;
+
   private static final int MAX_APPROVAL_BYTES = 8 << 10;
   private static final Set<Operation> NAMELESS =
-      Set.of(Operation.LIST, Operation.RESUME, Operation.RESUMED);
+      Set.of(
+          Operation.LIST, Operation.RESUME, Operation.RESUMED, Operation.DECIDE, Operation.RULES);
+
+  /** What a writer says of its write. Clients of release 0.4 say nothing. */
+  private record Intent(boolean isStated, boolean isReshare, boolean lowersThreshold) {
+    static final Intent UNSTATED = new Intent(false, false, false);
+  }
 
   private final Records records;
   private final ShareQueries shares;
@@ -38,6 +52,11 @@ public final class SecretService extends StoredQuotaService implements DirectQue
   }
 
   @Override
+  public int version() {
+    return VERSION;
+  }
+
+  @Override
   public byte @Nullable [] answer(byte[] query, MessageContext context) {
     return shares.answer(query, context.client());
   }
@@ -45,18 +64,31 @@ public final class SecretService extends StoredQuotaService implements DirectQue
   @Override
   protected void execute(int number, ByteReader command, MessageContext context, ByteWriter reply)
       throws RefusedException {
-    if (number >= Operation.values().length) {
+    if (number >= Operation.values().length
+        || !Operation.values()[number].isIn(context.serviceVersion())) {
       throw unknownOperation(number);
     }
     Operation operation = Operation.values()[number];
-    if (operation.compareTo(Operation.DESCRIBE) < 0) {
+    if (operation.isOrdered()) {
       mustBeOrdered(context.isOrdered());
     }
     String name = command.string(SecretInfo.MAX_NAME_BYTES);
     try {
       require(SecretInfo.isName(name) || NAMELESS.contains(operation), name, Reason.INVALID_NAME);
       switch (operation) {
-        case PUT -> put(name, command, context);
+        case PUT -> put(name, Intent.UNSTATED, command, context);
+        case WRITE -> {
+          put(name, new Intent(true, command.flag(), command.flag()), command, context);
+          reply.flag(true);
+        }
+        case DECIDE -> {
+          boolean isValid = decide(name, command, context);
+          reply.flag(true).flag(isValid);
+        }
+        case RULES -> {
+          command.end();
+          records.rules().writeTo(reply.flag(true));
+        }
         case DELETE -> delete(name, command, context);
         case GRANT, REVOKE -> changeAccess(operation, name, command, context);
         case READ -> read(name, command, context, reply);
@@ -65,12 +97,21 @@ public final class SecretService extends StoredQuotaService implements DirectQue
           command.end();
           reply.flag(true).bytes(records.resumed());
         }
-        case DESCRIBE, LIST, HISTORY -> describe(operation, name, command, reply);
+        case DESCRIBE, LIST, HISTORY, EVENTS, REFUSALS, CREATION ->
+            describe(operation, name, command, reply);
       }
       if (operation != Operation.READ && operation.compareTo(Operation.RESUME) < 0) {
         reply.flag(true);
       }
     } catch (SecretException e) {
+      if (operation == Operation.PUT && e.reason().compareTo(Reason.HELD) > 0) {
+        // Its client may not know the reason's number.
+        throw new RefusedException(
+            Status.MALFORMED,
+            e.reason() == Reason.MAY_NOT_CREATE
+                ? "This client may not create such a name."
+                : "The threshold would be too low; use a client of release 0.5 or later.");
+      }
       reply.flag(false).u8(e.reason().ordinal());
     }
   }
@@ -82,8 +123,21 @@ public final class SecretService extends StoredQuotaService implements DirectQue
       return super.mayUseReserve(operation, fields);
     }
     return switch (Operation.values()[operation]) {
-      case READ, DELETE, REVOKE, RESUME, DESCRIBE, LIST, HISTORY, RESUMED -> true;
-      case PUT, GRANT -> false;
+      case READ,
+          DELETE,
+          REVOKE,
+          RESUME,
+          DESCRIBE,
+          LIST,
+          HISTORY,
+          RESUMED,
+          DECIDE,
+          RULES,
+          EVENTS,
+          REFUSALS,
+          CREATION ->
+          true;
+      case PUT, GRANT, WRITE -> false;
     };
   }
 
@@ -108,7 +162,7 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     return info;
   }
 
-  private void put(String name, ByteReader command, MessageContext context)
+  private void put(String name, Intent intent, ByteReader command, MessageContext context)
       throws RefusedException {
     long version = command.i64();
     Envelope envelope = Envelope.read(command);
@@ -116,11 +170,24 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     command.end();
     require(granted.size() <= SecretInfo.MAX_CLIENTS, name, Reason.TOO_MANY_CLIENTS);
     UUID client = context.client();
+    SecretInfo stored = records.info(name);
+    boolean isFree = stored == null || stored.owners().isEmpty();
     SecretInfo before =
-        records.info(name) == null
-            ? new SecretInfo(name, 0, 0, 0, List.of(), List.of(client), List.of())
+        isFree
+            ? new SecretInfo(
+                name,
+                stored == null ? 0 : stored.version(),
+                0,
+                0,
+                List.of(),
+                List.of(client),
+                List.of())
             : owned(name, client);
     require(version == before.version() + 1, name, Reason.CHANGED);
+    if (context.serviceVersion() >= VERSION) {
+      checkWrite(before, isFree, intent, envelope, client);
+    }
+    Event.Kind kind = intent.isReshare ? Event.Kind.RESHARE : Event.Kind.PUT;
     SecretInfo after =
         withinLimit(
             new SecretInfo(
@@ -137,19 +204,48 @@ public final class SecretService extends StoredQuotaService implements DirectQue
             () -> {
               records.put(after);
               records.setContent(name, content);
-              logPut(before, after, context);
+              logPut(before, after, kind, isFree, context);
             });
     changeInSteps(
         added - records.costOfReads(name, SecretService::costOf),
         () -> {
           records.put(after);
           records.replace(name, content);
-          logPut(before, after, context);
+          logPut(before, after, kind, isFree, context);
         });
   }
 
-  private void logPut(SecretInfo before, SecretInfo after, MessageContext context) {
-    records.log(after, Event.Kind.PUT, context, context.client());
+  private void checkWrite(
+      SecretInfo before, boolean isFree, Intent intent, Envelope envelope, UUID client)
+      throws RefusedException {
+    String name = before.name();
+    require(!intent.isReshare || !before.isDeleted(), name, Reason.CHANGED);
+    require(!isFree || records.rules().allows(name, client), name, Reason.MAY_NOT_CREATE);
+    require(
+        envelope.threshold()
+            >= Math.max(
+                SecretInfo.LEAST_THRESHOLD, intent.lowersThreshold ? 0 : before.threshold()),
+        name,
+        Reason.LOW_THRESHOLD);
+    // An earlier client takes the writer of the first event for the creator.
+    require(
+        intent.isStated
+            || isFree
+            || records.recreation(name).map(Event::client).orElse(client).equals(client),
+        name,
+        Reason.CREATED_BY_ANOTHER);
+  }
+
+  private void logPut(
+      SecretInfo before,
+      SecretInfo after,
+      Event.Kind kind,
+      boolean isFree,
+      MessageContext context) {
+    long event = records.log(after, kind, context, context.client());
+    if (isFree && event > 0) {
+      records.markRecreated(after.name(), event);
+    }
     after.readers().stream()
         .filter(reader -> !before.mayRead(reader))
         .forEach(reader -> records.log(after, Event.Kind.GRANT_READER, context, reader));
@@ -160,13 +256,20 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     command.end();
     SecretInfo info = owned(name, context.client());
     require(!info.isDeleted(), name, Reason.UNKNOWN);
+    erase(info, info.owners(), Event.Kind.DELETE, context);
+  }
+
+  /** The version rises, so that a write which began before fails. */
+  private void erase(SecretInfo info, List<UUID> owners, Event.Kind kind, MessageContext context)
+      throws RefusedException {
+    String name = info.name();
+    long version = info.version() + (context.serviceVersion() >= VERSION ? 1 : 0);
     changeInSteps(
         0,
         () -> {
-          records.put(
-              new SecretInfo(name, info.version(), 0, 0, List.of(), info.owners(), List.of()));
+          records.put(new SecretInfo(name, version, 0, 0, List.of(), owners, List.of()));
           records.replace(name, null);
-          records.log(info, Event.Kind.DELETE, context, context.client());
+          records.log(info, kind, context, context.client());
         });
   }
 
@@ -237,9 +340,46 @@ public final class SecretService extends StoredQuotaService implements DirectQue
     if (content == null) {
       throw new SecretException(name, Reason.UNKNOWN);
     }
+    if (!info.mayRead(context.client()) && context.serviceVersion() >= VERSION) {
+      changeBeyondQuota(() -> records.logRefusal(info, context));
+    }
     require(info.mayRead(context.client()), name, Reason.NOT_A_READER);
     changeBeyondQuota(() -> records.logRead(info, context, oneTimeKey));
     content.writeTo(info.writeTo(reply.flag(true)));
+  }
+
+  private boolean decide(String name, ByteReader command, MessageContext context)
+      throws RefusedException {
+    SecretDecision decision = SecretDecision.read(name, command);
+    byte[] approval = command.bytes(MAX_APPROVAL_BYTES);
+    command.end();
+    if (decision.serial() != records.rules().serial() + 1
+        || !isApproved(decision.statement(), approval)) {
+      return false;
+    }
+    CreationRules next = records.rules().after(decision);
+    require(next.creators().size() <= CreationRules.MAX_PREFIXES, name, Reason.TOO_MANY_RULES);
+    if (decision.kind() == SecretDecision.Kind.DISCARD) {
+      erase(subjectOf(decision), List.of(), Event.Kind.DISCARD, context);
+    } else if (decision.kind() == SecretDecision.Kind.PROMOTE) {
+      SecretInfo info = subjectOf(decision);
+      require(decision.clients().stream().allMatch(info::mayRead), name, Reason.NOT_LISTED);
+      changeBeyondQuota(
+          () -> {
+            records.put(info.with(joined(info.owners(), decision.clients()), info.readers()));
+            decision
+                .clients()
+                .forEach(each -> records.log(info, Event.Kind.PROMOTE, context, each));
+          });
+    }
+    changeBeyondQuota(() -> records.setRules(next));
+    return true;
+  }
+
+  private SecretInfo subjectOf(SecretDecision decision) throws RefusedException {
+    SecretInfo info = known(decision.name());
+    require(info.version() == decision.version(), info.name(), Reason.CHANGED);
+    return info;
   }
 
   private void resume(ByteReader command, ByteWriter reply) throws RefusedException {
@@ -255,17 +395,20 @@ public final class SecretService extends StoredQuotaService implements DirectQue
 
   private void describe(Operation operation, String name, ByteReader command, ByteWriter reply)
       throws RefusedException {
-    long from = operation == Operation.HISTORY ? command.i64() : 0;
+    long from = operation == Operation.DESCRIBE || operation == Operation.LIST ? 0 : command.i64();
     command.end();
     if (operation == Operation.LIST) {
       records.list(name, reply.flag(true));
       return;
     }
     SecretInfo info = known(name);
-    if (operation == Operation.HISTORY) {
-      records.history(name, from, reply.flag(true));
-    } else {
-      info.writeTo(reply.flag(true));
+    reply.flag(true);
+    switch (operation) {
+      case HISTORY -> records.firstHistory(name, from, reply);
+      case EVENTS -> records.history(name, from, reply);
+      case REFUSALS -> records.refusals(name, reply);
+      case CREATION -> records.creation(name, reply);
+      default -> info.writeTo(reply);
     }
   }
 }

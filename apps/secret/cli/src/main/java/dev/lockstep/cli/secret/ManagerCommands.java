@@ -1,0 +1,217 @@
+package dev.lockstep.cli.secret;
+
+import dev.lockstep.apps.secret.CreationRules;
+import dev.lockstep.apps.secret.SecretClient;
+import dev.lockstep.apps.secret.SecretDecision;
+import dev.lockstep.apps.secret.SecretException;
+import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.ManagerCommand;
+import dev.lockstep.cli.managers.ApprovalOptions;
+import dev.lockstep.cli.options.ClientNames;
+import dev.lockstep.cli.options.ReportOption;
+import dev.lockstep.client.ServiceProxy;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands with which the managers look after secrets that they cannot read. */
+@NullMarked
+final class ManagerCommands {
+  private ManagerCommands() {}
+
+  record Decide(SecretDecision decision) implements ManagerCommand {
+    @Override
+    public byte[] statement() {
+      return decision.statement();
+    }
+
+    @Override
+    public List<String> describe() {
+      String name = decision.name();
+      return List.of(
+          switch (decision.kind()) {
+            case PROMOTE -> names(decision.clients()) + " becomes an owner of " + name;
+            case DISCARD ->
+                "version "
+                    + decision.version()
+                    + " of "
+                    + name
+                    + " is deleted for good, and its name is free";
+            case RESERVE -> rule(name, decision.clients());
+            case RELEASE -> "names that start with '" + name + "' have no rule of their own";
+          });
+    }
+
+    @Override
+    public void submit(ServiceProxy proxy, byte[] approval) {
+      try {
+        if (!new SecretClient(proxy, Duration.ZERO).decide(decision, approval)) {
+          throw new CommandFailure(
+              "the group refused the approval: its managers have changed, or have decided something else meanwhile");
+        }
+      } catch (SecretException e) {
+        throw new CommandFailure(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private static String names(List<UUID> clients) {
+    return clients.isEmpty()
+        ? "nobody"
+        : clients.stream().map(ClientNames::show).collect(Collectors.joining(", "));
+  }
+
+  private static String rule(String prefix, List<UUID> clients) {
+    return "names that start with '" + prefix + "' may be created by " + names(clients);
+  }
+
+  private static CreationRules rules(SecretClient secrets) {
+    return secrets
+        .creationRules()
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    "this needs version 2 of the service; run 'lockstep view upgrade-service DIR'"));
+  }
+
+  /** A decision on one secret. */
+  abstract static class OnSecret extends StoreCommand.Named {
+    @Mixin private ApprovalOptions approval;
+
+    final void decide(
+        SecretDecision.Kind kind,
+        List<UUID> clients,
+        SecretClient secrets,
+        ServiceProxy proxy,
+        PrintWriter out)
+        throws IOException {
+      Decide command =
+          new Decide(
+              new SecretDecision(
+                  rules(secrets).serial() + 1,
+                  kind,
+                  name,
+                  secrets.describe(name).version(),
+                  clients));
+      if (approval.carryOut(directory(), proxy, command, out)) {
+        out.println("Done: " + command.describe().get(0) + ".");
+      }
+    }
+  }
+
+  @Command(
+      name = "promote",
+      description = "Make a reader of a secret its owner, with the managers' approval.")
+  static final class Promote extends OnSecret {
+    @Parameters(index = "2", paramLabel = "CLIENT", description = ClientNames.HELP)
+    private String client;
+
+    @Override
+    void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
+      decide(
+          SecretDecision.Kind.PROMOTE,
+          List.of(ClientNames.identity(directory(), client)),
+          secrets,
+          proxy,
+          out);
+    }
+  }
+
+  @Command(
+      name = "discard",
+      description = "Delete anybody's secret and free its name, with the managers' approval.")
+  static final class Discard extends OnSecret {
+    @Override
+    void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
+      decide(SecretDecision.Kind.DISCARD, List.of(), secrets, proxy, out);
+    }
+  }
+
+  @Command(
+      name = "creators",
+      description = {
+        "Show who may create which names, or change that with the managers' approval.",
+        "The longest matching prefix decides. Anybody may create a name that no prefix matches."
+      })
+  static final class Creators extends StoreCommand {
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "PREFIX",
+        description = "The start of the names, like db/. An empty one matches all names.")
+    private @Nullable String prefix;
+
+    @Option(names = "--add", paramLabel = "CLIENT", split = ",", description = ClientNames.HELP)
+    private List<String> added = new ArrayList<>();
+
+    @Option(
+        names = "--remove",
+        paramLabel = "CLIENT",
+        split = ",",
+        description = "As for --add. Its secrets stay.")
+    private List<String> removed = new ArrayList<>();
+
+    @Option(names = "--clear", description = "Remove the prefix's rule.")
+    private boolean clears;
+
+    @Mixin private ApprovalOptions approval;
+
+    @Mixin private ReportOption report;
+
+    @Override
+    void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
+      boolean edits = !added.isEmpty() || !removed.isEmpty();
+      if (prefix == null ? edits || clears : edits == clears) {
+        throw new IOException("a change needs a PREFIX, and either --add or --remove, or --clear");
+      }
+      if (prefix != null
+          && !approval.carryOut(
+              directory(), proxy, new Decide(change(rules(secrets), prefix)), report.text())) {
+        report.result("pending", true);
+        return;
+      }
+      Map<String, List<String>> shown = new TreeMap<>();
+      rules(secrets)
+          .creators()
+          .forEach(
+              (each, clients) -> {
+                report.say("%s", rule(each, clients));
+                shown.put(each, clients.stream().map(ClientNames::show).toList());
+              });
+      if (!shown.containsKey("")) {
+        report.say("anybody may create %s names", shown.isEmpty() ? "all" : "other");
+      }
+      report.result("creators", shown);
+    }
+
+    private SecretDecision change(CreationRules now, String start) throws IOException {
+      List<UUID> clients = new ArrayList<>(now.creators().getOrDefault(start, List.of()));
+      for (String name : removed) {
+        if (!clients.remove(ClientNames.identity(directory(), name))) {
+          throw new CommandFailure(name + " is not listed for this prefix");
+        }
+      }
+      for (String name : added) {
+        clients.add(ClientNames.identity(directory(), name));
+      }
+      return new SecretDecision(
+          now.serial() + 1,
+          clears ? SecretDecision.Kind.RELEASE : SecretDecision.Kind.RESERVE,
+          start,
+          0,
+          clears ? List.of() : clients);
+    }
+  }
+}

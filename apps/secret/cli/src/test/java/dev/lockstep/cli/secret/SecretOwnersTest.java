@@ -1,0 +1,96 @@
+package dev.lockstep.cli.secret;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.GroupTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SecretOwnersTest extends GroupTest {
+  private EmbeddedReplicas replicas;
+
+  private void start(String options) throws IOException {
+    group.ok("secret init @g --base-port " + group.basePort() + options);
+    replicas = new EmbeddedReplicas(group);
+    replicas.follow();
+    group.ok("client-cert @g leaver");
+    Files.writeString(group.path("value"), "hunter2");
+    group.ok("secret put @g/client-leaver db/root @value --reader client");
+  }
+
+  @AfterEach
+  void stop() {
+    replicas.close();
+  }
+
+  @Test
+  void secretOfAnOlderGroupOutlivesItsOwner() throws IOException {
+    start(" --rules 2");
+    group.ok("client-cert @g stranger");
+    assertThat(group.refused("view revoke @g leaver")).contains("--give-up db/root");
+    assertThat(group.ok("view revoke @g leaver --force")).contains("given up", "db/root");
+    assertThat(group.run("secret status @g").out()).contains("NO USABLE OWNER");
+    assertThat(group.refused("secret promote @g db/root client")).contains("upgrade-service");
+    group.ok("view upgrade-service @g");
+    assertThat(group.refused("secret promote @g db/root stranger"))
+        .contains("neither an owner nor a reader");
+    group.ok("secret promote @g db/root client");
+    assertThat(group.refused("secret revoke @g db/root client")).contains("no owner left");
+    group.refused("secret get @g/client-stranger db/root");
+    group.ok("view set-faults @g 0");
+    group.ok("secret reshare @g db/root");
+    assertThat(group.ok("secret status @g")).contains("of which 2 give");
+    assertThat(group.refused("secret reshare @g db/root --threshold 1")).contains("at least 2");
+    assertThat(group.ok("secret history @g db/root"))
+        .containsSubsequence("promote", "refused-read", "reshare");
+    group.ok("secret creators @g db/ --add client");
+    group.ok("secret discard @g db/root");
+    assertThat(group.refused("secret put @g/client-stranger db/root @value"))
+        .contains("have not let this client create");
+    group.ok("secret put @g db/root @value --if-version 0");
+    assertThat(group.refused("secret put @g db/root @value --if-version 0"))
+        .contains("expected version");
+    group.ok("secret put @g db/root @value --if-version 4");
+  }
+
+  @Test
+  void backupAndTwoSigningKeysGiveTheValueInBothWays() throws IOException {
+    start("");
+    group.ok("backup @g/replica-" + replicas.host().replica() + " @b --no-vouchers");
+    replicas.close();
+    group.delete("g/replica-2", "g/replica-3");
+    String recover = "secret recover @b db/root ";
+    String recipient =
+        group.ok(recover + "--new-key --out @key").replaceAll("(?s).*--for (\\w+).*", "$1");
+    for (String kept : List.of("g/replica-0", "g/replica-1")) {
+      group.delete(
+          kept + "/data",
+          kept + "/replica.yaml",
+          kept + "/tls-key.pem",
+          kept + "/tls-certificate.pem");
+      group.ok(
+          recover
+              + "--signing-key @"
+              + kept
+              + "/signing-key.pem --for "
+              + recipient
+              + " --out @"
+              + kept
+              + ".share");
+    }
+    String combine = recover + "--key @key --out @found --share @g/replica-0.share --share ";
+    assertThat(group.run(combine + "@g/replica-0.share").err()).contains("too few");
+    group.ok(combine + "@g/replica-1.share");
+    assertThat(group.path("found")).hasContent("hunter2");
+    String restore = "restore @b @g --forget-later-decisions --replace 2,3";
+    assertThat(group.refused(restore + ",1")).contains("'db/root' would keep 1 shares");
+    group.ok(restore);
+    replicas.follow();
+    group.ok("secret resume @g");
+    group.ok("secret get @g db/root --out @read");
+    assertThat(group.path("read")).hasContent("hunter2");
+  }
+}
