@@ -3,6 +3,8 @@ package dev.lockstep.cli.contract;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.apps.contract.ContractClient;
+import dev.lockstep.apps.contract.ContractLimits;
+import dev.lockstep.apps.contract.ContractMessage;
 import dev.lockstep.apps.contract.ContractParameters;
 import dev.lockstep.apps.contract.Result;
 import dev.lockstep.apps.contract.wasm.Program;
@@ -13,6 +15,7 @@ import dev.lockstep.cli.Json;
 import dev.lockstep.cli.PendingFile;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.cluster.Receipts;
+import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import java.io.IOException;
@@ -20,9 +23,11 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,6 +45,11 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
   private static final String MESSAGE = "The message for the contract.";
   private static final long THROTTLED_MILLIS = 500;
   private static final int THROTTLED_TRIES = 10;
+  private static final int CHECKED_ADDRESSES = 100;
+  private static final Pattern QUOTED_ADDRESS =
+      Pattern.compile("\"(c[0-9a-f]{1,16}-[0-9a-f]{1,16}|k[0-9a-f]{32})\"");
+  private static final String CODE =
+      "The hash that 'contract store' printed, or the number that 'contract code' shows.";
 
   @Option(
       names = "--json",
@@ -49,7 +59,7 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
   @Spec private CommandSpec spec;
 
   /** Checks the arguments, and returns the call. */
-  abstract Function<ContractClient, Result> prepare() throws IOException;
+  abstract Function<Contracts, Result> prepare() throws IOException;
 
   @Nullable Path receiptFile() {
     return null;
@@ -57,12 +67,16 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Function<ContractClient, Result> call = prepare();
+    Function<Contracts, Result> call = prepare();
     ClientDirectory client = open(ContractParameters.MARK, ContractCommand.INIT);
     Path file = receiptFile();
     try (ServiceProxy proxy = connect(client)) {
+      ContractClient plain = new ContractClient(proxy);
+      boolean isUpgraded = plain.limits().isPresent();
+      List<String> unknown =
+          isUpgraded && this instanceof Ordered ? unknownAddresses(plain, proxy) : List.of();
       if (file == null) {
-        return print(patiently(call, new ContractClient(proxy)));
+        return print(patiently(call, new Contracts(plain, isUpgraded)), unknown);
       }
       Receipts receipts =
           Applications.extension(client.cluster())
@@ -70,22 +84,42 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
               .orElseThrow(
                   () -> new IOException("--receipt needs a group that was made with --ledger"));
       try (PendingFile receipt = new PendingFile(file, false)) {
-        Result result = patiently(call, new ContractClient(receipts));
+        Result result = patiently(call, new Contracts(new ContractClient(receipts), isUpgraded));
         try {
           receipt.writer().write(receipts.lastReceipt());
         } catch (InvocationException e) {
-          print(result);
+          print(result, unknown);
           throw new CommandFailure(
               "the call was executed, so do not repeat it, but its receipt is missing: "
                   + e.getMessage());
         }
         receipt.commit();
-        return print(result);
+        return print(result, unknown);
       }
     }
   }
 
-  private static Result patiently(Function<ContractClient, Result> call, ContractClient client)
+  /** An address has no checksum, so one with a wrong or missing digit is valid too. */
+  private List<String> unknownAddresses(ContractClient client, ServiceProxy proxy) {
+    return QUOTED_ADDRESS
+        .matcher(String.join(" ", spec.commandLine().getParseResult().originalArgs()))
+        .results()
+        .map(found -> found.group(1))
+        .distinct()
+        .limit(CHECKED_ADDRESSES)
+        .filter(
+            address -> !address.equals(ClientNames.show(proxy.id())) && !client.isKnown(address))
+        .toList();
+  }
+
+  /** A contract's address stays as it is, and a client's name becomes its identity. */
+  final String addressOf(String name) throws IOException {
+    return name.isEmpty() || Program.isAddress(name)
+        ? name
+        : ClientNames.show(ClientNames.identity(directory(), name));
+  }
+
+  private static Result patiently(Function<Contracts, Result> call, Contracts client)
       throws InterruptedException {
     Result result = call.apply(client);
     for (int tries = 1;
@@ -97,29 +131,44 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
     return result;
   }
 
-  private int print(Result result) {
+  private int print(Result result, List<String> unknown) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       JsonNode answer = result.isOk() ? Calls.json(result.text()).orElse(null) : null;
       Json.print(
           out,
           Json.fields(
-              "result", result.kind().name().toLowerCase(Locale.ROOT),
-              "name", result.name().isEmpty() ? null : result.name(),
-              "answer", answer,
-              "text", result.text(),
-              "gas", result.gas()));
+              "result",
+              result.kind().name().toLowerCase(Locale.ROOT),
+              "name",
+              result.name().isEmpty() ? null : result.name(),
+              "answer",
+              answer,
+              "text",
+              result.text(),
+              "gas",
+              result.gas(),
+              "events",
+              Calls.json(result.events()).orElse(null),
+              "data",
+              result.data().isEmpty() ? null : result.data()));
     } else if (result.isOk()) {
       out.println(result.name().isEmpty() ? Text.harmless(result.text()) : result.name());
       out.flush();
     }
     if (!result.isOk()) {
       String hint =
-          result.kind() == Result.Kind.FORBIDDEN
+          result.kind() == Result.Kind.FORBIDDEN && this instanceof Store
               ? " See 'lockstep contract deployers --help'."
               : "";
       throw new CommandFailure(Text.harmless(Calls.explain(result)) + hint);
     }
+    unknown.forEach(
+        address ->
+            spec.commandLine()
+                .getErr()
+                .printf("WARNING: the group has never seen %s; check that address.%n", address)
+                .flush());
     return 0;
   }
 
@@ -128,12 +177,16 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
     @Option(
         names = "--gas",
         paramLabel = "N",
-        description = "The most gas to use (default and limit: ${DEFAULT-VALUE}).")
-    private long gas = ContractClient.MAX_GAS;
+        description = "The most gas to use (default and limit: see 'contract limits').")
+    private @Nullable Long given;
+
+    long gas() {
+      return given == null ? ContractClient.GROUP_LIMIT : given;
+    }
 
     void check(String text) throws IOException {
-      if (gas < 1 || gas > ContractClient.MAX_GAS) {
-        throw new IOException("--gas is " + gas + " but must be 1 to " + ContractClient.MAX_GAS);
+      if (given != null && (given < 1 || given > ContractLimits.MAX_GAS)) {
+        throw new IOException("--gas is " + given + " but must be 1 to the group's limit");
       } else if (Calls.json(text).isEmpty()) {
         throw new IOException("the message is not JSON; in a shell, put it in single quotes");
       }
@@ -162,7 +215,7 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
     private Path file;
 
     @Override
-    Function<ContractClient, Result> prepare() throws IOException {
+    Function<Contracts, Result> prepare() throws IOException {
       if (Files.isDirectory(file)) {
         throw new IOException(file + " is a folder, not a module");
       }
@@ -174,7 +227,7 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
       if (flaw != null) {
         throw new IOException(file + " cannot be a contract: " + flaw);
       }
-      return client -> client.store(module);
+      return group -> group.client().store(module);
     }
   }
 
@@ -182,11 +235,17 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
       name = "instantiate",
       description = "Make a contract of stored code, and print its address.")
   static final class Instantiate extends Ordered {
-    @Parameters(
-        index = "1",
-        paramLabel = "HASH",
-        description = "The hash that 'contract store' printed.")
+    @Parameters(index = "1", paramLabel = "CODE", description = CODE)
     private String hash;
+
+    @Option(
+        names = "--admin",
+        paramLabel = "CLIENT|ADDRESS",
+        description = "Who may migrate it (default: nobody, ever).")
+    private String admin = "";
+
+    @Option(names = "--label", paramLabel = "TEXT", description = "A name for people.")
+    private String label = "";
 
     @Parameters(index = "2", paramLabel = "JSON", description = MESSAGE)
     private String message;
@@ -194,9 +253,12 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
     @Mixin private GasOption limit;
 
     @Override
-    Function<ContractClient, Result> prepare() throws IOException {
+    Function<Contracts, Result> prepare() throws IOException {
       limit.check(message);
-      return client -> client.instantiate(hash.toLowerCase(Locale.ROOT), message, limit.gas);
+      ContractMessage sent =
+          ContractMessage.instantiate(
+              hash.toLowerCase(Locale.ROOT), message, addressOf(admin), label);
+      return group -> group.send(sent, limit.gas());
     }
   }
 
@@ -213,9 +275,9 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
     @Mixin private GasOption limit;
 
     @Override
-    Function<ContractClient, Result> prepare() throws IOException {
+    Function<Contracts, Result> prepare() throws IOException {
       limit.check(message);
-      return client -> client.execute(address, message, limit.gas);
+      return group -> group.send(ContractMessage.execute(address, message), limit.gas());
     }
   }
 
@@ -230,9 +292,70 @@ abstract class CallCommand extends ApplicationArgument implements Callable<Integ
     @Mixin private GasOption limit;
 
     @Override
-    Function<ContractClient, Result> prepare() throws IOException {
+    Function<Contracts, Result> prepare() throws IOException {
       limit.check(message);
-      return client -> client.query(address, message, limit.gas);
+      return group -> group.query(address, message, limit.gas());
+    }
+  }
+
+  @Command(
+      name = "migrate",
+      description = "Give a contract other code, and call that code's migrate. Only its admin may.")
+  static final class Migrate extends Ordered {
+    @Parameters(index = "1", paramLabel = "ADDRESS", description = ADDRESS)
+    private String address;
+
+    @Parameters(index = "2", paramLabel = "CODE", description = CODE)
+    private String code;
+
+    @Parameters(index = "3", paramLabel = "JSON", description = MESSAGE)
+    private String message;
+
+    @Mixin private GasOption limit;
+
+    @Override
+    Function<Contracts, Result> prepare() throws IOException {
+      limit.check(message);
+      return group ->
+          group.send(
+              ContractMessage.migrate(address, code.toLowerCase(Locale.ROOT), message),
+              limit.gas());
+    }
+  }
+
+  @Command(
+      name = "update-admin",
+      description = "Pass the right to migrate a contract on. Only its admin may.")
+  static final class UpdateAdmin extends Ordered {
+    @Parameters(index = "1", paramLabel = "ADDRESS", description = ADDRESS)
+    private String address;
+
+    @Parameters(
+        index = "2",
+        paramLabel = "ADMIN",
+        description = "A client's name or identity, or a contract's address.")
+    private String admin;
+
+    @Override
+    Function<Contracts, Result> prepare() throws IOException {
+      if (admin.isEmpty()) {
+        throw new IOException("ADMIN is empty; 'lockstep contract clear-admin' removes the admin");
+      }
+      ContractMessage sent = ContractMessage.setAdmin(address, addressOf(admin));
+      return group -> group.send(sent, ContractClient.GROUP_LIMIT);
+    }
+  }
+
+  @Command(
+      name = "clear-admin",
+      description = "Fix a contract's code for good. Only its admin may.")
+  static final class ClearAdmin extends Ordered {
+    @Parameters(index = "1", paramLabel = "ADDRESS", description = ADDRESS)
+    private String address;
+
+    @Override
+    Function<Contracts, Result> prepare() {
+      return group -> group.send(ContractMessage.setAdmin(address, ""), ContractClient.GROUP_LIMIT);
     }
   }
 }

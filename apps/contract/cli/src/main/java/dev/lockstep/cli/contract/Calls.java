@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.lockstep.apps.contract.Result;
 import dev.lockstep.apps.contract.wasm.InvalidModuleException;
+import dev.lockstep.apps.contract.wasm.LocalsLimit;
 import dev.lockstep.apps.contract.wasm.Program;
 import dev.lockstep.cli.Text;
 import java.util.Optional;
@@ -36,7 +37,7 @@ final class Calls {
   /** Why a module would be refused. Unlike the group, this may quote the interpreter. */
   static Optional<String> flaw(byte[] module) {
     try {
-      Program.of(module);
+      Program.of(module, LocalsLimit.SECOND_VERSION);
       return Optional.empty();
     } catch (InvalidModuleException e) {
       Throwable cause = e.getCause();

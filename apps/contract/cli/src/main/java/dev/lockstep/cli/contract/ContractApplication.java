@@ -1,5 +1,6 @@
 package dev.lockstep.cli.contract;
 
+import dev.lockstep.apps.contract.ContractLimits;
 import dev.lockstep.apps.contract.ContractParameters;
 import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.apps.contract.Deployers;
@@ -31,7 +32,7 @@ public final class ContractApplication implements Application, GroupExtension {
     if (!parameters.containsKey(ContractParameters.MARK)) {
       return Optional.empty();
     }
-    ContractParameters.of(parameters);
+    ContractLimits.first(parameters);
     return Optional.of(this);
   }
 
@@ -59,7 +60,9 @@ public final class ContractApplication implements Application, GroupExtension {
 
   @Override
   public Optional<ManagerCommand> managerCommand(byte[] statement) {
-    return Deployers.proposedBy(statement).map(DeployersCommand.SetDeployers::new);
+    return Deployers.proposedBy(statement)
+        .<ManagerCommand>map(DeployersCommand.SetDeployers::new)
+        .or(() -> ContractLimits.proposedBy(statement).map(LimitsCommand.SetLimits::new));
   }
 
   @Override
@@ -70,6 +73,6 @@ public final class ContractApplication implements Application, GroupExtension {
   @Override
   public List<String> restoreWarnings() {
     return List.of(
-        "The deployers go back to those of the backup; check 'lockstep contract deployers'.");
+        "The deployers and the limits go back to those of the backup; check 'lockstep contract deployers'.");
   }
 }

@@ -1,13 +1,17 @@
 package dev.lockstep.cli.contract;
 
 import dev.lockstep.apps.contract.ContractClient;
+import dev.lockstep.apps.contract.ContractLimits;
 import dev.lockstep.apps.contract.ContractParameters;
+import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.cli.managers.QuotaCommand;
 import dev.lockstep.cli.managers.StoredInitCommand;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.command.QuotaClient;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 
@@ -24,6 +28,13 @@ import picocli.CommandLine.Command;
       CallCommand.Instantiate.class,
       CallCommand.Execute.class,
       CallCommand.Query.class,
+      CallCommand.Migrate.class,
+      CallCommand.UpdateAdmin.class,
+      CallCommand.ClearAdmin.class,
+      ShowCommand.ListAll.class,
+      ShowCommand.Info.class,
+      ShowCommand.Code.class,
+      LimitsCommand.class,
       ContractCommand.Quota.class
     })
 @NullMarked
@@ -41,6 +52,29 @@ final class ContractCommand {
   static final class Init extends StoredInitCommand {
     Init() {
       super("contract", Map.of(ContractParameters.MARK, ContractParameters.VERSION), "1MiB");
+    }
+
+    @Override
+    protected int firstServiceVersion() {
+      return ContractService.VERSION;
+    }
+
+    @Override
+    protected Map<String, String> firstQuota(OptionalLong heapBytes) {
+      return withCode(super.firstQuota(heapBytes), heapBytes);
+    }
+
+    @Override
+    protected Map<String, String> firstQuotaOnDisk(long stateBytes) {
+      return withCode(super.firstQuotaOnDisk(stateBytes), OptionalLong.empty());
+    }
+
+    private static Map<String, String> withCode(Map<String, String> quota, OptionalLong heapBytes) {
+      Map<String, String> all = new HashMap<>(quota);
+      all.put(
+          ContractLimits.CODE_PARAMETER,
+          ContractLimits.codeBytesFor(heapBytes.orElse(Runtime.getRuntime().maxMemory())) + "B");
+      return all;
     }
   }
 

@@ -1,7 +1,12 @@
 package dev.lockstep.cli.contract;
 
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.apps.contract.CodeInfo;
 import dev.lockstep.apps.contract.ContractClient;
+import dev.lockstep.apps.contract.ContractInfo;
+import dev.lockstep.apps.contract.ContractLimits;
+import dev.lockstep.apps.contract.ContractMessage;
+import dev.lockstep.apps.contract.ContractService;
 import dev.lockstep.apps.contract.Result;
 import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.cluster.Receipts;
@@ -31,7 +36,17 @@ final class ContractRoutes {
       @Field("The contract's response, as the JSON text that it wrote.") String response,
       long gas,
       @Field(value = "If it was asked for, and the group gave it in time.", optional = true)
-          @Nullable String receipt) {}
+          @Nullable String receipt,
+      @Field(
+              value = "The events of all contracts of the call, as the text of a JSON array.",
+              optional = true)
+          @Nullable String events,
+      @Field(value = "The data of the response, in base64.", optional = true)
+          @Nullable String data) {}
+
+  record ContractList(List<ContractInfo> contracts) {}
+
+  record CodeList(List<CodeInfo> code) {}
 
   private final ServedGroup group;
 
@@ -51,16 +66,46 @@ final class ContractRoutes {
                         "/v1/code/{hash}/contracts",
                         "instantiate",
                         "Make a contract of stored code.")))
-            .path("hash", "The SHA-256 of the code.")
+            .path("hash", "The SHA-256 or the number of the code.")
+            .query("admin", String.class, "The address that may migrate it.")
+            .query("label", String.class, "A name for people.")
             .blocking(
                 request ->
                     routes.call(
                         request,
                         client ->
-                            client.instantiate(
-                                request.path("hash").toLowerCase(Locale.ROOT),
-                                message(request),
+                            client.send(
+                                ContractMessage.instantiate(
+                                    request.path("hash").toLowerCase(Locale.ROOT),
+                                    message(request),
+                                    request.query("admin").orElse(""),
+                                    request.query("label").orElse("")),
                                 gas(request)))),
+        ordered(
+                metered(
+                    Route.post(
+                        "/v1/contracts/{address}/migrate/{code}",
+                        "migrate",
+                        "Give a contract other code.")))
+            .path("address", address)
+            .path("code", "The SHA-256 or the number of the code.")
+            .blocking(
+                request ->
+                    routes.call(
+                        request,
+                        client ->
+                            client.send(
+                                ContractMessage.migrate(
+                                    request.path("address"),
+                                    request.path("code").toLowerCase(Locale.ROOT),
+                                    message(request)),
+                                gas(request)))),
+        Route.get("/v1/contracts", "listContracts", "List all contracts.")
+            .returns(ContractList.class)
+            .blocking(request -> routes.show(client -> new ContractList(client.contracts()))),
+        Route.get("/v1/code", "listCode", "List the stored modules.")
+            .returns(CodeList.class)
+            .blocking(request -> routes.show(client -> new CodeList(client.codes()))),
         ordered(
                 metered(
                     Route.post("/v1/contracts/{address}/execute", "execute", "Call a contract.")))
@@ -70,8 +115,9 @@ final class ContractRoutes {
                     routes.call(
                         request,
                         client ->
-                            client.execute(
-                                request.path("address"), message(request), gas(request)))),
+                            client.send(
+                                ContractMessage.execute(request.path("address"), message(request)),
+                                gas(request)))),
         metered(Route.post("/v1/contracts/{address}/query", "queryContract", "Ask a contract."))
             .path("address", address)
             .accepts(byte[].class)
@@ -98,7 +144,7 @@ final class ContractRoutes {
   }
 
   private static long gas(Request request) {
-    return request.queryNumber("gas", 1, ContractClient.MAX_GAS).orElse(ContractClient.MAX_GAS);
+    return request.queryNumber("gas", 1, ContractLimits.MAX_GAS).orElse(ContractClient.GROUP_LIMIT);
   }
 
   private static String message(Request request) {
@@ -117,16 +163,30 @@ final class ContractRoutes {
               throw Problem.notExecuted(
                   422, "invalid-module", "The module is refused: " + flaw + ".");
             });
-    return call(request, client -> client.store(request.body()));
+    return call(request, contracts -> contracts.client().store(request.body()));
   }
 
-  private Response call(Request request, Function<ContractClient, Result> call) {
+  private boolean isUpgraded() {
+    return group.proxy().orElseThrow().view().serviceVersion() >= ContractService.VERSION;
+  }
+
+  private Response show(Function<ContractClient, Object> read) {
+    ContractClient client = new ContractClient(group.invoker());
+    if (client.limits().isEmpty()) {
+      throw Problem.badRequest(Contracts.UPGRADE);
+    }
+    return Response.json(read.apply(client));
+  }
+
+  private Response call(Request request, Function<Contracts, Result> call) {
     Receipts receipts = receipts(request);
     Result result;
     try {
       result =
           call.apply(
-              new ContractClient(receipts == null ? request.calls(group.invoker()) : receipts));
+              new Contracts(
+                  new ContractClient(receipts == null ? request.calls(group.invoker()) : receipts),
+                  isUpgraded()));
     } catch (ServiceException e) {
       throw ServiceProblems.of(e);
     }
@@ -138,7 +198,9 @@ final class ContractRoutes {
             result.name().isEmpty() ? null : result.name(),
             result.text(),
             result.gas(),
-            receipt(receipts)));
+            receipt(receipts),
+            result.events().isEmpty() ? null : result.events(),
+            result.data().isEmpty() ? null : result.data()));
   }
 
   private @Nullable Receipts receipts(Request request) {

@@ -11,10 +11,12 @@ import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +47,7 @@ class ContractCommandsTest extends GroupTest {
 
   @Test
   void aTokenWithReceiptsAndEachMistakeInOneLine() throws IOException {
-    start("--replicas 1 --ledger");
+    start("--replicas 1 --ledger --parameter ledger.auditors=all");
     assertThat(group.refused("contract store @g " + EXAMPLES.resolve("token.wasm")))
         .contains("contract deployers");
     group.ok("contract deployers @g --add client --propose @p");
@@ -72,6 +74,34 @@ class ContractCommandsTest extends GroupTest {
     Files.write(group.path("large.wasm"), new byte[900_000]);
     assertThat(group.refused("contract store @g @large.wasm")).contains("more than 800000 bytes");
     assertThat(group.ok("contract quota @g 10MiB")).contains("Quota: 10.0 MiB");
+    contractPaysAndMigrates(token);
+  }
+
+  private void contractPaysAndMigrates(String token) throws IOException {
+    String wallet = deploy("relay", "{\"ok\":{}} --admin client --label wallet");
+    group.ok("contract execute @g " + token + " " + transfer(wallet, 4));
+    String pay =
+        "contract execute @g %s {\"ok\":{\"messages\":[{\"id\":0,\"reply_on\":\"never\",\"msg\":{\"wasm\":{\"execute\":{\"contract_addr\":\"%s\",\"msg\":\"%s\"}}}}]}}"
+            .formatted(
+                wallet,
+                token,
+                Base64.getEncoder()
+                    .encodeToString(transfer("c1-2", 3).getBytes(StandardCharsets.UTF_8)));
+    group.ok(pay);
+    assertThat(group.refused(pay)).contains("too low");
+    assertThat(group.ok("contract list @g")).contains(token, "wallet");
+    group.ok("contract code @g 2 --out @copy.wasm");
+    assertThat(group.path("copy.wasm")).hasSameBinaryContentAs(EXAMPLES.resolve("relay.wasm"));
+    String migrate = "contract migrate @g " + wallet + " 2 {\"ok\":{}}";
+    group.ok(migrate);
+    group.ok("contract clear-admin @g " + wallet);
+    assertThat(group.refused(migrate)).contains("no admin");
+    assertThat(group.refused("contract limits @g --call-gas 90000000")).contains("request timeout");
+    assertThat(group.json("contract limits @g --call-gas 3000000").path("call_gas").asLong())
+        .isEqualTo(3_000_000);
+    group.ok("ledger mirror @g @mirror --commands");
+    assertThat(group.ok("ledger audit @mirror --trust @trust.yaml"))
+        .contains("entries are reproduced");
   }
 
   private ServiceProxy newClient(String name) throws IOException {

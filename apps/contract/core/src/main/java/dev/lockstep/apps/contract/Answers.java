@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Answers {
   /** Limits are stated and names are not pooled, because the library's defaults may change. */
-  private static final JsonFactory JSON =
+  static final JsonFactory JSON =
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
@@ -36,6 +36,10 @@ final class Answers {
    * @throws Trap if the answer has another form, or has messages for other contracts
    */
   static Result read(byte[] answer, boolean isQuery) {
+    return read(answer, isQuery, false);
+  }
+
+  static Result read(byte[] answer, boolean isQuery, boolean allowsMessages) {
     String text = new String(answer, UTF_8);
     try (JsonParser in = JSON.createParser(text.toCharArray())) {
       require(in.nextToken() == JsonToken.START_OBJECT);
@@ -50,7 +54,7 @@ final class Answers {
         result = ok(wellFormed(Base64.getDecoder().decode(in.getText())));
       } else {
         require("ok".equals(name) && value == JsonToken.START_OBJECT);
-        result = ok(response(in, text));
+        result = ok(response(in, text, allowsMessages));
       }
       require(in.nextToken() == JsonToken.END_OBJECT && in.nextToken() == null);
       return result;
@@ -71,7 +75,8 @@ final class Answers {
    * Reads the whole response before it refuses messages. The token at which the parser notices bad
    * syntax depends on the JVM's version of Unicode.
    */
-  private static String response(JsonParser in, String text) throws IOException {
+  private static String response(JsonParser in, String text, boolean allowsMessages)
+      throws IOException {
     int start = (int) in.currentTokenLocation().getCharOffset();
     boolean hasMessages = false;
     for (String field = in.nextFieldName(); field != null; field = in.nextFieldName()) {
@@ -86,7 +91,7 @@ final class Answers {
         in.skipChildren();
       }
     }
-    if (hasMessages) {
+    if (hasMessages && !allowsMessages) {
       throw new Trap("its response has messages, and calls between contracts are not available");
     }
     return text.substring(start, (int) in.currentTokenLocation().getCharOffset() + 1);

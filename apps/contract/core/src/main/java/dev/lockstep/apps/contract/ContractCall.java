@@ -2,6 +2,7 @@ package dev.lockstep.apps.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.apps.contract.wasm.Gas;
@@ -11,12 +12,11 @@ import dev.lockstep.services.command.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
-import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * One call of an entry point. It writes to the store, and its caller undoes that unless the result
- * is OK.
+ * One call of an entry point under version 1 of the service. It writes to the store, and its caller
+ * undoes that unless the result is OK.
  *
  * @param chain what contracts get as their {@code chain_id}
  */
@@ -30,18 +30,23 @@ record ContractCall(
     Gas gas) {
   private static final int ADDRESS_DIGITS = 32;
 
+  /** With the time in it, a restored group does not give an address to a second contract. */
+  static ByteWriter origin(MessageContext context, String chain, String hash) {
+    return new ByteWriter()
+        .text(chain)
+        .text(hash)
+        .client(context.client())
+        .i64(context.instance())
+        .i32(context.position())
+        .i64(context.timestampMicros());
+  }
+
+  static String address(ByteWriter origin) {
+    return "k" + Programs.hash(origin.toByteArray()).substring(0, ADDRESS_DIGITS);
+  }
+
   Result instantiate(String hash, byte[] message) {
-    // With the time in it, a restored group does not give an address to a second contract.
-    byte[] origin =
-        new ByteWriter()
-            .text(chain)
-            .text(hash)
-            .client(context.client())
-            .i64(context.instance())
-            .i32(context.position())
-            .i64(context.timestampMicros())
-            .toByteArray();
-    String address = "k" + Programs.hash(origin).substring(0, ADDRESS_DIGITS);
+    String address = address(origin(context, chain, hash));
     Result result = run(Operation.INSTANTIATE, address, hash, 0, message);
     return result.isOk() ? new Result(result.kind(), address, result.text(), 0) : result;
   }
@@ -92,6 +97,10 @@ record ContractCall(
   }
 
   private byte[] environment(String address) {
+    return environment(context, chain, address);
+  }
+
+  static byte[] environment(MessageContext context, String chain, String address) {
     String transaction = context.isOrdered() ? "{\"index\":" + context.position() + "}" : "null";
     return ("{\"block\":{\"height\":"
             + context.instance()
@@ -108,12 +117,10 @@ record ContractCall(
   }
 
   private byte[] sender() {
-    UUID client = context.client();
-    return ("{\"sender\":\"c"
-            + Long.toHexString(client.getMostSignificantBits())
-            + "-"
-            + Long.toHexString(client.getLeastSignificantBits())
-            + "\",\"funds\":[]}")
-        .getBytes(UTF_8);
+    return info(new ClientIdentity(context.client()).toString());
+  }
+
+  static byte[] info(String sender) {
+    return ("{\"sender\":\"" + sender + "\",\"funds\":[]}").getBytes(UTF_8);
   }
 }

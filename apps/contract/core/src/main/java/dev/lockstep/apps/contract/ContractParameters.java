@@ -13,13 +13,13 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record ContractParameters(long clientGas, long storageBytes) {
-  /** Marks such a group. Its value is the version of the gas table and the limits. */
+  /** Marks such a group. Later rules are versions of the service, so its value stays the same. */
   public static final String MARK = "lockstep.contract";
 
-  /** The only version. */
+  /** The value of the mark. */
   public static final String VERSION = "1";
 
-  private static final String CLIENT_GAS = "contract.client-gas";
+  static final String CLIENT_GAS = "contract.client-gas";
   private static final String STORAGE = "contract.storage";
 
   /**

@@ -1,36 +1,54 @@
 package dev.lockstep.apps.contract;
 
+import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceHost;
+import dev.lockstep.api.ServiceWarnings;
 import dev.lockstep.api.SortedStore;
+import dev.lockstep.api.VersionedService;
 import dev.lockstep.apps.contract.wasm.Gas;
 import dev.lockstep.apps.contract.wasm.InvalidModuleException;
+import dev.lockstep.apps.contract.wasm.LocalsLimit;
 import dev.lockstep.apps.contract.wasm.Program;
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Status;
 import dev.lockstep.services.command.StoredQuotaService;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Stores WebAssembly modules and runs them as contracts. {@link ContractClient} calls it. */
 @NullMarked
-public final class ContractService extends StoredQuotaService {
+public final class ContractService extends StoredQuotaService
+    implements VersionedService, ServiceWarnings {
+  /**
+   * Version 2 adds calls between contracts, numbers for code, migration, and limits that the
+   * managers set.
+   */
+  public static final int VERSION = 2;
+
   /** The longest message for a contract. */
   public static final int MAX_MESSAGE_BYTES = 256 << 10;
 
   static final int MAX_NAME_BYTES = 64;
   private static final int MAX_APPROVAL_BYTES = 8 << 10;
   private static final int CHAIN_BYTES = 8;
+  private static final int GAS_PER_PARSED_BYTE = 16;
+  private static final int QUERY_GAS_STEP = 1_000;
 
   private final SortedStore store;
   private final ContractParameters parameters;
   private final String chain;
   private final Programs programs;
   private final GasBudgets budgets;
+  private final Registry registry;
+  private final ContractLimits firstLimits;
 
   /** Called by the replica. */
   public ContractService(ServiceHost host) {
@@ -40,27 +58,77 @@ public final class ContractService extends StoredQuotaService {
     chain = "lockstep-" + HexFormat.of().formatHex(host.cluster(), 0, CHAIN_BYTES);
     programs = new Programs(store);
     budgets = new GasBudgets(store);
+    registry = new Registry(store, programs);
+    firstLimits = ContractLimits.first(host.parameters());
+  }
+
+  @Override
+  public int version() {
+    return VERSION;
+  }
+
+  @Override
+  public void onUpgrade(int version) {
+    try {
+      changeBeyondQuota(registry::numberAll);
+    } catch (RefusedException e) {
+      throw new IllegalStateException("numbering refuses nothing", e);
+    }
+  }
+
+  @Override
+  public List<String> warnings() {
+    return programs.hasEvicted()
+        ? List.of(
+            "its heap cannot keep the modules in use parsed, so calls are slow; give it 400 times their size")
+        : List.of();
+  }
+
+  private static boolean isFirstVersion(MessageContext context) {
+    return context.serviceVersion() < VERSION;
   }
 
   @Override
   protected void execute(int number, ByteReader command, MessageContext context, ByteWriter reply)
       throws RefusedException {
-    if (number >= Operation.values().length) {
+    if (number >= Operation.values().length
+        || !Operation.values()[number].isIn(context.serviceVersion())) {
       throw unknownOperation(number);
     }
     Operation operation = Operation.values()[number];
-    if (operation != Operation.QUERY && operation != Operation.GET_DEPLOYERS) {
+    if (operation.isOrdered()) {
       mustBeOrdered(context.isOrdered());
     }
     switch (operation) {
       case STORE -> store(command, context).writeTo(reply);
-      case INSTANTIATE, EXECUTE, QUERY -> call(operation, command, context).writeTo(reply);
+      case INSTANTIATE, EXECUTE, QUERY, ASK -> call(operation, command, context).writeTo(reply);
       case GET_DEPLOYERS -> {
         command.end();
         deployers().writeTo(reply);
       }
       case SET_DEPLOYERS -> reply.flag(setDeployers(command));
+      case SEND -> {
+        ContractMessage message = ContractMessage.read(command);
+        long limit = command.i64();
+        command.end();
+        Result result = send(message, limit, context);
+        result.writeTo(reply);
+        reply.text(result.events()).text(result.data());
+      }
+      case GET_LIMITS -> limits().writeTo(reply);
+      case SET_LIMITS -> reply.flag(setLimits(command));
+      case CONTRACTS -> registry.writeContracts(command.string(MAX_NAME_BYTES), reply);
+      case CODES -> registry.writeCodes(command.i64(), reply);
+      case MODULE ->
+          reply.bytes(
+              Objects.requireNonNullElse(
+                  store.get(Keys.module(command.string(MAX_NAME_BYTES))), new byte[0]));
+      case IS_KNOWN -> {
+        String address = command.string(MAX_NAME_BYTES);
+        reply.flag(registry.isContract(address) || store.length(Keys.caller(address)) >= 0);
+      }
     }
+    command.end();
   }
 
   /** The bytes of a call do not show whether the contract will delete. */
@@ -69,10 +137,7 @@ public final class ContractService extends StoredQuotaService {
     if (operation >= Operation.values().length) {
       return super.mayUseReserve(operation, fields);
     }
-    return switch (Operation.values()[operation]) {
-      case QUERY, GET_DEPLOYERS, SET_DEPLOYERS -> true;
-      case STORE, INSTANTIATE, EXECUTE -> false;
-    };
+    return !Operation.values()[operation].isCall();
   }
 
   private Deployers deployers() throws RefusedException {
@@ -92,6 +157,22 @@ public final class ContractService extends StoredQuotaService {
     return true;
   }
 
+  private ContractLimits limits() throws RefusedException {
+    byte[] stored = store.get(Keys.LIMITS);
+    return stored == null ? firstLimits : ContractLimits.read(new ByteReader(stored));
+  }
+
+  private boolean setLimits(ByteReader command) throws RefusedException {
+    ContractLimits next = ContractLimits.read(command);
+    byte[] approval = command.bytes(MAX_APPROVAL_BYTES);
+    command.end();
+    if (next.serial() != limits().serial() + 1 || !isApproved(next.statement(), approval)) {
+      return false;
+    }
+    changeBeyondQuota(() -> store.put(Keys.LIMITS, next.writeTo(new ByteWriter()).toByteArray()));
+    return true;
+  }
+
   private Result store(ByteReader command, MessageContext context) throws RefusedException {
     byte[] code = command.bytes(Program.MAX_BYTES);
     command.end();
@@ -99,18 +180,29 @@ public final class ContractService extends StoredQuotaService {
       return Result.failure(
           Result.Kind.FORBIDDEN, "the managers have not named this client as a deployer");
     }
+    boolean isFirst = isFirstVersion(context);
+    long parsing = Gas.MAX + (isFirst ? 0 : (long) GAS_PER_PARSED_BYTE * code.length);
+    long mostBytes = limits().codeBytes();
     return metered(
         context,
-        new Gas(Gas.MAX),
+        new Gas(parsing),
         gas -> {
-          gas.charge(Gas.MAX); // parsing takes as long as the dearest call
+          gas.charge(parsing);
           try {
-            Program.of(code);
+            Program.of(code, isFirst ? LocalsLimit.FIRST_VERSION : LocalsLimit.SECOND_VERSION);
           } catch (InvalidModuleException e) {
             return Result.failure(Result.Kind.INVALID_MODULE, String.valueOf(e.getMessage()));
           }
           String hash = Programs.hash(code);
+          boolean isNew = programs.size(hash) < 0;
           programs.add(hash, code);
+          if (!isFirst && isNew && registry.register(hash) > mostBytes) {
+            return Result.failure(
+                Result.Kind.FULL,
+                "all stored code would exceed the limit of "
+                    + mostBytes
+                    + " bytes, which the managers set with 'lockstep contract limits'");
+          }
           return new Result(Result.Kind.OK, hash, "", 0);
         });
   }
@@ -121,6 +213,24 @@ public final class ContractService extends StoredQuotaService {
     byte[] message = command.bytes(MAX_MESSAGE_BYTES);
     long limit = command.i64();
     command.end();
+    if (!isFirstVersion(context)) {
+      return switch (operation) {
+        case INSTANTIATE ->
+            send(
+                new ContractMessage(
+                    ContractMessage.Kind.INSTANTIATE, "", name, new Bytes(message), "", ""),
+                limit,
+                context);
+        case EXECUTE ->
+            send(
+                new ContractMessage(
+                    ContractMessage.Kind.EXECUTE, name, "", new Bytes(message), "", ""),
+                limit,
+                context);
+        case QUERY -> query(name, message, limit, context).withGas(0);
+        default -> query(name, message, limit, context);
+      };
+    }
     if (limit < 1 || limit > Gas.MAX) {
       throw new RefusedException(
           Status.MALFORMED, "The gas of a call must be 1 to " + Gas.MAX + ".");
@@ -140,13 +250,50 @@ public final class ContractService extends StoredQuotaService {
     return operation == Operation.QUERY ? result.withGas(0) : result;
   }
 
+  private Result send(ContractMessage message, long limit, MessageContext context)
+      throws RefusedException {
+    String sender = new ClientIdentity(context.client()).toString();
+    MessageTree tree = new MessageTree(registry, entryPoints(context));
+    Result result =
+        metered(context, gas(limit, limits().callGas()), gas -> tree.run(sender, message, gas));
+    if (result.isOk() && store.length(Keys.caller(sender)) < 0) {
+      changeBeyondQuota(() -> store.put(Keys.caller(sender), new byte[0]));
+    }
+    return result;
+  }
+
+  /** The gas is rounded up, so that replicas at different heights usually report the same. */
+  private Result query(String address, byte[] message, long limit, MessageContext context)
+      throws RefusedException {
+    Gas gas = gas(limit, limits().queryGas());
+    EntryPoints entries = entryPoints(context);
+    Function<Gas, Result> work = same -> entries.query(address, message, gas);
+    Result result = context.isOrdered() ? metered(context, gas, work) : work.apply(gas);
+    return result.withGas((gas.used() + QUERY_GAS_STEP - 1) / QUERY_GAS_STEP * QUERY_GAS_STEP);
+  }
+
+  private EntryPoints entryPoints(MessageContext context) throws RefusedException {
+    return new EntryPoints(
+        registry,
+        context,
+        chain,
+        Math.min(limits().storageBytes(), quotaBytes().orElse(Long.MAX_VALUE) / 2));
+  }
+
+  private static Gas gas(long wanted, long most) throws RefusedException {
+    if (wanted < 0 || wanted > most) {
+      throw new RefusedException(Status.MALFORMED, "The gas must be at most " + most + ".");
+    }
+    return new Gas(wanted == 0 ? most : wanted);
+  }
+
   /** Runs the work if its client has gas left in this second, and counts what it uses. */
   private Result metered(MessageContext context, Gas gas, Function<Gas, Result> work)
       throws RefusedException {
-    if (budgets.used(context) >= parameters.clientGas()) {
+    long clientGas = isFirstVersion(context) ? parameters.clientGas() : limits().clientGas();
+    if (budgets.used(context) >= clientGas) {
       return Result.failure(
-          Result.Kind.THROTTLED,
-          "this client has used its " + parameters.clientGas() + " gas for this second");
+          Result.Kind.THROTTLED, "this client has used its " + clientGas + " gas for this second");
     }
     Result result = keptIfOk(() -> work.apply(gas));
     changeBeyondQuota(() -> budgets.add(context, gas.used()));

@@ -22,9 +22,13 @@ final class ContractStorage implements Storage {
   private long growth;
 
   ContractStorage(SortedStore store, String address, boolean writable) {
+    this(store, address, writable, new EmptyRanges(store));
+  }
+
+  ContractStorage(SortedStore store, String address, boolean writable, EmptyRanges ranges) {
     this.store = store;
     this.writable = writable;
-    ranges = new EmptyRanges(store);
+    this.ranges = ranges;
     prefix = Keys.storage(address);
     end = Keys.afterStorage(address);
   }
@@ -47,7 +51,9 @@ final class ContractStorage implements Storage {
     byte[] whole = Keys.join(prefix, key);
     growth += cost(key, value) - cost(key, store.get(whole));
     if (value == null) {
-      store.delete(whole);
+      if (store.delete(whole)) {
+        ranges.deleted(whole);
+      }
     } else {
       store.put(whole, value);
       ranges.written(whole);

@@ -22,6 +22,8 @@ final class EmptyRanges {
   /** From the first key of a range to the first one beyond it. No two ranges overlap. */
   private final NavigableMap<byte[], byte[]> empty = new TreeMap<>(Arrays::compareUnsigned);
 
+  private final List<byte[]> deleted = new ArrayList<>();
+
   EmptyRanges(SortedStore store) {
     this.store = store;
   }
@@ -32,6 +34,21 @@ final class EmptyRanges {
 
   private static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
+  }
+
+  void deleted(byte[] key) {
+    deleted.add(key);
+  }
+
+  int deletions() {
+    return deleted.size();
+  }
+
+  /** All deletions but the first so many are undone. */
+  void keepDeletions(int count) {
+    List<byte[]> undone = deleted.subList(count, deleted.size());
+    undone.forEach(this::written);
+    undone.clear();
   }
 
   /** The key has been given a value. */

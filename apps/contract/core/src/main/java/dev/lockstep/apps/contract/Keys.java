@@ -1,5 +1,6 @@
 package dev.lockstep.apps.contract;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
@@ -14,6 +15,15 @@ final class Keys {
 
   static final byte[] FIRST_GAS = {'g'};
   static final byte[] AFTER_GAS = {'h'};
+
+  /** Holds the {@link ContractLimits}, once the managers have set them. */
+  static final byte[] LIMITS = {'l'};
+
+  /** Holds the i64 number of modules. */
+  static final byte[] CODE_COUNT = {'I'};
+
+  /** Holds the i64 bytes that they count for. */
+  static final byte[] CODE_BYTES = {'B'};
 
   private Keys() {}
 
@@ -42,6 +52,38 @@ final class Keys {
 
   static byte[] afterStorage(String address) {
     return of("s" + address + "0");
+  }
+
+  /** Holds the hash. */
+  static byte[] codeHash(long id) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put((byte) 'i').putLong(id).array();
+  }
+
+  /** Holds the i64 number of the code. */
+  static byte[] codeId(String hash) {
+    return of("j" + hash);
+  }
+
+  /**
+   * Holds the creator, the admin, the label and the root of a contract. One of version 1 has none.
+   */
+  static byte[] details(String address) {
+    return of("a" + address);
+  }
+
+  /** Holds the i64 bytes of all contracts that this one has created, directly or not. */
+  static byte[] offspring(String root) {
+    return of("o" + root);
+  }
+
+  /** Holds the i64 number of keys that a contract has deleted, up to a limit. */
+  static byte[] deletions(String address) {
+    return of("x" + address);
+  }
+
+  /** Marks a client that has made a call. */
+  static byte[] caller(String address) {
+    return of("e" + address);
   }
 
   static byte[] join(byte[] prefix, byte[] key) {

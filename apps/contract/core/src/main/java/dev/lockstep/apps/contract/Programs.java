@@ -2,6 +2,7 @@ package dev.lockstep.apps.contract;
 
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.apps.contract.wasm.InvalidModuleException;
+import dev.lockstep.apps.contract.wasm.LocalsLimit;
 import dev.lockstep.apps.contract.wasm.Program;
 import dev.lockstep.apps.contract.wasm.Trap;
 import dev.lockstep.protocol.bytes.Digest;
@@ -25,12 +26,22 @@ final class Programs {
 
   private final SortedStore store;
   private final Map<String, Parsed> cache = new LinkedHashMap<>(16, 0.75f, true);
-  private final long mostCodeBytes =
-      Runtime.getRuntime().maxMemory() / CACHE_PART_OF_HEAP / HEAP_PER_CODE_BYTE;
+  private final long mostCodeBytes = codeBytesFor(Runtime.getRuntime().maxMemory());
+  private volatile boolean hasEvicted;
   private long codeBytes;
 
   Programs(SortedStore store) {
     this.store = store;
+  }
+
+  /** How much code a replica with this heap keeps parsed. */
+  static long codeBytesFor(long heapBytes) {
+    return heapBytes / CACHE_PART_OF_HEAP / HEAP_PER_CODE_BYTE;
+  }
+
+  /** Whether the modules in use did not all fit. Any thread. */
+  boolean hasEvicted() {
+    return hasEvicted;
   }
 
   static String hash(byte[] bytes) {
@@ -59,6 +70,7 @@ final class Programs {
           codeBytes > mostCodeBytes && oldest.hasNext(); ) {
         codeBytes -= oldest.next().codeBytes;
         oldest.remove();
+        hasEvicted = true;
       }
       cache.put(hash, parsed);
     }
@@ -72,7 +84,7 @@ final class Programs {
       throw new Trap("its code is damaged");
     }
     try {
-      return new Parsed(Program.of(code), code.length);
+      return new Parsed(Program.of(code, LocalsLimit.STORED), code.length);
     } catch (InvalidModuleException e) {
       throw new Trap("its code is damaged");
     }

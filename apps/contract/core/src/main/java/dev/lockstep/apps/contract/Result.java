@@ -11,10 +11,13 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param name the hash of stored code, or the address of a new contract; otherwise empty
  * @param text the contract's answer as JSON, or the reason for a failure
- * @param gas what it used; 0 for a query
+ * @param gas what it used; 0 for {@link ContractClient#query}
+ * @param events of all contracts of the call as a JSON array; empty text unless {@link
+ *     ContractClient#send} succeeded
+ * @param data what the contract or its last reply returned as data, in base64; empty text likewise
  */
 @NullMarked
-public record Result(Kind kind, String name, String text, long gas) {
+public record Result(Kind kind, String name, String text, long gas, String events, String data) {
   /** The longest text: a byte that is not UTF-8 becomes a character of three. */
   private static final int MAX_TEXT_BYTES = 3 * Program.MAX_RESULT_BYTES;
 
@@ -29,11 +32,16 @@ public record Result(Kind kind, String name, String text, long gas) {
     THROTTLED,
     /** There is no such code or contract. */
     UNKNOWN,
-    /** The caller may not store code. */
+    /** The caller may not store code, or is not the contract's admin. */
     FORBIDDEN,
     INVALID_MODULE,
     /** The contract's storage or the group's state would exceed its quota. */
     FULL
+  }
+
+  /** Without events and data. */
+  public Result(Kind kind, String name, String text, long gas) {
+    this(kind, name, text, gas, "", "");
   }
 
   static Result failure(Kind kind, String reason) {
@@ -45,7 +53,7 @@ public record Result(Kind kind, String name, String text, long gas) {
   }
 
   Result withGas(long used) {
-    return new Result(kind, name, text, used);
+    return new Result(kind, name, text, used, events, data);
   }
 
   void writeTo(ByteWriter out) {
@@ -57,6 +65,8 @@ public record Result(Kind kind, String name, String text, long gas) {
         in.constant(Kind.values()),
         in.string(ContractService.MAX_NAME_BYTES),
         in.string(MAX_TEXT_BYTES),
-        in.i64());
+        in.i64(),
+        in.hasMore() ? in.string(MAX_TEXT_BYTES) : "",
+        in.hasMore() ? in.string(MAX_TEXT_BYTES) : "");
   }
 }

@@ -23,6 +23,7 @@ final class DirectContracts {
   final TestHost host;
   final ContractService service;
   long microsPerCommand = 1_000_000;
+  private int version = 1;
   private long instance;
   private long micros = 1_800_000_000_000_000L;
 
@@ -31,6 +32,11 @@ final class DirectContracts {
     service = new ContractService(host);
     service.setApprovals((statement, approval) -> approval.length > 0);
     as(DEPLOYER).setDeployers(Deployers.NONE.next(List.of(DEPLOYER)), new byte[1]);
+  }
+
+  void upgrade() {
+    version = ContractService.VERSION;
+    service.onUpgrade(version);
   }
 
   static byte[] module(String name) {
@@ -68,7 +74,11 @@ final class DirectContracts {
 
   private MessageContext context(UUID client, int position) {
     return new MessageContext(
-        new MessageContext.BatchContext(instance, 0, 0, micros, 0), client, 1, instance, position);
+        new MessageContext.BatchContext(instance, 0, 0, micros, 0, version),
+        client,
+        1,
+        instance,
+        position);
   }
 
   ContractClient as(UUID client) {

@@ -16,7 +16,7 @@ class DiskReserveTest {
     assertThat(Operation.values())
         .filteredOn(
             each -> !service.mayUseReserve(Remote.command(Operation.FORMAT, each).toByteArray()))
-        .containsExactly(Operation.STORE, Operation.INSTANTIATE, Operation.EXECUTE);
+        .containsExactly(Operation.STORE, Operation.INSTANTIATE, Operation.EXECUTE, Operation.SEND);
     assertThat(
             service.mayUseReserve(
                 new QuotaClient.Change(Operation.FORMAT, 1, OptionalLong.empty()).statement()))

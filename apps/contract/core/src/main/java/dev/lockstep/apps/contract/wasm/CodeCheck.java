@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class CodeCheck {
-  private static final int MAX_LOCALS = 100;
+
   private static final int MAX_NESTING = 1_000;
   private static final int MAX_LABELS = 10_000;
 
@@ -23,18 +23,28 @@ final class CodeCheck {
 
   private long parserSteps;
   private int functions;
+  private int allLocals;
+  private final LocalsLimit limit;
+
+  CodeCheck(LocalsLimit limit) {
+    this.limit = limit;
+  }
 
   /** Checks the next function. */
   void function(ModuleInput in) throws InvalidModuleException {
     functions++;
     int locals = 0;
-    for (int groups = in.count(MAX_LOCALS, "locals in a function"); groups > 0; groups--) {
-      locals += in.count(MAX_LOCALS, "locals in a function");
+    for (int groups = in.count(limit.perFunction, "locals in a function"); groups > 0; groups--) {
+      locals += in.count(limit.perFunction, "locals in a function");
       in.valueType();
     }
-    if (locals > MAX_LOCALS) {
+    if (locals > limit.perFunction) {
       throw in.refuse(
-          "it has %d locals in a function, and at most %d are allowed", locals, MAX_LOCALS);
+          "it has %d locals in a function, and at most %d are allowed", locals, limit.perFunction);
+    }
+    allLocals += locals;
+    if (allLocals > limit.total) {
+      throw in.refuse("its functions have more than %d locals together", limit.total);
     }
     int blocks = 0;
     boolean hasLoop = false;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** The gas of one call, and what things cost. A plain instruction costs 1. */
 @NullMarked
 public final class Gas {
-  /** The most that a call may use. */
+  /** The most that a call may use in version 1. */
   public static final long MAX = 2_000_000;
 
   /** Any call, whatever it does. */
@@ -16,7 +16,7 @@ public final class Gas {
 
   static final int PAGE = 1_000;
   static final int HOST_FUNCTION = 50;
-  static final int STORE_ACCESS = 1_000;
+  public static final int STORE_ACCESS = 1_000;
   static final int STORED_BYTE = 10;
 
   /** So many bytes cost 1 when they are loaded as code, copied or filled. */
@@ -44,5 +44,9 @@ public final class Gas {
 
   public long used() {
     return limit - left;
+  }
+
+  public long left() {
+    return left;
   }
 }

@@ -52,10 +52,11 @@ final class Host {
   private static final int MAX_MESSAGE_BYTES = 1 << 10;
 
   /** A client's identity, in the one form in which it is a sender, or a contract's address. */
-  private static final Pattern ADDRESS =
+  static final Pattern ADDRESS =
       Pattern.compile("c[1-9a-f][0-9a-f]{0,15}-(0|[1-9a-f][0-9a-f]{0,15})|k[0-9a-f]{32}");
 
   private final Storage storage;
+  private final Querier querier;
   private final Gas gas;
   private final List<Cursor> cursors = new ArrayList<>();
 
@@ -68,7 +69,8 @@ final class Host {
     }
   }
 
-  Host(Storage storage, Gas gas) {
+  Host(Storage storage, Querier querier, Gas gas) {
+    this.querier = querier;
     this.storage = storage;
     this.gas = gas;
   }
@@ -95,6 +97,11 @@ final class Host {
       case "db_scan" -> scan(regions, arguments);
       case "db_next", "db_next_key", "db_next_value" -> next(function, regions, (int) arguments[0]);
       case "addr_validate", "addr_canonicalize", "addr_humanize" -> address(regions, arguments);
+      case "query_chain" ->
+          regions.allocate(
+              querier.ask(
+                  () -> regions.read(arguments[0], MAX_VALUE_BYTES, "a query"),
+                  instance.memory().pages()));
       default -> throw new Trap("it called " + function + ", which is not available");
     };
   }

@@ -1,11 +1,15 @@
 package dev.lockstep.apps.contract.wasm;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -21,6 +25,8 @@ final class ModuleCheck {
   private static final int MAX_FUNCTIONS = 20_000;
   private static final int MAX_TABLE_ENTRIES = 2_500;
   private static final int MAX_PARAMETERS = 100;
+  private static final Pattern MIGRATE_VERSION =
+      Pattern.compile("\\x12cw_migrate_version([0-9]{1,18})");
 
   /** Of types, imports, globals, exports and segments. */
   private static final int MAX_OF_A_KIND = 1_000;
@@ -42,15 +48,19 @@ final class ModuleCheck {
   private final Map<String, String> exported = new HashMap<>();
   private boolean hasMemory;
 
-  private ModuleCheck() {}
+  private final LocalsLimit locals;
+
+  private ModuleCheck(LocalsLimit locals) {
+    this.locals = locals;
+  }
 
   /** Returns the module without its custom sections, which hold only names and the like. */
-  static byte[] checked(byte[] code) throws InvalidModuleException {
+  static byte[] checked(byte[] code, LocalsLimit locals) throws InvalidModuleException {
     if (code.length < HEADER.length
         || !Arrays.equals(code, 0, HEADER.length, HEADER, 0, HEADER.length)) {
       throw new InvalidModuleException("it does not begin as a binary WebAssembly module does");
     }
-    ModuleCheck check = new ModuleCheck();
+    ModuleCheck check = new ModuleCheck(locals);
     ByteArrayOutputStream kept = new ByteArrayOutputStream(code.length);
     kept.writeBytes(HEADER);
     ModuleInput in = new ModuleInput(code, HEADER.length, code.length);
@@ -70,6 +80,27 @@ final class ModuleCheck {
     }
     check.requireInterface();
     return kept.toByteArray();
+  }
+
+  /**
+   * The number that CosmWasm's {@code #[migrate_version]} puts into a custom section of a checked
+   * module.
+   */
+  static OptionalLong migrateVersion(byte[] code) throws InvalidModuleException {
+    ModuleInput in = new ModuleInput(code, HEADER.length, code.length);
+    while (in.hasMore()) {
+      int id = in.u8();
+      int from = in.part().position();
+      Matcher found =
+          MIGRATE_VERSION.matcher(
+              id == 0
+                  ? new String(code, from, in.position() - from, StandardCharsets.ISO_8859_1)
+                  : "");
+      if (found.matches()) {
+        return OptionalLong.of(Long.parseLong(found.group(1)));
+      }
+    }
+    return OptionalLong.empty();
   }
 
   @FunctionalInterface
@@ -95,7 +126,7 @@ final class ModuleCheck {
       case 7 -> each(in, MAX_OF_A_KIND, "exports", this::export);
       case 9 -> elements(in);
       case 10 -> {
-        CodeCheck code = new CodeCheck();
+        CodeCheck code = new CodeCheck(locals);
         each(in, MAX_FUNCTIONS, "functions", entry -> code.function(entry.part()));
       }
       case 11 -> each(in, MAX_OF_A_KIND, "data segments", ModuleCheck::data);

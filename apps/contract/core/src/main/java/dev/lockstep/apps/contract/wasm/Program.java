@@ -1,6 +1,8 @@
 package dev.lockstep.apps.contract.wasm;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -11,9 +13,12 @@ import run.endive.runtime.ImportValues;
 import run.endive.runtime.Instance;
 import run.endive.wasm.Parser;
 import run.endive.wasm.WasmModule;
+import run.endive.wasm.types.Export;
+import run.endive.wasm.types.ExternalType;
 import run.endive.wasm.types.FunctionImport;
 import run.endive.wasm.types.FunctionType;
 import run.endive.wasm.types.MemoryLimits;
+import run.endive.wasm.types.ValType;
 
 /** A checked module. Each call gets a new instance, so nothing survives it but the storage. */
 @NullMarked
@@ -24,11 +29,17 @@ public final class Program {
   /** The longest result of a call. */
   public static final int MAX_RESULT_BYTES = 256 << 10;
 
+  /** The memory of a contract, together with that of the contracts which wait for its answer. */
+  public static final int MAX_PAGES = ModuleCheck.MAX_PAGES;
+
   private final WasmModule module;
   private final Set<String> exports;
   private final MemoryLimits memory;
 
-  private Program(WasmModule module) {
+  private final OptionalLong migrateVersion;
+
+  private Program(WasmModule module, OptionalLong migrateVersion) {
+    this.migrateVersion = migrateVersion;
     this.module = module;
     exports =
         IntStream.range(0, module.exportSection().exportCount())
@@ -42,16 +53,46 @@ public final class Program {
 
   /** Checks and parses a module, without running any of it. */
   public static Program of(byte[] code) throws InvalidModuleException {
+    return of(code, LocalsLimit.FIRST_VERSION);
+  }
+
+  /** The same with another limit. */
+  public static Program of(byte[] code, LocalsLimit locals) throws InvalidModuleException {
     if (code.length > MAX_BYTES) {
       throw new InvalidModuleException("it has more than " + MAX_BYTES + " bytes");
     }
-    byte[] checked = ModuleCheck.checked(code);
+    byte[] checked = ModuleCheck.checked(code, locals);
+    OptionalLong migrateVersion = ModuleCheck.migrateVersion(code);
     try {
-      return LargeStack.run(() -> new Program(Parser.parse(checked)));
+      return LargeStack.run(() -> new Program(Parser.parse(checked), migrateVersion));
     } catch (RuntimeException e) {
       LargeStack.rethrowErrorIn(e);
       throw new InvalidModuleException("it is not valid WebAssembly", e);
     }
+  }
+
+  /** Whether the text is the identity of a client or the address of a contract. */
+  public static boolean isAddress(String text) {
+    return Host.ADDRESS.matcher(text).matches();
+  }
+
+  /** The version of its state's layout, if it declares one. */
+  public OptionalLong migrateVersion() {
+    return migrateVersion;
+  }
+
+  /** Whether it exports a function that takes so many regions and returns one. */
+  public boolean hasEntry(String name, int regions) {
+    for (int i = 0; i < module.exportSection().exportCount(); i++) {
+      Export export = module.exportSection().getExport(i);
+      int own = export.index() - module.importSection().importCount();
+      if (export.name().equals(name) && export.exportType() == ExternalType.FUNCTION && own >= 0) {
+        FunctionType type = module.functionSection().getFunctionType(own, module.typeSection());
+        return type.params().equals(Collections.nCopies(regions, ValType.I32))
+            && type.returns().equals(List.of(ValType.I32));
+      }
+    }
+    return false;
   }
 
   /** What it costs to load a module, whether or not a replica has it parsed. */
@@ -65,11 +106,20 @@ public final class Program {
    * @throws Trap if the call does not return
    */
   public byte[] call(String entry, List<byte[]> arguments, Storage storage, Gas gas) {
+    return call(entry, arguments, storage, gas, Querier.NONE, MAX_PAGES);
+  }
+
+  /** The same for a contract that may ask others, and may have so many pages of memory. */
+  public byte[] call(
+      String entry, List<byte[]> arguments, Storage storage, Gas gas, Querier querier, int pages) {
     if (!exports.contains(entry)) {
       throw new Trap("it does not export " + entry);
+    } else if (memory.initialPages() > pages) {
+      throw new Trap("the contracts of a query need too much memory together");
     }
     try {
-      return LargeStack.run(() -> run(entry, arguments, storage, gas));
+      return LargeStack.run(
+          () -> run(entry, arguments, new Host(storage, querier, gas), gas, pages));
     } catch (Trap trap) {
       throw trap;
     } catch (RuntimeException e) {
@@ -79,13 +129,14 @@ public final class Program {
     }
   }
 
-  private byte[] run(String entry, List<byte[]> arguments, Storage storage, Gas gas) {
+  private byte[] run(String entry, List<byte[]> arguments, Host host, Gas gas, int pages) {
     gas.charge((long) memory.initialPages() * Gas.PAGE);
     Instance instance =
         Instance.builder(module)
             .withStart(false) // WASI's _start; a start section does run, and is metered
-            .withImportValues(imports(new Host(storage, gas)))
-            .withMemoryLimits(memory)
+            .withImportValues(imports(host))
+            .withMemoryLimits(
+                new MemoryLimits(memory.initialPages(), Math.min(memory.maximumPages(), pages)))
             .withMemoryFactory(ByteArrayMemory::new)
             .withMachineFactory(made -> new MeteredMachine(made, gas))
             .withUnsafeExecutionListener((next, stack) -> MeteredMachine.meter(gas, next, stack))

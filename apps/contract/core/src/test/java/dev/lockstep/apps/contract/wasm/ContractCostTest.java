@@ -84,7 +84,7 @@ class ContractCostTest {
   /** The same call without a listener, a limit on frames or another thread. */
   private void bare(WasmModule module) {
     Gas plenty = new Gas(Long.MAX_VALUE);
-    Host host = new Host(storage, plenty);
+    Host host = new Host(storage, Querier.NONE, plenty);
     ImportValues.Builder imports = ImportValues.builder();
     for (FunctionImport each :
         module.importSection().stream().map(FunctionImport.class::cast).toList()) {
