@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
+/** Lots that close by themselves. */
+@SuppressWarnings("checkstyle:MissingJavadocType")
 public interface Auction {
   record Offer(String lot, Duration open, List<ClientIdentity> bidders) {}
 

@@ -3,6 +3,7 @@ package dev.lockstep.typed;
 import dev.lockstep.api.ServiceHost;
 import java.util.Optional;
 
+/** Pushes each closed lot to its bidders. */
 public final class AuctionService extends TypedService implements Auction {
   private final StoredMap<String, Lot> lots = map("lots", String.class, Lot.class);
   private final Timers<String> ends = timers("ends", String.class, this::close);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** A typed service for the gateway's tests. */
+@SuppressWarnings("checkstyle:MissingJavadocType")
 public interface Bank {
   record Payment(long amount) {}
 
