@@ -34,7 +34,9 @@ final class Failure extends RuntimeException {
   /** What another contract is told. */
   String shortText() {
     String text = String.valueOf(getMessage());
-    return text.substring(0, Math.min(text.length(), SHORT_CHARS));
+    return text.substring(
+        0,
+        text.offsetByCodePoints(0, Math.min(text.codePointCount(0, text.length()), SHORT_CHARS)));
   }
 
   Failure ofMessage(int index, String sender) {

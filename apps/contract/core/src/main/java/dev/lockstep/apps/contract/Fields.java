@@ -45,10 +45,12 @@ final class Fields {
     }
   }
 
-  /** Empty if it is absent. */
+  /** Empty if it is absent. JSON can escape half of a surrogate pair, which UTF-8 cannot hold. */
   static String text(JsonNode object, String field) {
     JsonNode node = object.path(field);
-    require(isAbsent(node) || node.isTextual(), field);
+    require(
+        isAbsent(node) || (node.isTextual() && UTF_8.newEncoder().canEncode(node.textValue())),
+        field);
     return node.isTextual() ? node.textValue() : "";
   }
 

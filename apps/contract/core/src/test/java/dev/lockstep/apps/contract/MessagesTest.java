@@ -257,4 +257,24 @@ class MessagesTest {
         .isTrue();
     assertThat(stored(other, "q")).contains(base64("{'total':100}"));
   }
+
+  @Test
+  void halfOfASurrogatePairNeverReachesAResult() {
+    String half = "\\" + "ud83d";
+    assertThat(execute(one, "{'ok':{'attributes':[{'key':'k','value':'" + half + "'}]}}").kind())
+        .isEqualTo(Result.Kind.TRAPPED);
+    assertThat(stored(one, "l")).isEmpty();
+    String make =
+        "{'wasm':{'instantiate':{'code_id':2,'label':'"
+            + half
+            + "','msg':'"
+            + base64(NOTHING)
+            + "'}}}";
+    assertThat(execute(one, sending(sub("always", make))).isOk()).isTrue();
+    assertThat(stored(one, "r")).contains("error", "label");
+    String error = "{'error':'" + "a".repeat(999) + Character.toString(0x1F600) + "'}";
+    assertThat(execute(one, sending(sub("never", wasm("execute", other, error)))).text())
+        .contains("message 0");
+    assertThat(execute(one, "{'error':'" + half + "'}").isOk()).isFalse();
+  }
 }
