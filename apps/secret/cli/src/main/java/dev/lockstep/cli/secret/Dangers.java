@@ -42,7 +42,9 @@ record Dangers(ViewChange before, ViewChange after, boolean isRestore) {
       return loss(
           secret,
           "could be read by f = " + after.faults() + " replicas",
-          "have the owners run 'lockstep secret reshare --threshold " + (after.faults() + 1) + "'");
+          "have the owners run 'lockstep secret reshare --threshold "
+              + (after.faults() + 1)
+              + "' and then change the value, because logs and backups keep its earlier shares");
     } else if ((keeps < had || raisesFaults) && keeps < needs) {
       return loss(
           secret,

@@ -48,7 +48,7 @@ final class ManagerCommands {
                     + decision.version()
                     + " of "
                     + name
-                    + " is deleted for good, and its name is free";
+                    + " is deleted from the store, and its name is free";
             case RESERVE -> rule(name, decision.clients());
             case RELEASE -> "names that start with '" + name + "' have no rule of their own";
           });

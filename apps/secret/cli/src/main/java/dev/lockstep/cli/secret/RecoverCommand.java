@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "recover",
     description = {
-      "Get a secret's value from a backup and the signing keys of f+1 of its members, without a group.",
+      "Get a secret's value from a backup and the signing keys of enough of its members, without a group.",
       "The recipient makes a key with --new-key. Each holder seals its share with --signing-key and --for. The recipient combines them with --key and --share. Whoever has enough signing keys can give them all at once instead."
     },
     sortOptions = false,

@@ -104,6 +104,6 @@ public final class SecretApplication implements Application, GroupExtension {
     return List.of(
         "Secrets, their readers and their histories go back to those of the backup; revoke again whom you have revoked since.",
         "Owners and readers go back to those of the backup. Nobody can read a value until the managers have checked 'lockstep secret list' and run 'lockstep secret resume'.",
-        "A secret needs the signing keys of f+1 of the members that had its shares at the backup. Run 'lockstep secret status' afterwards.");
+        "A secret needs as many signing keys as its threshold, from members that had its shares at the backup. Run 'lockstep secret status' afterwards.");
   }
 }
