@@ -51,6 +51,10 @@ public final class StoredMap<K, V> {
     } catch (Mismatch e) {
       throw new IllegalStateException(
           "in the map '" + name + "', " + e.sentence("a stored value"), e);
+    } catch (RefusedException e) {
+      // As a refusal it would blame the caller, or end a timer without a word.
+      throw new IllegalStateException(
+          "in the map '" + name + "', a constructor refuses a stored value: " + e.getMessage(), e);
     }
   }
 

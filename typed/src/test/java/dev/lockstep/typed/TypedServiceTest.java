@@ -238,4 +238,40 @@ class TypedServiceTest {
     assertThatThrownBy(() -> client.callAsync(each -> "" + each.all()))
         .hasMessageContaining("untouched");
   }
+
+  record Strict(String text) {
+    Strict {
+      if (text.length() < 2) {
+        throw new RefusedException("short", "too short");
+      }
+    }
+  }
+
+  @Test
+  void timerStaysIfLaterCodeRefusesAStoredValue() {
+    notes.put(new Notes.Note("a"));
+    final class Stricter extends TypedService implements Notes {
+      Stricter(ServiceHost on) {
+        super(on, Notes.class);
+        timers("ends", String.class, map("notes", String.class, Strict.class)::get);
+      }
+
+      @Override
+      public void put(Note note) {}
+
+      @Override
+      public List<String> all() {
+        return List.of();
+      }
+
+      @Override
+      public void sneak() {}
+    }
+    Stricter stricter = new Stricter(host);
+    clock.advance(Duration.ofSeconds(11));
+    assertThatThrownBy(
+            () -> TypedClient.of(Notes.class, contexts.invoker(stricter)).service().all())
+        .hasMessageContaining("tried again");
+    assertThat(stricter.nextDeadlineMicros()).isNotEqualTo(TimedService.NEVER);
+  }
 }
