@@ -1,6 +1,5 @@
 package dev.lockstep.sql.client;
 
-import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlParameter;
@@ -10,10 +9,10 @@ import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,18 +21,21 @@ import org.slf4j.LoggerFactory;
 final class ReplicatedSession implements SqlSession {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedSession.class);
 
+  /** Replicas that do not agree about a query for so often never will. */
+  private static final int READ_ATTEMPTS_MAX = 4;
+
+  /** How often a statement with auto-commit is run that conflicts with others. */
+  private static final int TRIES_MAX = 10;
+
   private final ReplicatedSqlClient client;
   private final AdvisoryLocks locks;
   private boolean autoCommit = true;
   private boolean readOnly;
   private String schemaOrNull;
   private int timeoutMillis;
-  private boolean readCommitted;
-  private boolean transactionalDdl;
-  private final SingleSteps single = new SingleSteps();
-  private volatile SessionTransaction writing;
+  private WriteTransaction writing;
   private volatile ReadTransaction reading;
-
+  private volatile WriteTransaction cancellable;
   private volatile boolean closed;
 
   ReplicatedSession(ReplicatedSqlClient client) {
@@ -65,7 +67,7 @@ final class ReplicatedSession implements SqlSession {
     }
   }
 
-  String schemaText() {
+  private String schemaText() {
     return schemaOrNull == null ? "" : schemaOrNull;
   }
 
@@ -98,35 +100,12 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public boolean isInTransaction() {
-    return writing != null && !writing.isEmpty() || reading != null;
+    return writing != null || reading != null;
   }
 
   @Override
-  public void useTransactionalDdl() throws SQLException {
-    if (foldsToUpperCase()) {
-      throw SqlErrors.exception("0A000", "only PostgreSQL changes its schema in transactions");
-    }
-    transactionalDdl = true;
-  }
-
-  @Override
-  public boolean isExclusive() {
-    return writing != null && writing.leased() != null;
-  }
-
-  @Override
-  public void setReadCommitted(boolean on) {
-    readCommitted = on;
-  }
-
-  @Override
-  public void setSchema(String given) throws SQLException {
+  public void setSchema(String schema) throws SQLException {
     checkOpen();
-    Map<String, String> settings = SessionScope.settingsOf(schemaText());
-    String schema =
-        given == null || SessionScope.isOne(given) || settings.isEmpty()
-            ? given
-            : SessionSettings.scope(List.of(given), settings);
     if (isInTransaction()) {
       inTransaction(new SqlStep.UseSchema(schema == null ? "" : schema), deadline());
     }
@@ -137,9 +116,7 @@ final class ReplicatedSession implements SqlSession {
   public String schema() throws SQLException {
     checkOpen();
     if (schemaOrNull != null) {
-      return SessionScope.isOne(schemaOrNull)
-          ? SessionScope.parse(schemaOrNull).path().stream().findFirst().orElse(null)
-          : schemaOrNull;
+      return schemaOrNull;
     }
     return foldsToUpperCase() ? "PUBLIC" : "public";
   }
@@ -181,6 +158,11 @@ final class ReplicatedSession implements SqlSession {
       result = inTransaction(step, deadline);
     } else if (readOnly) {
       result = done(readAlone(step, deadline));
+    } else if (first == FirstWord.MAY_READ) {
+      StepResult read = readAlone(step, deadline);
+      boolean changes =
+          read instanceof StepResult.Failed failed && failed.failure().sqlState().equals("25006");
+      result = done(changes ? now(step, deadline) : read);
     } else {
       result = done(now(step, deadline));
     }
@@ -212,28 +194,37 @@ final class ReplicatedSession implements SqlSession {
   private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
     if (readOnly) {
       if (reading == null) {
-        reading = new ReadTransaction(client.route(), schemaText(), ReadTransaction.clock());
+        reading = new ReadTransaction(client, schemaText());
       }
       return done(reading.perform(step, deadline));
     }
-    return done(writing().perform(schemaText(), step, deadline));
+    return done(writing(step, deadline).perform(step, deadline));
   }
 
-  /** The transaction that is open, or a new one. */
-  private SessionTransaction writing() throws SQLException {
+  /** The transaction that is open, or one that begins with this step. */
+  private WriteTransaction writing(SqlStep step, long deadline) throws SQLException {
     if (writing == null) {
-      writing =
-          new SessionTransaction(
-              client.route(),
-              single,
-              readCommitted && client.rulesVersion() >= 4,
-              transactionalDdl);
+      writing = WriteTransaction.begin(client, schemaText(), step, deadline);
+      cancellable = writing;
     }
     return writing;
   }
 
   private StepResult readAlone(SqlStep step, long deadline) throws SQLException {
-    return single.read(client.route(), schemaText(), step, ReadTransaction.clock(), deadline);
+    for (int attempts = 1; ; attempts++) {
+      ReadTransaction alone = new ReadTransaction(client, schemaText());
+      try {
+        reading = alone;
+        return alone.perform(step, deadline);
+      } catch (SQLException e) {
+        if (!"40001".equals(e.getSQLState()) || attempts == READ_ATTEMPTS_MAX) {
+          throw e;
+        }
+      } finally {
+        reading = null;
+        alone.end();
+      }
+    }
   }
 
   private static SqlResult done(StepResult result) throws SQLException {
@@ -245,37 +236,54 @@ final class ReplicatedSession implements SqlSession {
     throw SqlErrors.exception("08P01", "the replicas answered something else");
   }
 
-  /** A transaction of one step. If no command can hold it, a lease may. */
+  /** A transaction that is done where it is ordered, if it cannot take long. */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
     try {
-      StepResult result = single.perform(client.route(), schemaText(), step, deadline);
-      if (!transactionalDdl || !SessionTransaction.isTooLarge(result.failureOrNull())) {
-        return result;
+      return client.executeNow(schemaText(), step, deadline);
+    } catch (SQLTransactionRollbackException e) {
+      if (e.getErrorCode() == SqlFailure.UNTRIED) {
+        return tried(step, deadline);
       }
-    } catch (SQLException e) {
-      if (!transactionalDdl || e.getErrorCode() != SqlFailure.TOO_LARGE) {
-        throw e;
+      throw e;
+    }
+  }
+
+  /**
+   * What is ordered all replicas must finish, whatever time and memory it takes. So what may take
+   * much is done ahead of the order first; if that fails, nobody has to.
+   */
+  private StepResult tried(SqlStep step, long deadline) throws SQLException {
+    for (int attempts = 1; ; attempts++) {
+      try {
+        StepResult result = writing(step, deadline).performBatch(step, deadline);
+        if (result.failureOrNull() == null) {
+          end(true);
+          return result;
+        }
+        end(false);
+        if (!isConflict(result.failureOrNull().sqlState()) || attempts == TRIES_MAX) {
+          return result;
+        }
+      } catch (SQLException e) {
+        end(false);
+        if (!isConflict(e.getSQLState()) || attempts == TRIES_MAX) {
+          throw e;
+        }
       }
     }
-    StepResult result = null;
-    try {
-      result = writing().exclusively(schemaText(), step, deadline());
-      return result;
-    } finally {
-      end(result != null && result.failureOrNull() == null);
-    }
+  }
+
+  private static boolean isConflict(String sqlState) {
+    return "40001".equals(sqlState);
   }
 
   private SqlResult define(SqlStatement statement, long deadline) throws SQLException {
     if (readOnly) {
       throw SqlErrors.exception("25006", "the transaction may only read");
     }
-    SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
-    if (transactionalDdl && !autoCommit) {
-      return done(writing().exclusively(schemaText(), step, deadline));
-    }
     end(true);
     try {
+      SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
       return done(now(step, deadline));
     } finally {
       client.ids().forget();
@@ -307,7 +315,8 @@ final class ReplicatedSession implements SqlSession {
   }
 
   private StepResult batchInTransaction(SqlStep step) throws SQLException {
-    return writing().perform(schemaText(), step, deadline());
+    long deadline = deadline();
+    return writing(step, deadline).performBatch(step, deadline);
   }
 
   @Override
@@ -326,14 +335,15 @@ final class ReplicatedSession implements SqlSession {
     return done(question(new SqlStep.Metadata(method, values))).rowsOrNull();
   }
 
-  /**
-   * Asked of what is committed, beside a transaction that may be open, unless that has the lease.
-   */
+  /** Asked of what is committed, beside a transaction that may be open. */
   private StepResult question(SqlStep step) throws SQLException {
     checkOpen();
-    return isExclusive()
-        ? writing.leased().ask(schemaText(), step, deadline())
-        : readAlone(step, deadline());
+    ReadTransaction open = reading;
+    try {
+      return readAlone(step, deadline());
+    } finally {
+      reading = open;
+    }
   }
 
   // ---- transactions -------------------------------------------------------------------------
@@ -360,9 +370,9 @@ final class ReplicatedSession implements SqlSession {
   private void end(boolean commits) throws SQLException {
     checkOpen();
     endReading();
-    SessionTransaction ending = writing;
+    WriteTransaction ending = writing;
     writing = null;
-
+    cancellable = null;
     if (ending != null && commits) {
       ending.commit(deadline());
     } else if (ending != null) {
@@ -411,8 +421,7 @@ final class ReplicatedSession implements SqlSession {
   public void cancel() throws SQLException {
     checkOpen();
     locks.cancel();
-    single.cancel();
-    SessionTransaction write = writing;
+    WriteTransaction write = cancellable;
     if (write != null) {
       write.cancel();
     }
@@ -442,17 +451,15 @@ final class ReplicatedSession implements SqlSession {
     if (!closed) {
       closed = true;
       client.forget(this);
-      SessionTransaction open = writing;
-      try {
-        single.cancel();
-        single.abort();
-        if (open != null) {
-          open.cancel();
+      WriteTransaction open = cancellable;
+      if (open != null) {
+        open.cancel();
+        try {
           open.rollback();
+        } catch (SQLException e) {
+          // The group ends it when its time is over.
+          LOG.debug("a transaction cannot be rolled back while its session is aborted", e);
         }
-      } catch (SQLException e) {
-        // The group ends it when its time is over.
-        LOG.debug("a transaction cannot be rolled back while its session is aborted", e);
       }
       ReadTransaction read = reading;
       if (read != null) {

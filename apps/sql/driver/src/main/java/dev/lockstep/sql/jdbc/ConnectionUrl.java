@@ -24,7 +24,6 @@ import java.util.TreeMap;
  * @param timeoutMillis how long a call waits for the group
  * @param readOnly whether connections begin as read-only
  * @param schemaOrNull in which names are sought at first
- * @param transactionalDdl whether definitions are a part of their transactions
  */
 record ConnectionUrl(
     String text,
@@ -33,19 +32,16 @@ record ConnectionUrl(
     SqlVariant variant,
     int timeoutMillis,
     boolean readOnly,
-    String schemaOrNull,
-    boolean transactionalDdl) {
+    String schemaOrNull) {
 
   static final String PREFIX = "jdbc:lockstep:";
   static final String TIMEOUT = "timeoutMillis";
   static final String VARIANT = "variant";
   static final String READ_ONLY = "readOnly";
   static final String SCHEMA = "schema";
-  static final String TRANSACTIONAL_DDL = "transactionalDdl";
   static final int TIMEOUT_DEFAULT_MILLIS = 30_000;
 
-  private static final List<String> NAMES =
-      List.of(TIMEOUT, READ_ONLY, SCHEMA, VARIANT, TRANSACTIONAL_DDL);
+  private static final List<String> NAMES = List.of(TIMEOUT, READ_ONLY, SCHEMA, VARIANT);
 
   /** The folder of the client within that of a cluster on this machine. */
   private static final String CLIENT = "client";
@@ -99,9 +95,8 @@ record ConnectionUrl(
         named ? place.substring(1) : null,
         variant(properties.get(VARIANT)),
         timeout(properties.get(TIMEOUT)),
-        truth(READ_ONLY, properties.get(READ_ONLY)),
-        properties.get(SCHEMA),
-        truth(TRANSACTIONAL_DDL, properties.get(TRANSACTIONAL_DDL)));
+        truth(properties.get(READ_ONLY)),
+        properties.get(SCHEMA));
   }
 
   private static Path folder(String text) throws SQLException {
@@ -166,14 +161,14 @@ record ConnectionUrl(
     throw bad(TIMEOUT + " is '" + textOrNull + "' but must be a positive number.");
   }
 
-  private static boolean truth(String name, String textOrNull) throws SQLException {
+  private static boolean truth(String textOrNull) throws SQLException {
     if (textOrNull == null || textOrNull.equals("false")) {
       return false;
     }
     if (textOrNull.equals("true")) {
       return true;
     }
-    throw bad(name + " is '" + textOrNull + "' but must be true or false.");
+    throw bad(READ_ONLY + " is '" + textOrNull + "' but must be true or false.");
   }
 
   private static SQLException bad(String sentence) {

@@ -42,9 +42,6 @@ final class ReplicatedState {
   /** The same for version 3. */
   Version3State version3OrNull;
 
-  /** The same for version 4. */
-  Version4State version4OrNull;
-
   /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
 
@@ -61,21 +58,6 @@ final class ReplicatedState {
   void define(String schema, String sql) {
     definitions.add(new Definition(schema, sql));
     definitionCharacters += DEFINITION_OVERHEAD + schema.length() + sql.length();
-  }
-
-  /** Forgets the definitions after so many, which a lease has made and rolled back. */
-  void keepDefinitions(int count) {
-    while (definitions.size() > count) {
-      Definition last = definitions.remove(definitions.size() - 1);
-      definitionCharacters -= DEFINITION_OVERHEAD + last.schema.length() + last.sql.length();
-      version2OrNull.definitions.remove(version2OrNull.definitions.size() - 1);
-      version3OrNull.definitions.remove(version3OrNull.definitions.size() - 1);
-    }
-  }
-
-  /** Null unless a transaction has the lease. */
-  Version4State.Grant grantOrNull() {
-    return version4OrNull == null ? null : version4OrNull.grant;
   }
 
   byte[] encode() {
@@ -99,9 +81,6 @@ final class ReplicatedState {
     }
     if (version3OrNull != null) {
       version3OrNull.write(out);
-    }
-    if (version4OrNull != null) {
-      version4OrNull.write(out);
     }
     return out.toByteArray();
   }
@@ -128,9 +107,6 @@ final class ReplicatedState {
     }
     if (head.version3()) {
       state.version3OrNull = Version3State.read(in);
-    }
-    if (head.version4()) {
-      state.version4OrNull = Version4State.read(in);
     }
     in.end();
     return state;

@@ -124,9 +124,6 @@ final class SchemaChanges {
         .entrySet()
         .removeIf(
             each -> !positioned || database.sequences().isStill(each.getKey(), each.getValue()));
-    if (database.isPostgresUnderVersion4() && Definitions.truncates(text)) {
-      return;
-    }
     state.define(schema, original);
     state.version2OrNull.definitions.add(
         new Version2State.EngineDefinition(stored.equals(original) ? "" : stored, before));
@@ -167,17 +164,6 @@ final class SchemaChanges {
       throw new DatabaseBroken("the database cannot follow version 3 of the SQL rules", e);
     }
     state.version3OrNull = new Version3State(members);
-  }
-
-  /** Switches the group from version 3 to version 4. */
-  void upgradeTo4(byte[] locale) {
-    state.version4OrNull = new Version4State(locale, state.definitions().isEmpty());
-    state.version4OrNull.requireLocale(database.locale());
-    try {
-      database.followVersion4();
-    } catch (SQLException e) {
-      throw new DatabaseBroken("the database cannot follow version 4 of the SQL rules", e);
-    }
   }
 
   private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
@@ -228,10 +214,6 @@ final class SchemaChanges {
     database.defineAnew(all.subList(0, older));
     if (version2 != null) {
       followVersion2(version2);
-      if (state.version4OrNull != null) {
-        state.version4OrNull.requireLocale(database.locale());
-        control().installVersion4();
-      }
       for (int i = older; i < all.size(); i++) {
         Version2State.EngineDefinition each = version2.definitions.get(i - older);
         String sql = each.sql().isEmpty() ? all.get(i).sql() : each.sql();
@@ -258,9 +240,6 @@ final class SchemaChanges {
         database.refresh();
       } else {
         database.followVersion3();
-      }
-      if (state.version4OrNull != null) {
-        database.followVersion4();
       }
     }
   }

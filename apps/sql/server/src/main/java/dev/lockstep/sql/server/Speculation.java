@@ -53,6 +53,12 @@ final class Speculation implements AutoCloseable {
   /** The same for one that was cancelled. */
   private static final long CANCEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  private static final StepResult.Failed NO_ROOM =
+      new StepResult.Failed(
+          "54000",
+          "too many statements wait for their commits; make smaller transactions, or fewer at a"
+              + " time");
+
   private final int self;
   private final Database database;
   private final Consumer<DatabaseBroken> onBroken;
@@ -65,9 +71,6 @@ final class Speculation implements AutoCloseable {
   private boolean verified = true;
   private boolean paused;
   private boolean closed;
-
-  /** Transactions that other threads are still rolling back. */
-  private int stopping;
 
   Speculation(
       int self, Database database, SpeculationBudget budget, Consumer<DatabaseBroken> onBroken) {
@@ -106,13 +109,11 @@ final class Speculation implements AutoCloseable {
       int bytes,
       Consumer<SessionMessage.Answer> answers) {
     StepResult.Failed refusal;
-    TransactionKey key = new TransactionKey(client, operation.transaction());
     synchronized (this) {
-      if (early.wasRolledBack(key)) {
+      if (early.wasRolledBack(key(client, operation.transaction()))) {
         refusal = SpeculativeTransaction.ENDED;
       } else {
-        SpeculativeTransaction transaction =
-            closed || begun.containsKey(key) ? begun.get(key) : early.of(key);
+        SpeculativeTransaction transaction = findOrNull(key(client, operation.transaction()));
         if (transaction == null) {
           return;
         }
@@ -122,7 +123,7 @@ final class Speculation implements AutoCloseable {
           wake(transaction);
           return;
         }
-        refusal = SpeculationBudget.NO_ROOM;
+        refusal = NO_ROOM;
       }
     }
     if (operation.lead()) {
@@ -132,8 +133,7 @@ final class Speculation implements AutoCloseable {
 
   void confirm(UUID client, SessionMessage.Confirm confirm) {
     synchronized (this) {
-      SpeculativeTransaction transaction =
-          begun.get(new TransactionKey(client, confirm.transaction()));
+      SpeculativeTransaction transaction = begun.get(key(client, confirm.transaction()));
       if (transaction != null) {
         transaction.confirm(confirm.attempt(), confirm.steps());
         wake(transaction);
@@ -145,12 +145,10 @@ final class Speculation implements AutoCloseable {
   SpeculativeTransaction.Trial trialOrNull(UUID client, SessionMessage.Vouch of) {
     confirm(client, new SessionMessage.Confirm(of.transaction(), of.attempt(), of.steps()));
     synchronized (this) {
-      if (verified
-          && database.isVersion2()
-          && early.wasRolledBack(new TransactionKey(client, of.transaction()))) {
+      if (verified && database.isVersion2() && early.wasRolledBack(key(client, of.transaction()))) {
         return new SpeculativeTransaction.Trial(0, SqlVoucher.abstention());
       }
-      SpeculativeTransaction transaction = begun.get(new TransactionKey(client, of.transaction()));
+      SpeculativeTransaction transaction = begun.get(key(client, of.transaction()));
       return transaction == null || !verified
           ? null
           : transaction.trialOrNull(of.attempt(), of.steps());
@@ -160,18 +158,18 @@ final class Speculation implements AutoCloseable {
   void cancel(UUID client, long number) {
     SpeculativeTransaction transaction;
     synchronized (this) {
-      transaction = begun.get(new TransactionKey(client, number));
+      transaction = begun.get(key(client, number));
     }
     if (transaction != null) {
-      transaction.cancelForClient();
+      transaction.cancelRunning();
     }
   }
 
   /** A transaction that only reads is over. */
   void end(UUID client, long number) {
     synchronized (this) {
-      endRead(new TransactionKey(client, number));
-      early.end(new TransactionKey(client, number));
+      endRead(key(client, number));
+      early.end(key(client, number));
     }
   }
 
@@ -188,9 +186,18 @@ final class Speculation implements AutoCloseable {
     transaction.markDead();
     transaction.release();
     if (!closed) {
-      stopping++;
       threads.execute(() -> stop(transaction));
     }
+  }
+
+  private static TransactionKey key(UUID client, long number) {
+    return new TransactionKey(client, number);
+  }
+
+  /** Null if this replica is ending. */
+  private SpeculativeTransaction findOrNull(TransactionKey key) {
+    SpeculativeTransaction known = begun.get(key);
+    return known != null || closed ? known : early.of(key);
   }
 
   // ---- steps --------------------------------------------------------------------------------
@@ -440,14 +447,16 @@ final class Speculation implements AutoCloseable {
   }
 
   private void stop(SpeculativeTransaction transaction) {
-    try {
-      endsWithin(transaction, true, Long.MAX_VALUE);
-      transaction.rollback();
-    } finally {
-      synchronized (this) {
-        stopping--;
-        notifyAll();
-      }
+    synchronized (this) {
+      cancelAndAwait(transaction);
+    }
+    transaction.rollback();
+  }
+
+  private void cancelAndAwait(SpeculativeTransaction transaction) {
+    while (transaction.isRunning()) {
+      transaction.cancelRunning();
+      await(5);
     }
   }
 
@@ -469,16 +478,10 @@ final class Speculation implements AutoCloseable {
       all = List.copyOf(begun.values());
       begun.clear();
       all.forEach(SpeculativeTransaction::markDead);
-      if (verified && !closed) {
-        all.forEach(each -> early.rollBack(each.key()));
-      }
       all.forEach(SpeculativeTransaction::release);
     }
     free(all, () -> false);
     all.forEach(SpeculativeTransaction::rollback);
-    synchronized (this) {
-      Monitors.await(this, () -> stopping == 0);
-    }
   }
 
   /** Ends all transactions and the threads. */

@@ -78,9 +78,6 @@ final class SpeculativeTransaction {
 
   private static final long READ_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-  /** An export has five minutes for each page, and so long for all. */
-  private static final long EXPORT_NANOS_MAX = TimeUnit.HOURS.toNanos(12);
-
   /** A first step comes with the beginning, unless that was found in a log long afterwards. */
   private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -102,7 +99,6 @@ final class SpeculativeTransaction {
 
   private Beginning beginning;
   private long begunNanos;
-  private long renewedNanos;
   private Database database;
   private TransactionRun run;
   private Consumer<Answer> answers;
@@ -114,7 +110,6 @@ final class SpeculativeTransaction {
   private boolean undone;
   private boolean disturbed;
   private boolean seized;
-  private volatile boolean cancelledByClient;
 
   /** What it takes of the budget. */
   private long held;
@@ -133,7 +128,6 @@ final class SpeculativeTransaction {
   void begin(Beginning with, Database on) {
     beginning = with;
     begunNanos = System.nanoTime();
-    renewedNanos = begunNanos;
     database = on;
     run = newRun();
   }
@@ -153,8 +147,7 @@ final class SpeculativeTransaction {
 
   /** Whether one that only reads has had its snapshot for long enough. */
   boolean isStale(long now) {
-    return now - begunNanos > EXPORT_NANOS_MAX
-        || now - renewedNanos > (answers == null ? UNUSED_NANOS_MAX : READ_NANOS_MAX);
+    return now - begunNanos > (answers == null ? UNUSED_NANOS_MAX : READ_NANOS_MAX);
   }
 
   boolean isRunning() {
@@ -186,12 +179,12 @@ final class SpeculativeTransaction {
     return () -> lost.forEach(operation -> to.accept(answer(operation, ENDED)));
   }
 
-  /** A statement that was cancelled, but not by its client, is one to be run again. */
+  /** A statement that was cancelled for the sake of the order is one to be run again. */
   Answer toTell(Task task, Answer answer) {
     boolean cancelled =
         answer.result().failureOrNull() != null
             && answer.result().failureOrNull().sqlState().equals("57014");
-    return !cancelled || !dead && !seized && cancelledByClient
+    return !cancelled || !dead && !seized
         ? answer
         : seized ? answer(task.operation, ENDED) : task.gaveWay();
   }
@@ -233,9 +226,6 @@ final class SpeculativeTransaction {
     int next = stepsDone + waiting.size() + (isTaskUnderWay() ? 1 : 0);
     if (operation.index() != next) {
       return;
-    }
-    if (Export.requestOf(operation.step()) != null) {
-      renewedNanos = System.nanoTime();
     }
     budget.take(key.client(), cost);
     held += cost;
@@ -401,12 +391,6 @@ final class SpeculativeTransaction {
           beginning.readOnly ? beginning.version : 0,
           result);
     }
-  }
-
-  /** Any thread. */
-  void cancelForClient() {
-    cancelledByClient = true;
-    cancelRunning();
   }
 
   /** Ends the statement that runs, if one does. Any thread. */

@@ -1,6 +1,8 @@
 package dev.lockstep.sql.wire;
 
+import java.io.IOException;
 import java.sql.SQLException;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,28 +18,25 @@ import org.jspecify.annotations.Nullable;
 final class SettingCommands {
   private final Settings settings;
   private final Transactions transactions;
-  private final Catalog catalog;
+  private final Link link;
   private final PgType text;
   private final int processId;
 
-  SettingCommands(Settings settings, Transactions transactions, Catalog catalog, int processId) {
+  SettingCommands(
+      Settings settings, Transactions transactions, Link link, PgType text, int processId) {
     this.settings = settings;
     this.transactions = transactions;
-    this.catalog = catalog;
-    text = catalog.builtIn("text");
+    this.link = link;
+    this.text = text;
     this.processId = processId;
   }
 
-  Result set(Sql sql) throws SQLException {
+  Result set(Sql sql) throws IOException, SQLException {
     if (sql.has(1, "TRANSACTION")) {
-      transactions.setModes(sql, 2);
+      Transactions.accessMode(sql, 2).ifPresent(transactions::setReadOnly);
       return Result.of("SET");
     } else if (sql.has(1, "SESSION CHARACTERISTICS AS TRANSACTION")) {
       Optional<Boolean> readOnly = Transactions.accessMode(sql, 5);
-      Optional<String> level = Transactions.level(sql);
-      if (level.isPresent()) {
-        settings.set(Settings.DEFAULT_ISOLATION, level.get(), false);
-      }
       if (readOnly.isPresent()) {
         settings.set("default_transaction_read_only", readOnly.get().toString(), false);
       }
@@ -45,15 +44,7 @@ final class SettingCommands {
     }
     int at = sql.has(1, "LOCAL") || sql.has(1, "SESSION") ? 2 : 1;
     String name = name(sql, at);
-    if (sql.has(at, "TIME ZONE INTERVAL")) {
-      sql.requireEnd(at + (sql.has(at + 4, "HOUR TO MINUTE") ? 7 : 4));
-      change(name, "INTERVAL " + Sql.literal(sql.value(at + 3)), sql.has(1, "LOCAL"));
-      return Result.of("SET");
-    }
     at += sql.has(at, "TIME ZONE") ? 2 : 1;
-    while (sql.has(at, ".")) {
-      at += 2;
-    }
     at += sql.has(at, "TO") || sql.has(at, "=") ? 1 : 0;
     boolean isDefault =
         sql.has(at, "DEFAULT") || (name.equals(Settings.TIME_ZONE) && sql.has(at, "LOCAL"));
@@ -71,34 +62,29 @@ final class SettingCommands {
     return Result.of("SET");
   }
 
-  private void change(String name, @Nullable String value, boolean isLocal) throws SQLException {
-    if (name.equalsIgnoreCase(Settings.ISOLATION) && value != null) {
-      transactions.setLevel(value);
-      return;
-    }
-    Settings.State before = settings.state();
-    try {
-      settings.set(name, value, isLocal);
-      if (name.equalsIgnoreCase(Settings.TIME_ZONE)) {
-        settings.set(name, catalog.zone(), isLocal);
-      }
-    } catch (SQLException e) {
-      settings.restore(before);
-      throw e;
+  private void change(String name, @Nullable String value, boolean isLocal)
+      throws IOException, SQLException {
+    settings.set(name, value, isLocal);
+    if (name.equalsIgnoreCase(Settings.TIME_ZONE) && !settings.zone().equals(ZoneOffset.UTC)) {
+      link.notice(
+          "NOTICE",
+          "00000",
+          "the time zone applies to parameters and results; literals, casts and functions use UTC");
+    } else if (name.equalsIgnoreCase(Settings.SEARCH_PATH)
+        && Settings.schemas(settings.get(name)).stream().distinct().count() > 1) {
+      link.notice("WARNING", "01000", "only the first schema of search_path is searched");
     }
   }
 
   private static String name(Sql sql, int at) throws SQLException {
-    if (sql.has(at + 1, ".") || sql.has(at - 1, ".")) {
-      return sql.value(at) + (sql.has(at + 1, ".") ? "." + name(sql, at + 2) : "");
-    } else if (sql.has(at, "TRANSACTION ISOLATION LEVEL")) {
+    if (sql.has(at, "TRANSACTION ISOLATION LEVEL")) {
       return "transaction_isolation";
     }
     return switch (sql.word(at)) {
       case "TIME" -> Settings.TIME_ZONE;
       case "SCHEMA" -> Settings.SEARCH_PATH;
       case "NAMES" -> "client_encoding";
-      default -> sql.value(at);
+      default -> sql.has(at + 1, ".") ? sql.value(at) + "." + sql.value(at + 2) : sql.value(at);
     };
   }
 
@@ -127,7 +113,7 @@ final class SettingCommands {
     return sql.has(0, "SELECT") && sql.has(name, "SET_CONFIG (") && sql.startOfName(name) == 1;
   }
 
-  Result setConfig(Sql sql, List<Argument> arguments) throws SQLException {
+  Result setConfig(Sql sql, List<Argument> arguments) throws IOException, SQLException {
     List<@Nullable String> values = new ArrayList<>();
     for (int at = sql.size() - 6; at < sql.size(); at += 2) {
       values.add(
@@ -161,15 +147,8 @@ final class SettingCommands {
       String value;
       if (sql.has(at, "PG_BACKEND_PID ( )")) {
         value = Integer.toString(processId);
-      } else if (sql.has(at, "PG_IS_IN_RECOVERY ( )")) {
-        value = "false";
-      } else if (sql.has(at, "SET_CONFIG (")
-          && sql.is(at + 2, Sql.Kind.STRING)
-          && sql.value(at + 2).equals("jit")) {
-        value = "'off'::text";
       } else if (sql.has(at, "CURRENT_SETTING (")
           && sql.is(at + 2, Sql.Kind.STRING)
-          && !sql.value(at + 2).contains(".")
           && (sql.has(at + 3, ")") || sql.has(at + 3, ", TRUE )"))) {
         String name = sql.value(at + 2);
         value =

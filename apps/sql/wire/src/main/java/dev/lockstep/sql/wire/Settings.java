@@ -1,44 +1,34 @@
 package dev.lockstep.sql.wire;
 
-import dev.lockstep.sql.client.SqlClient;
-import dev.lockstep.sql.message.SessionScope;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one connection. One that changes results travels with each statement, or is
+ * The settings of one connection. Replicas have fixed ones, so any that would change a result is
  * refused.
  */
 @NullMarked
 final class Settings {
   static final String SEARCH_PATH = "search_path";
   static final String TIME_ZONE = "TimeZone";
-  static final String ISOLATION = "transaction_isolation";
-  static final String DEFAULT_ISOLATION = "default_transaction_isolation";
-  static final String SNAPSHOT = "repeatable read";
+  static final String ISOLATION = "repeatable read";
   private static final String ANY = "(?s).{0,1000}";
   private static final String TRUE = "on|true|yes|1";
   private static final String FALSE = "off|false|no|0";
   private static final String LEVELS = "read (un)?committed|repeatable read";
-  private static final String DURATION = "[0-9]{1,9} ?(ms|s|min|h)?";
-
-  /** Those that only guide the planner, which is each replica's own affair. */
-  private static final Pattern TUNING =
-      Pattern.compile(
-          "enable_[a-z_]{1,30}|(maintenance_)?work_mem|(random|seq)_page_cost|max_parallel_workers_per_gather");
-
-  private static final int SETTINGS_MAX = 200;
   private static final Set<String> REPORTED =
       Set.of(
           "server_version",
@@ -68,30 +58,28 @@ final class Settings {
           new Rule("application_name", "", ANY, false),
           new Rule(SEARCH_PATH, "\"$user\", public", ANY, false),
           new Rule(TIME_ZONE, "UTC", ANY, false),
-          new Rule("client_encoding", "UTF8", "'?(utf[-_]?8|unicode|sql_ascii)'?", true),
+          new Rule("client_encoding", "UTF8", "utf-?8|unicode|sql_ascii", true),
           new Rule(
               "client_min_messages", "notice", "debug[1-5]?|log|info|notice|warning|error", false),
-          new Rule("statement_timeout", "0", DURATION, false),
+          new Rule("statement_timeout", "0", "[0-9]{1,9} ?(ms|s|min|h)?", false),
           new Rule("default_transaction_read_only", "off", TRUE + "|" + FALSE, false),
           new Rule("extra_float_digits", "1", "[123]", false),
           new Rule("check_function_bodies", "on", TRUE + "|" + FALSE, true),
           new Rule("synchronous_commit", "on", ANY, true),
           new Rule("row_security", "on", TRUE + "|" + FALSE, true),
           new Rule("jit", "off", TRUE + "|" + FALSE, true),
-          new Rule(
-              "DateStyle", "ISO, MDY", "iso|(iso, *)?(mdy|dmy|ymd)|(mdy|dmy|ymd), *iso", false),
-          new Rule("IntervalStyle", "postgres", "postgres(_verbose)?|sql_standard|iso_8601", false),
+          new Rule("DateStyle", "ISO, MDY", "iso(, *mdy)?", true),
+          new Rule("IntervalStyle", "postgres", "postgres", true),
           new Rule("standard_conforming_strings", "on", TRUE, true),
           new Rule("bytea_output", "hex", "hex", true),
           new Rule("xmloption", "content", "content", true),
           new Rule("default_tablespace", "", "", true),
           new Rule("default_table_access_method", "heap", "heap", true),
-          new Rule("lock_timeout", "0", DURATION, true),
+          new Rule("lock_timeout", "0", "0", true),
           new Rule("transaction_timeout", "0", "0", true),
-          new Rule("idle_in_transaction_session_timeout", "0", DURATION, true),
-          new Rule(ISOLATION, "", LEVELS, false),
-          new Rule(DEFAULT_ISOLATION, SNAPSHOT, LEVELS, false),
-          new Rule("default_transaction_deferrable", "off", TRUE + "|" + FALSE, true),
+          new Rule("idle_in_transaction_session_timeout", "0", "0", true),
+          new Rule("transaction_isolation", ISOLATION, LEVELS, true),
+          new Rule("default_transaction_isolation", ISOLATION, LEVELS, true),
           new Rule("role", "none", "none", true));
 
   private static final Map<String, String> CONSTANTS =
@@ -107,33 +95,30 @@ final class Settings {
           "max_identifier_length",
           "63",
           "max_index_keys",
-          "32");
+          "32",
+          "lc_collate",
+          "C",
+          "lc_ctype",
+          "C");
 
   /**
    * The values at one moment, which a rollback returns to.
    *
    * @param lasting without those of {@code SET LOCAL}
    */
-  record State(Map<String, String> current, Map<String, String> lasting) {}
+  record State(Map<String, String> current, Map<String, String> lasting, ZoneId zone) {}
 
   private final Map<String, String> initial;
   private final Map<String, String> reported = new HashMap<>();
-  private final SqlClient client;
   private State state;
 
   /** Applies the parameters of the startup message. Its user and database mean nothing. */
   Settings(Database database, Map<String, String> startup) throws SQLException {
     Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     values.putAll(CONSTANTS);
-
-    RULES.forEach(rule -> values.put(rule.name, rule.initial));
     values.putAll(database.facts());
-    client = database.client();
-    state = new State(values, values);
-    if (startup.getOrDefault("application_name", "").matches("pg_dump(all)?")) {
-      throw Errors.unsupported(
-          "pg_dump joins by OIDs, which differ between replicas; use 'lockstep sql export'");
-    }
+    RULES.forEach(rule -> values.put(rule.name, rule.initial));
+    state = new State(values, values, ZoneOffset.UTC);
     for (Map.Entry<String, String> each : startup.entrySet()) {
       if (each.getKey().equals("options")) {
         setOptions(each.getValue());
@@ -156,10 +141,7 @@ final class Settings {
   }
 
   Optional<String> find(String name) {
-    String value = state.current.get(name);
-    return name.equalsIgnoreCase(ISOLATION) && "".equals(value)
-        ? find(DEFAULT_ISOLATION)
-        : Optional.ofNullable(value);
+    return Optional.ofNullable(state.current.get(name));
   }
 
   String get(String name) throws SQLException {
@@ -177,11 +159,9 @@ final class Settings {
         RULES.stream()
             .filter(each -> each.name.equalsIgnoreCase(name))
             .findFirst()
-            .or(() -> unlisted(name.toLowerCase(Locale.ROOT)))
             .orElseThrow(() -> unknown(name));
-    String value = given == null ? initial.getOrDefault(name, "") : given;
-    if (given != null
-        && !value.toLowerCase(Locale.ROOT).matches(rule.accepted)
+    String value = given == null ? Objects.requireNonNull(initial.get(name)) : given;
+    if (!value.toLowerCase(Locale.ROOT).matches(rule.accepted)
         && !(rule.name.equals("role") && value.equals(get("session_authorization")))) {
       throw Errors.unsupported(
           "\""
@@ -190,40 +170,24 @@ final class Settings {
               + value
               + "\""
               + (rule.isFixed ? "; it is \"" + rule.initial + "\" on all replicas" : ""));
+    } else if (rule.name.equals(SEARCH_PATH)) {
+      schemas(value);
+    } else if (rule.name.equals("default_transaction_read_only")) {
+      value = value.toLowerCase(Locale.ROOT).matches(TRUE) ? "on" : "off";
+    } else if (rule.name.equals(TIME_ZONE)) {
+      value =
+          ZoneId.getAvailableZoneIds().stream()
+              .filter(value::equalsIgnoreCase)
+              .findFirst()
+              .orElse(value);
     }
     if (!rule.isFixed) {
-      String canonical = canonical(rule.name, value);
-      Map<String, String> changed = with(state.current, name, canonical);
-      scope(changed);
       state =
           new State(
-              changed,
-              isLocal || rule.name.equals(ISOLATION)
-                  ? state.lasting
-                  : with(state.lasting, name, canonical));
+              with(state.current, name, value),
+              isLocal ? state.lasting : with(state.lasting, name, value),
+              rule.name.equals(TIME_ZONE) ? Zones.parse(value) : state.zone);
     }
-  }
-
-  private Optional<Rule> unlisted(String name) {
-    boolean isOwn =
-        SessionScope.isApplications(name)
-            && (state.current.size() < SETTINGS_MAX || state.current.containsKey(name));
-    return isOwn || TUNING.matcher(name).matches()
-        ? Optional.of(new Rule(name, "", "(?s).*", !isOwn))
-        : Optional.empty();
-  }
-
-  private String canonical(String name, String value) throws SQLException {
-    String lower = value.toLowerCase(Locale.ROOT);
-    return switch (name) {
-      case "default_transaction_read_only" -> lower.matches(TRUE) ? "on" : "off";
-      case "DateStyle" ->
-          lower.equals("iso")
-              ? get(name)
-              : "ISO, " + lower.replaceAll("iso|[, ]", "").toUpperCase(Locale.ROOT);
-      case "IntervalStyle", ISOLATION, DEFAULT_ISOLATION -> lower;
-      default -> value;
-    };
   }
 
   private static Map<String, String> with(Map<String, String> values, String name, String value) {
@@ -234,32 +198,23 @@ final class Settings {
   }
 
   private static SQLException unknown(String name) {
-    return name.contains(".")
-        ? Errors.of("42704", "unrecognized configuration parameter \"" + name + "\"")
-        : Errors.unsupported(
-            "the setting \"" + name + "\" is not supported by a replicated database");
+    return Errors.unsupported(
+        "the setting \"" + name + "\" is not supported by a replicated database");
   }
 
-  void resetAll() {
-    Map<String, String> values = withEmptied(initial);
-    state = new State(with(values, ISOLATION, state.current.getOrDefault(ISOLATION, "")), values);
+  void resetAll() throws SQLException {
+    take(initial);
   }
 
   /** Ends the effect of {@code SET LOCAL}. */
-  void commit() {
+  void commit() throws SQLException {
     if (!state.current.equals(state.lasting)) {
-      Map<String, String> values = withEmptied(state.lasting);
-      state = new State(values, values);
+      take(state.lasting);
     }
   }
 
-  /** As in PostgreSQL, an application's setting stays known once it has been set. */
-  private Map<String, String> withEmptied(Map<String, String> values) {
-    Map<String, String> all = values;
-    for (String name : state.current.keySet()) {
-      all = all.containsKey(name) ? all : with(all, name, "");
-    }
-    return all;
+  private void take(Map<String, String> values) throws SQLException {
+    state = new State(values, values, Zones.parse(Objects.requireNonNull(values.get(TIME_ZONE))));
   }
 
   State state() {
@@ -267,11 +222,15 @@ final class Settings {
   }
 
   void restore(State earlier) {
-    state = new State(withEmptied(earlier.current), withEmptied(earlier.lasting));
+    state = earlier;
+  }
+
+  ZoneId zone() {
+    return state.zone;
   }
 
   /** The schemas that a search path names, without those that are implied. */
-  private static List<String> schemas(String path) throws SQLException {
+  static List<String> schemas(String path) throws SQLException {
     List<String> names = new ArrayList<>();
     for (Sql list : Sql.split(path.replace("\"$user\"", "$user").replace("$user", "\"\""))) {
       for (int i = 0; i < list.size(); i++) {
@@ -282,35 +241,12 @@ final class Settings {
     return names;
   }
 
-  /** What the group's sessions take as their schema. */
-  String scope() throws SQLException {
-    return scope(state.current);
-  }
-
-  private String scope(Map<String, String> values) throws SQLException {
-    List<String> path = schemas(values.getOrDefault(SEARCH_PATH, ""));
-    Map<String, String> travelling = new HashMap<>();
-    values.forEach(
-        (spelled, value) -> {
-          String name = spelled.toLowerCase(Locale.ROOT);
-          if (name.contains(".") || !value.equals(SessionScope.FIXED.getOrDefault(name, value))) {
-            travelling.put(name, value);
-          }
-        });
-    if (client.rulesVersion() < 4) {
-      if (path.size() > 1
-          || SessionScope.hasZone(travelling)
-          || !Set.of("timezone").containsAll(travelling.keySet())) {
-        throw Errors.unsupported(
-            "a time zone and other settings need version 4 of the SQL rules; upgrade and start all replicas");
-      }
-      return path.isEmpty() ? "public" : path.get(0);
-    }
-    try {
-      return new SessionScope(path, travelling, true).text();
-    } catch (IllegalArgumentException e) {
-      throw new SQLException(e.getMessage(), "0A000", e);
-    }
+  /** The one schema in which the group looks for names; null for the default. */
+  @Nullable String schema() throws SQLException {
+    return schemas(get(SEARCH_PATH)).stream()
+        .findFirst()
+        .filter(name -> !name.equals("public"))
+        .orElse(null);
   }
 
   /** The lower of {@code statement_timeout} and the front's own limit. */

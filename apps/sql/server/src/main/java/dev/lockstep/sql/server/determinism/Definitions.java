@@ -51,11 +51,6 @@ public final class Definitions {
     return tokens.size();
   }
 
-  /** Whether it changes only rows and sequences, so that no start has to repeat it. */
-  public static boolean truncates(String sql) throws RefusedSql {
-    return Tokens.of(sql).is(0, "TRUNCATE");
-  }
-
   /** Whether a definition makes a table of a query. */
   public static boolean hasQuery(String sql) throws RefusedSql {
     List<Token> tokens = Lexer.tokens(sql);

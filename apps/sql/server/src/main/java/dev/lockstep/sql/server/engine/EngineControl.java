@@ -104,32 +104,4 @@ public interface EngineControl {
 
   /** A text of the catalogue as it would read without Lockstep's functions. */
   String withoutOwnFunctions(String text);
-
-  /** Adds what version 4 of the rules needs, which changes only PostgreSQL. A refresh follows. */
-  default void installVersion4() throws SQLException {}
-
-  /** Whether it is PostgreSQL under version 4 of the rules. Only then are the next three called. */
-  default boolean isVersion4() {
-    return false;
-  }
-
-  /** Begins the transaction of a lease. No other one is open. */
-  default OuterTransaction beginOuter() throws SQLException {
-    throw new SQLException("only PostgreSQL changes its schema in transactions", "0A000");
-  }
-
-  /** Whether a qualified name is that of a view. */
-  default boolean isView(String name) {
-    return false;
-  }
-
-  /** Whether these settings can change the text of a stored value, or what a constraint says. */
-  default boolean affectsRows(Map<String, String> settings) {
-    return false;
-  }
-
-  /** May be called before {@link #install}. */
-  default DatabaseLocale locale() throws SQLException {
-    return DatabaseLocale.C;
-  }
 }

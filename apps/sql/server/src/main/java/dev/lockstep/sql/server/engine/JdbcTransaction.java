@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.engine;
 
-import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
@@ -16,7 +15,7 @@ abstract class JdbcTransaction implements EngineTransaction {
   private String firstSchema = "";
   private String schema = "";
   private boolean schemaChanged;
-  private volatile boolean ended;
+  private boolean ended;
   private TransactionControl control;
 
   JdbcTransaction(JdbcEngine engine, JdbcConnection connection) {
@@ -32,7 +31,7 @@ abstract class JdbcTransaction implements EngineTransaction {
   public SqlResult execute(
       String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
       throws SQLException {
-    return connection.execute(sql, parameters, maxRows, keys, SessionScope.wantsText(schema));
+    return connection.execute(sql, parameters, maxRows, keys);
   }
 
   @Override
@@ -108,7 +107,7 @@ abstract class JdbcTransaction implements EngineTransaction {
     }
     boolean committed = false;
     try {
-      connection.commit();
+      connection.jdbc().commit();
       committed = true;
     } finally {
       if (committed) {
@@ -136,8 +135,6 @@ abstract class JdbcTransaction implements EngineTransaction {
 
   @Override
   public void cancel() {
-    if (!ended) {
-      connection.cancel();
-    }
+    connection.cancel();
   }
 }

@@ -12,10 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
-import org.postgresql.PGStatement;
 
 /** Reads PostgreSQL's catalogue, and finds what in it a replicated database cannot have. */
 @NullMarked
@@ -169,15 +167,10 @@ final class PostgresCatalog {
   }
 
   static void each(Connection connection, String query, RowReader reader) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(query)) {
-      // Their types never change, so even a connection without caches may keep their plans.
-      if (statement instanceof PGStatement own) {
-        own.setPrepareThreshold(1);
-      }
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          reader.read(row);
-        }
+    try (PreparedStatement statement = connection.prepareStatement(query);
+        ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        reader.read(row);
       }
     }
   }
@@ -258,15 +251,12 @@ final class PostgresCatalog {
   }
 
   /** A renamed label of an enum can make stored rows violate a condition on its text. */
-  static void recheckRows(Connection connection, Predicate<String> tables) throws SQLException {
+  static void recheckRows(Connection connection) throws SQLException {
     each(
         connection,
         RELATIONS
             + "SELECT r.name, k.conname, pg_get_expr(k.conbin, k.conrelid) FROM pg_constraint k JOIN r ON r.oid = k.conrelid WHERE k.contype = 'c' ORDER BY 1, 2",
         check -> {
-          if (!tables.test(check.getString(1))) {
-            return;
-          }
           try (Statement statement = connection.createStatement();
               ResultSet broken =
                   statement.executeQuery(

@@ -113,12 +113,6 @@ public final class PostgresServer implements AutoCloseable {
    * @throws IOException with a sentence
    */
   public static PostgresServer start(Path folder, int wantedPort) throws IOException {
-    return start(folder, wantedPort, DatabaseLocale.C.name());
-  }
-
-  /** The same with a locale of this machine for sorting text and changing its case. */
-  public static PostgresServer start(Path folder, int wantedPort, String locale)
-      throws IOException {
     int port = wantedPort == 0 ? freePort() : wantedPort;
     Path bin =
         installed()
@@ -135,7 +129,7 @@ public final class PostgresServer implements AutoCloseable {
         new PostgresServer(bin, place(folder), port, HexFormat.of().formatHex(secret));
     server.removeOld();
     try {
-      server.initialise(locale);
+      server.initialise();
       server.run("pg_ctl", "-D", server.data(), "-w", "-l", server.log(), "start");
       server.createDatabase();
       return server;
@@ -226,7 +220,7 @@ public final class PostgresServer implements AutoCloseable {
         });
   }
 
-  private void initialise(String locale) throws IOException {
+  private void initialise() throws IOException {
     Files.createDirectories(folder.toAbsolutePath().getParent());
     Files.createDirectory(
         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -254,9 +248,6 @@ public final class PostgresServer implements AutoCloseable {
         "--pwfile=" + secret,
         "--encoding=UTF8",
         "--locale=C",
-        "--lc-ctype=" + locale,
-        // The same order, but faster.
-        "--lc-collate=" + (locale.startsWith("C.") ? "C" : locale),
         "--no-sync");
     // Nothing of it outlives a start, so nothing needs to be forced to the disk.
     String settings =
@@ -329,10 +320,6 @@ public final class PostgresServer implements AutoCloseable {
               ? "GRANT SET ON PARAMETER session_replication_role TO " + USER
               : "ALTER USER " + USER + " SUPERUSER");
       statement.execute(REVOKE_VOLATILE);
-      statement.execute(
-          "CREATE FUNCTION "
-              + PostgresLoader.UNCHECKED_XML
-              + "(text) RETURNS xml STRICT LANGUAGE internal AS 'xmltotext'");
       statement.execute("CREATE DATABASE " + DATABASE + " OWNER " + USER);
     } catch (SQLException e) {
       throw new IOException("the new PostgreSQL server does not work: " + e.getMessage(), e);
