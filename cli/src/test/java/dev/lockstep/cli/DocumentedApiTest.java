@@ -56,6 +56,7 @@ class DocumentedApiTest {
           "report.LinePlot",
           "sql.bench.BarChart",
           // The page means something else of the same name.
+          "fabric.RefusedException",
           "fabric.consortium.Outcome",
           "fabric.folder.Endpoints",
           "fabric.ledger.Ledger",
@@ -65,6 +66,8 @@ class DocumentedApiTest {
           "protocol.message.Outcome",
           "protocol.replica.admission.Admission",
           "protocol.replica.kernel.Outbox",
+          "protocol.replica.kernel.Timers",
+          "sql.bench.Bank",
           "sql.history.Outcome");
 
   private static List<String> api;

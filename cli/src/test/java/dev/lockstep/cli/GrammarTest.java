@@ -113,8 +113,9 @@ class GrammarTest extends GroupTest {
         commands()
             .filter(each -> each.findOption("--store") != null && each.name().startsWith("init"))
             .toList()) {
-      List<String> tried =
-          new ArrayList<>(List.of("--store=disk", "--durability=async", "--rules=1"));
+      // Some applications offer a choice of the later rules only.
+      String rules = init.findOption("--rules").hidden() ? "--rules=1" : "--rules=2";
+      List<String> tried = new ArrayList<>(List.of("--store=disk", "--durability=async", rules));
       init.options().stream()
           .filter(each -> each.arity().max() == 0)
           .map(OptionSpec::longestName)

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     name = "recover",
     description = {
       "Get a secret's value from a backup and the signing keys of enough of its members, without a group.",
-      "The recipient makes a key with --new-key. Each holder seals its share with --signing-key and --for. The recipient combines them with --key and --share. Whoever has enough signing keys can give them all at once instead."
+      "The recipient makes a key with --new-key. Each holder seals its share with --signing-key and --for. The recipient combines them with --recipient-key and --share. Whoever has enough signing keys can give them all at once instead."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -65,7 +65,7 @@ final class RecoverCommand implements Callable<Integer> {
           "Write that member's share for this recipient. Confirm the key with the recipient in person.")
   private @Nullable String recipient;
 
-  @Option(names = "--key", paramLabel = "FILE", description = "The recipient's key.")
+  @Option(names = "--recipient-key", paramLabel = "FILE", description = "The recipient's key.")
   private @Nullable Path key;
 
   @Option(
@@ -126,7 +126,7 @@ final class RecoverCommand implements Callable<Integer> {
     if (!fits) {
       throw new ParameterException(
           spec.commandLine(),
-          "give --new-key, or one --signing-key with --for, or --key with --share, or several --signing-key");
+          "give --new-key, or one --signing-key with --for, or --recipient-key with --share, or several --signing-key");
     } else if (recipient != null && !recipient.matches("\\p{XDigit}{64}")) {
       throw new ParameterException(
           spec.commandLine(), "--for takes the 64 hexadecimal digits that --new-key printed");

@@ -81,7 +81,8 @@ class SecretOwnersTest extends GroupTest {
               + kept
               + ".share");
     }
-    String combine = recover + "--key @key --out @found --share @g/replica-0.share --share ";
+    String combine =
+        recover + "--recipient-key @key --out @found --share @g/replica-0.share --share ";
     assertThat(group.run(combine + "@g/replica-0.share").err()).contains("too few");
     group.ok(combine + "@g/replica-1.share");
     assertThat(group.path("found")).hasContent("hunter2");
