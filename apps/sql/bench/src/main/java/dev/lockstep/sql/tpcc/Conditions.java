@@ -1,6 +1,7 @@
 package dev.lockstep.sql.tpcc;
 
 import dev.lockstep.sql.bench.Database;
+import dev.lockstep.sql.bench.SqlStates;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,6 +16,7 @@ import java.util.Map;
  * 3.3.2. Each is a query for what contradicts it. (Condition 11 only speaks of the load.)
  */
 public final class Conditions {
+  private static final int ATTEMPTS_MAX = 5;
   private static final Map<Integer, String> VIOLATIONS = new LinkedHashMap<>();
 
   static {
@@ -120,6 +122,19 @@ public final class Conditions {
 
   /** The numbers of the conditions that do not hold. */
   public static List<Integer> violated(Database database) throws SQLException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return inOneTransaction(database);
+      } catch (SQLException e) {
+        // A change of the master can end a transaction that only reads.
+        if (!SqlStates.isRetry(e) || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static List<Integer> inOneTransaction(Database database) throws SQLException {
     List<Integer> violated = new ArrayList<>();
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {

@@ -161,7 +161,7 @@ final class Speculation implements AutoCloseable {
       transaction = begun.get(key(client, number));
     }
     if (transaction != null) {
-      transaction.cancelRunning();
+      transaction.cancelForClient();
     }
   }
 

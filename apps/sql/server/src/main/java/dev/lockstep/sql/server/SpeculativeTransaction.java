@@ -110,6 +110,7 @@ final class SpeculativeTransaction {
   private boolean undone;
   private boolean disturbed;
   private boolean seized;
+  private volatile boolean cancelledByClient;
 
   /** What it takes of the budget. */
   private long held;
@@ -179,12 +180,12 @@ final class SpeculativeTransaction {
     return () -> lost.forEach(operation -> to.accept(answer(operation, ENDED)));
   }
 
-  /** A statement that was cancelled for the sake of the order is one to be run again. */
+  /** A statement that was cancelled, but not by its client, is one to be run again. */
   Answer toTell(Task task, Answer answer) {
     boolean cancelled =
         answer.result().failureOrNull() != null
             && answer.result().failureOrNull().sqlState().equals("57014");
-    return !cancelled || !dead && !seized
+    return !cancelled || !dead && !seized && cancelledByClient
         ? answer
         : seized ? answer(task.operation, ENDED) : task.gaveWay();
   }
@@ -391,6 +392,12 @@ final class SpeculativeTransaction {
           beginning.readOnly ? beginning.version : 0,
           result);
     }
+  }
+
+  /** As {@link #cancelRunning}, and the client gets {@code 57014}. */
+  void cancelForClient() {
+    cancelledByClient = true;
+    cancelRunning();
   }
 
   /** Ends the statement that runs, if one does. Any thread. */

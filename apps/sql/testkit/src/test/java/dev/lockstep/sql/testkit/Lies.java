@@ -152,6 +152,9 @@ final class Lies {
                 before.run();
               }
               Object result = invoke(target, method, arguments);
+              if (result instanceof EngineTransaction transaction) {
+                return before(EngineTransaction.class, transaction, name, before);
+              }
               return result instanceof EngineControl control
                   ? before(EngineControl.class, control, name, before)
                   : result;
