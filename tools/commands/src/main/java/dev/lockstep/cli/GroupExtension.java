@@ -94,8 +94,11 @@ public interface GroupExtension {
    */
   default void checkChange(GroupSession group, ViewChange change) throws InterruptedException {}
 
-  /** What a view change would lose. It is refused unless the operator gives up each by name. */
-  default List<Loss> losses(GroupSession group, ViewChange change) {
+  /**
+   * What a view change would lose. It is refused unless the operator gives up each by name. A
+   * change that raised f is examined again afterwards, for what was written meanwhile.
+   */
+  default List<Loss> losses(GroupSession group, ViewChange before, ViewChange after) {
     return List.of();
   }
 

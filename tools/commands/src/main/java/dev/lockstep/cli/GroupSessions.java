@@ -6,6 +6,7 @@ import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.GroupException;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -39,6 +40,8 @@ public final class GroupSessions {
       PrintWriter out, GroupExtension extension, boolean isForced, List<String> givenUp) {
     DialWarnings dialWarnings = new DialWarnings();
     return new GroupSession.Listener() {
+      private List<Loss> foreseen = List.of();
+
       @Override
       public void connecting() {
         dialWarnings.hide();
@@ -46,8 +49,9 @@ public final class GroupSessions {
 
       @Override
       public void check(GroupSession group, ViewChange change) throws InterruptedException {
+        foreseen = losses(group, change);
         Optional<String> refusal =
-            Loss.refusal(losses(group, change), name -> isForced || givenUp.contains(name), out);
+            Loss.refusal(foreseen, name -> isForced || givenUp.contains(name), out);
         if (refusal.isPresent()) {
           throw new GroupException(refusal.get());
         } else if (!isForced) {
@@ -57,13 +61,35 @@ public final class GroupSessions {
 
       private List<Loss> losses(GroupSession group, ViewChange change) {
         try {
-          return extension.losses(group, change);
+          return extension.losses(group, ViewChange.of(group.manager().view()), change);
         } catch (InvocationException e) {
           if (!isForced) {
             throw e;
           }
           progress("WARNING: the service does not tell what this change loses: " + e.getMessage());
           return List.of();
+        }
+      }
+
+      @Override
+      public void changed(GroupSession group, View before) {
+        View now = group.manager().view();
+        if (now.faults() <= before.faults()) {
+          return;
+        }
+        try {
+          extension.losses(group, ViewChange.of(before), ViewChange.of(now)).stream()
+              .filter(
+                  each -> foreseen.stream().noneMatch(known -> known.name().equals(each.name())))
+              .forEach(
+                  each ->
+                      progress(
+                          "WARNING: after a write during the change, %s; %s."
+                              .formatted(each.danger(), each.remedy())));
+        } catch (InvocationException e) {
+          progress(
+              "WARNING: the service does not tell what was written during the change: "
+                  + e.getMessage());
         }
       }
 

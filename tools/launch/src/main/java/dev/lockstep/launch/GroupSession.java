@@ -60,6 +60,9 @@ public final class GroupSession implements AutoCloseable {
     /** Called before a change is submitted; throws {@link GroupException} to refuse it. */
     default void check(GroupSession group, ViewChange change) throws InterruptedException {}
 
+    /** Called once the group has made a change. */
+    default void changed(GroupSession group, View before) {}
+
     /** The session is about to dial the replicas. */
     default void connecting() {}
 
@@ -315,11 +318,13 @@ public final class GroupSession implements AutoCloseable {
       UnaryOperator<ViewChange> change, Function<ViewChange, List<Signed>> approvals)
       throws InterruptedException {
     requireOperable(change);
+    View before = manager.view();
     try {
       submit(change, approvals);
     } catch (IllegalStateException e) {
       throw refusal(e);
     }
+    listener.changed(this, before);
   }
 
   private void propose(ViewChange change, Path file) {

@@ -91,8 +91,8 @@ public record LedgeredExtension(GroupExtension ledger, GroupExtension inner)
   }
 
   @Override
-  public List<Loss> losses(GroupSession group, ViewChange change) {
-    return inner.losses(group, change);
+  public List<Loss> losses(GroupSession group, ViewChange before, ViewChange after) {
+    return inner.losses(group, before, after);
   }
 
   @Override

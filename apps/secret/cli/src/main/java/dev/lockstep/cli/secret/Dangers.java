@@ -1,6 +1,8 @@
 package dev.lockstep.cli.secret;
 
+import dev.lockstep.apps.secret.Protection;
 import dev.lockstep.apps.secret.SecretInfo;
+import dev.lockstep.apps.secret.SecretService;
 import dev.lockstep.cli.cluster.Loss;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.ViewChange;
@@ -27,24 +29,20 @@ record Dangers(ViewChange before, ViewChange after, boolean isRestore) {
     return GroupSession.ids(view.members());
   }
 
-  List<Loss> to(List<SecretInfo> secrets) {
+  List<Loss> to(List<Protection> secrets) {
     return secrets.stream().flatMap(each -> to(each).stream()).toList();
   }
 
-  private Optional<Loss> to(SecretInfo secret) {
+  private Optional<Loss> to(Protection protection) {
+    SecretInfo secret = protection.info();
     int had = secret.sharesAmong(members(before));
     int keeps = secret.sharesAmong(members(after));
     int needs = secret.threshold() + (isRestore ? 0 : after.faults());
     boolean raisesFaults = after.faults() > before.faults();
     if (had < secret.threshold()) {
       return Optional.empty();
-    } else if (raisesFaults && secret.threshold() <= after.faults()) {
-      return loss(
-          secret,
-          "could be read by f = " + after.faults() + " replicas",
-          "have the owners run 'lockstep secret reshare --threshold "
-              + (after.faults() + 1)
-              + "' and then change the value, because logs and backups keep its earlier shares");
+    } else if (raisesFaults && !protection.withstands(after.faults())) {
+      return exposure(protection);
     } else if ((keeps < had || raisesFaults) && keeps < needs) {
       return loss(
           secret,
@@ -61,6 +59,29 @@ record Dangers(ViewChange before, ViewChange after, boolean isRestore) {
           "give it another with 'lockstep secret grant --owner' or 'lockstep secret promote'");
     }
     return Optional.empty();
+  }
+
+  private Optional<Loss> exposure(Protection protection) {
+    int faults = after.faults();
+    String danger =
+        protection.lowestThreshold() <= faults
+            ? "could be read by f = " + faults + " replicas"
+            : "may have had a threshold of " + faults + " or less before";
+    String upgrade =
+        before.serviceVersion() < SecretService.VERSION
+            ? "run 'lockstep view upgrade-service', and "
+            : "";
+    String reshare =
+        protection.info().threshold() <= faults
+            ? "run 'lockstep secret reshare --threshold " + (faults + 1) + "' and then "
+            : "";
+    return loss(
+        protection.info(),
+        danger,
+        upgrade
+            + "have an owner "
+            + reshare
+            + "put a new value, because logs and backups keep the earlier shares");
   }
 
   private Optional<Loss> loss(SecretInfo secret, String danger, String remedy) {

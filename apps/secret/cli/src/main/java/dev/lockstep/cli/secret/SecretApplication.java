@@ -72,10 +72,10 @@ public final class SecretApplication implements Application, GroupExtension {
   }
 
   @Override
-  public List<Loss> losses(GroupSession group, ViewChange change) {
-    Dangers dangers = new Dangers(ViewChange.of(group.manager().view()), change, false);
+  public List<Loss> losses(GroupSession group, ViewChange before, ViewChange after) {
+    Dangers dangers = new Dangers(before, after, false);
     return dangers.arePossible()
-        ? dangers.to(new SecretClient(group.proxy(), Duration.ZERO).list())
+        ? dangers.to(new SecretClient(group.proxy(), Duration.ZERO).protections())
         : List.of();
   }
 

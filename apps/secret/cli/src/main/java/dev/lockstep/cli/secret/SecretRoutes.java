@@ -1,5 +1,6 @@
 package dev.lockstep.cli.secret;
 
+import dev.lockstep.api.InvocationException;
 import dev.lockstep.apps.secret.SecretClient;
 import dev.lockstep.apps.secret.SecretException;
 import dev.lockstep.apps.secret.SecretInfo;
@@ -185,6 +186,8 @@ final class SecretRoutes {
           case TOO_LARGE -> Problem.notExecuted(413, "too-large", detail);
           case TOO_FEW_MEMBERS, HIGH_THRESHOLD, TOO_FEW_SHARES, HELD ->
               Problem.notExecuted(503, "unavailable", detail);
+          case EXPOSED ->
+              Problem.of(new InvocationException(InvocationException.Outcome.EXECUTED, detail));
           default -> Problem.notExecuted(409, "conflict", detail);
         };
       }

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.secret;
 
+import dev.lockstep.apps.secret.Protection;
 import dev.lockstep.apps.secret.SecretClient;
 import dev.lockstep.apps.secret.SecretException;
 import dev.lockstep.apps.secret.SecretInfo;
@@ -46,7 +47,7 @@ final class ShareCommands {
       name = "status",
       description = {
         "Show how many more members each secret can lose.",
-        "The exit code is 1 if a secret should be shared again or has no usable owner, or reads wait for 'resume'."
+        "The exit code is 1 if a secret should be shared again, needs a new value or has no usable owner, or reads wait for 'resume'."
       })
   static final class Status extends StoreCommand {
     @Option(names = "--json", description = JSON)
@@ -54,7 +55,14 @@ final class ShareCommands {
 
     @Override
     void run(SecretClient secrets, ServiceProxy proxy, PrintWriter out) throws IOException {
-      List<SecretInfo> infos = secrets.list();
+      List<Protection> protections = secrets.protections();
+      List<SecretInfo> infos = protections.stream().map(Protection::info).toList();
+      int faults = proxy.view().faults();
+      Set<String> exposed =
+          protections.stream()
+              .filter(each -> each.lowestThreshold() <= Math.max(1, faults))
+              .map(each -> each.info().name())
+              .collect(Collectors.toCollection(TreeSet::new));
       List<Shown.Secret> all =
           infos.stream().map(info -> Shown.secret(info, proxy.view())).toList();
       List<Bytes> unusable = new ArrayList<>(proxy.view().revokedIdentities());
@@ -67,14 +75,15 @@ final class ShareCommands {
               .map(SecretInfo::name)
               .collect(Collectors.toCollection(TreeSet::new));
       if (json) {
-        Json.print(out, Json.fields("secrets", all, "without_usable_owner", stranded));
+        Json.print(
+            out, Json.fields("secrets", all, "without_usable_owner", stranded, "exposed", exposed));
       } else if (all.isEmpty()) {
         out.println("There are no secrets.");
       } else {
         all.forEach(
             each ->
                 out.println(
-                    describe(each, proxy.view().faults())
+                    describe(each, faults, exposed.contains(each.name()))
                         + (stranded.contains(each.name()) ? "; NO USABLE OWNER" : "")));
       }
       if (secrets.pendingResumption().isPresent()) {
@@ -90,6 +99,11 @@ final class ShareCommands {
         throw new CommandFailure(
             "some secrets are lost; try 'lockstep secret recover' with a backup, and then write them again or delete them");
       }
+      if (!exposed.isEmpty()) {
+        throw new CommandFailure(
+            "%d of %d values have been shared with too low a threshold, and logs and backups keep those shares; their owners put a new value"
+                .formatted(exposed.size(), all.size()));
+      }
       long stale = all.stream().filter(Shown.Secret::stale).count();
       if (stale > 0) {
         throw new CommandFailure(
@@ -98,16 +112,14 @@ final class ShareCommands {
       }
     }
 
-    private static String describe(Shown.Secret secret, int faults) {
+    private static String describe(Shown.Secret secret, int faults, boolean isExposed) {
       return "%s: %d shares, of which %d give the value; %s%s%s"
           .formatted(
               secret.name(),
               secret.shares(),
               secret.threshold(),
               secret.spare() < 0 ? "LOST" : "can lose " + secret.spare() + " more",
-              secret.threshold() <= Math.max(1, faults)
-                  ? (faults == 0 ? "; each replica" : "; f replicas") + " CAN READ IT"
-                  : "",
+              isExposed ? (faults == 0 ? "; each replica" : "; f replicas") + " CAN READ IT" : "",
               secret.stale()
                   ? "; for " + String.join(" or ", secret.owners()) + " to reshare"
                   : "");

@@ -1,11 +1,26 @@
 package dev.lockstep.cli.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.api.Invoker;
+import dev.lockstep.apps.secret.SecretClient;
+import dev.lockstep.cli.GroupSessions;
+import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.launch.GroupSession;
+import dev.lockstep.protocol.view.View;
+import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -93,5 +108,102 @@ class SecretOwnersTest extends GroupTest {
     group.ok("secret resume @g");
     group.ok("secret get @g db/root --out @read");
     assertThat(group.path("read")).hasContent("hunter2");
+  }
+
+  @Test
+  void faultsRiseOnlyOnceTheValueWasNeverSharedUnderALowerThreshold() throws IOException {
+    start(" --replicas 7 --faults 1");
+    String put = "secret put @g/client-leaver db/root @value";
+    group.ok("secret reshare @g/client-leaver --threshold 3");
+    assertThat(group.refused("view set-faults @g 2")).contains("new value", "--give-up db/root");
+    group.ok(put);
+    assertThat(group.refused("view set-faults @g 2")).as("the same value").contains("new value");
+    group.ok("view set-faults @g 2 --give-up db/root");
+    Commands.Output status = group.run("secret status @g");
+    assertThat(status.out()).contains("f replicas CAN READ IT");
+    assertThat(status.err()).contains("new value");
+    assertThat(group.json("secret status @g").get("exposed")).hasToString("[\"db/root\"]");
+    group.ok("view set-faults @g 1");
+    Files.writeString(group.path("value"), "hunter3");
+    group.ok(put);
+    group.ok("view set-faults @g 2");
+    assertThat(group.ok("secret status @g")).doesNotContain("CAN READ");
+  }
+
+  @Test
+  void firstVersionOfTheServiceCannotVouchForEarlierThresholds() throws IOException {
+    start(" --replicas 7 --faults 1 --rules 2");
+    group.ok("secret reshare @g/client-leaver --threshold 3");
+    assertThat(group.refused("view set-faults @g 2")).contains("upgrade-service");
+    group.ok("view upgrade-service @g");
+    group.ok("secret reshare @g/client-leaver db/root");
+    assertThat(group.refused("view set-faults @g 2")).contains("new value");
+    Files.writeString(group.path("value"), "hunter3");
+    group.ok("secret put @g/client-leaver db/root @value");
+    group.ok("view set-faults @g 2");
+  }
+
+  @Test
+  void operatorHearsOfASecretThatWasWrittenAfterTheCheck() throws Exception {
+    start(" --replicas 7 --faults 1");
+    group.ok("secret delete @g/client-leaver db/root");
+    StringWriter out = new StringWriter();
+    GroupSession.Listener real =
+        GroupSessions.listener(new PrintWriter(out), new SecretApplication());
+    GroupSession.Listener late =
+        new GroupSession.Listener() {
+          @Override
+          public void progress(String line) {}
+
+          @Override
+          public void check(GroupSession session, ViewChange change) throws InterruptedException {
+            real.check(session, change);
+            group.ok("secret put @g late @value");
+          }
+
+          @Override
+          public void changed(GroupSession session, View before) {
+            real.changed(session, before);
+          }
+        };
+    try (GroupSession session =
+        new GroupSession(ClusterDirectory.open(group.path("g")), late, 30)) {
+      session.change(view -> view.withFaults(2));
+    }
+    assertThat(out.toString()).contains("WARNING", "'late' could be read by f = 2", "new value");
+  }
+
+  @Test
+  void writerHearsThatFaultsRoseWhileItsWriteWasOnTheWay() throws Exception {
+    start(" --replicas 7 --faults 1");
+    try (ServiceProxy proxy =
+        ServiceProxy.builder(ClientDirectory.open(group.path("g/client"))).build()) {
+      Invoker slow =
+          new Invoker() {
+            @Override
+            public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
+              group.ok("view set-faults @g 2 --force");
+              return proxy.invokeOrderedAsync(operation);
+            }
+
+            @Override
+            public byte[] invokeOrdered(byte[] operation) {
+              return invokeOrderedAsync(operation).join();
+            }
+
+            @Override
+            public CompletableFuture<byte[]> invokeUnorderedAsync(byte[] operation) {
+              return proxy.invokeUnorderedAsync(operation);
+            }
+
+            @Override
+            public byte[] invokeUnordered(byte[] operation) {
+              return proxy.invokeUnordered(operation);
+            }
+          };
+      SecretClient client = new SecretClient(proxy, slow, Duration.ofSeconds(20));
+      assertThatThrownBy(() -> client.put("late", new byte[1], List.of()))
+          .hasMessageContaining("f rose");
+    }
   }
 }

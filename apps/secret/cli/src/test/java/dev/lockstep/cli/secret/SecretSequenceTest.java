@@ -44,6 +44,10 @@ class SecretSequenceTest extends GroupTest {
   private record Secret(String value, String owner, String reader) {}
 
   private final SortedMap<String, Secret> secrets = new TreeMap<>();
+
+  /** The lowest threshold with which the replicas were seen to store each value. */
+  private final Map<String, Integer> lowest = new TreeMap<>();
+
   private final List<String> story = new ArrayList<>();
   private EmbeddedReplicas replicas;
   private SplittableRandom random;
@@ -100,6 +104,32 @@ class SecretSequenceTest extends GroupTest {
             + " @value"
             + (secret.reader.isEmpty() ? "" : " --reader " + secret.reader));
     secrets.put(name, secret);
+    noteThresholds();
+  }
+
+  private void noteThresholds() {
+    secrets.forEach(
+        (name, secret) ->
+            lowest.merge(
+                secret.value, new Recovery(replicas.host(), name).info().threshold(), Math::min));
+  }
+
+  /** The owners write again, and not all of them choose another value. */
+  private void rotate() throws IOException {
+    story.add("rotate");
+    for (String name : List.copyOf(secrets.keySet())) {
+      Secret old = secrets.get(name);
+      String value = random.nextInt(4) == 0 ? old.value : fresh();
+      Files.writeString(group.path("value"), value);
+      Commands.Output put =
+          group.run("secret put @g/client-" + old.owner + " " + name + " @value --co-owner");
+      if (put.code() == 0) {
+        secrets.put(name, new Secret(value, old.owner, old.reader));
+      } else {
+        assertThat(put.err()).contains("its threshold needs f more members");
+      }
+    }
+    noteThresholds();
   }
 
   private void step(String name) throws Exception {
@@ -129,8 +159,11 @@ class SecretSequenceTest extends GroupTest {
       }
       case 5 -> {
         int next = faults < (size - 1) / 3 ? faults + 1 : Math.max(0, faults - 1);
-        if (random.nextBoolean()) {
+        if (random.nextInt(4) > 0) {
           reshare(" --threshold " + (next + 1));
+        }
+        if (random.nextBoolean()) {
+          rotate();
         }
         if (next != faults) {
           attempt("view set-faults @g " + next);
@@ -145,6 +178,7 @@ class SecretSequenceTest extends GroupTest {
   private void reshare(String option) {
     story.add("reshare" + option);
     secrets.values().forEach(each -> group.run("secret reshare @g/client-" + each.owner + option));
+    noteThresholds();
   }
 
   /** Returns whether the step was taken. */
@@ -186,7 +220,7 @@ class SecretSequenceTest extends GroupTest {
       assertThat(output("secret recover " + backup() + " " + name + keys))
           .isEqualTo(secrets.get(name).value);
       group.ok("secret discard @g " + name);
-      put(name, secrets.get(name).value);
+      put(name, fresh());
     }
   }
 
@@ -263,15 +297,20 @@ class SecretSequenceTest extends GroupTest {
       assertThat(output("secret get @g/client-" + each.getValue().owner + " " + each.getKey()))
           .isEqualTo(each.getValue().value);
     }
-    for (JsonNode shown : group.json("secret status @g").get("secrets")) {
+    noteThresholds();
+    JsonNode status = group.json("secret status @g");
+    for (JsonNode shown : status.get("secrets")) {
       String name = shown.get("name").asText();
+      boolean isExposed = status.get("exposed").toString().contains('"' + name + '"');
       assertThat(holders(name)).hasSize(shown.get("shares").asInt());
       if (secrets.containsKey(name)) {
-        assertThat(shown.get("threshold").asInt())
+        assertThat(lowest.get(secrets.get(name).value))
             .isGreaterThan(Math.max(1, replicas.view().faults()));
+        assertThat(isExposed).isFalse();
         assertThat(shown.get("ownerless").asBoolean()).isFalse();
       } else {
-        assertThat(shown.get("ownerless").asBoolean() || shown.get("stale").asBoolean())
+        assertThat(
+                shown.get("ownerless").asBoolean() || shown.get("stale").asBoolean() || isExposed)
             .as("status shows what was given up: %s", shown)
             .isTrue();
         group.ok("secret discard @g " + name);

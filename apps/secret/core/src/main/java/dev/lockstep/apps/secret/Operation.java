@@ -43,7 +43,11 @@ enum Operation {
   /** i64 ignored. Answers the {@link Event}s of all refused reads. */
   REFUSALS,
   /** i64 ignored. Answers a page with the {@link Event} that created the secret. */
-  CREATION;
+  CREATION,
+  /** Answers the {@link SecretInfo} and its {@link Protection}. */
+  PROTECTION,
+  /** As {@link #LIST}, with the {@link Protection} after each {@link SecretInfo}. */
+  PROTECTIONS;
 
   static final int FORMAT = 0x71;
 

@@ -45,6 +45,9 @@ record Records(SortedStore store) {
   /** Holds the event that created a name again after the managers had freed it. */
   private static final char RECREATED = 'c';
 
+  /** Holds the {@link Protection} of a value that version 2 of the service has written. */
+  private static final char PROTECTION = 't';
+
   /** The whole key. */
   private static final byte[] RULES = {'p'};
 
@@ -103,6 +106,40 @@ record Records(SortedStore store) {
 
   void put(SecretInfo info) {
     store.put(first(INFO, info.name()), info.writeTo(new ByteWriter()).toByteArray());
+  }
+
+  Protection protection(SecretInfo info) throws RefusedException {
+    byte[] stored = store.get(first(PROTECTION, info.name()));
+    return stored == null
+        ? Protection.unrecorded(info)
+        : Protection.read(info, new ByteReader(stored));
+  }
+
+  void put(Protection protection) {
+    store.put(
+        first(PROTECTION, protection.info().name()),
+        protection.writeTo(new ByteWriter()).toByteArray());
+  }
+
+  void deleteProtection(String name) {
+    store.delete(first(PROTECTION, name));
+  }
+
+  /** As {@link #list}, with the protection of each secret. */
+  void protections(String last, ByteWriter reply) throws RefusedException {
+    List<byte[]> infos = new ArrayList<>();
+    int[] bytes = {0};
+    store.scan(
+        after(INFO, last),
+        new byte[] {INFO + 1},
+        (key, value) -> infos.add(value) && (bytes[0] += value.length) < PAGE_BYTES);
+    for (byte[] stored : infos) {
+      SecretInfo info = SecretInfo.read(new ByteReader(stored));
+      reply
+          .flag(true)
+          .bytes(protection(info).writeTo(info.writeTo(new ByteWriter())).toByteArray());
+    }
+    reply.flag(false);
   }
 
   @Nullable Content content(String name) throws RefusedException {

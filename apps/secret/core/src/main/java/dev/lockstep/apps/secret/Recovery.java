@@ -52,14 +52,15 @@ public final class Recovery {
   }
 
   /** All secrets of such a host that have a value. */
-  public static List<SecretInfo> list(ServiceHost host) {
+  public static List<Protection> list(ServiceHost host) {
     Records records = new Records(host.store());
-    List<SecretInfo> all = new ArrayList<>();
+    List<Protection> all = new ArrayList<>();
     try {
       for (String name : records.names()) {
-        Optional.ofNullable(records.info(name))
-            .filter(info -> !info.isDeleted())
-            .ifPresent(all::add);
+        SecretInfo info = records.info(name);
+        if (info != null && !info.isDeleted()) {
+          all.add(records.protection(info));
+        }
       }
     } catch (RefusedException e) {
       throw forged(e);

@@ -11,6 +11,7 @@ import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.QuotaClient;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.services.command.Remote;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +98,34 @@ public final class SecretClient {
     } else if (!expected.test(before.isDeleted() ? 0 : before.version())) {
       throw new SecretException(name, Reason.OTHER_VERSION);
     }
-    return write(before, value, readers, Math.max(before.threshold(), leastThreshold()), false);
+    int threshold = Math.max(before.threshold(), leastThreshold());
+    return write(before, value, readers, threshold, repeatsWeakerValue(before, value, threshold));
+  }
+
+  /**
+   * Whether the value stays the same, although it was shared under a lower threshold before. Such a
+   * write must count as a reshare. These reads take no idempotency key: their repetition would get
+   * no shares.
+   */
+  private boolean repeatsWeakerValue(SecretInfo before, byte[] value, int threshold) {
+    if (before.isDeleted() || before.valueBytes() != value.length || !has(Operation.PROTECTION)) {
+      return false;
+    }
+    String name = before.name();
+    SecretClient plain = new SecretClient(proxy, patience);
+    try {
+      return !plain
+              .call(name, command(Operation.PROTECTION, name), false, SecretClient::protection)
+              .withstands(threshold - 1)
+          && MessageDigest.isEqual(value, plain.get(name));
+    } catch (SecretException e) {
+      // An owner must be able to replace a value that cannot be read.
+      return false;
+    }
+  }
+
+  private static Protection protection(ByteReader in) throws RefusedException {
+    return Protection.read(SecretInfo.read(in), in);
   }
 
   private SecretInfo describeOrNew(String name) {
@@ -211,6 +239,23 @@ public final class SecretClient {
         .toList();
   }
 
+  /** As {@link #list}, with how few members could read each value. */
+  public List<Protection> protections() {
+    quota().usage();
+    if (!has(Operation.PROTECTIONS)) {
+      return list().stream().map(Protection::unrecorded).toList();
+    }
+    return pages(
+            "",
+            (List<Protection> read) ->
+                Remote.command(Operation.FORMAT, Operation.PROTECTIONS)
+                    .text(read.isEmpty() ? "" : read.get(read.size() - 1).info().name()),
+            SecretClient::protection)
+        .stream()
+        .filter(each -> !each.info().isDeleted())
+        .toList();
+  }
+
   /** The events of a secret, the oldest first. */
   public List<Event> history(String name) {
     describe(name);
@@ -299,6 +344,10 @@ public final class SecretClient {
         SecretInfo.writeClients(envelope.writeTo(command.i64(version)), readers),
         true,
         reply -> true);
+    // The replicas had the shares before they could have refused them.
+    if (threshold < leastThreshold()) {
+      throw new SecretException(name, Reason.EXPOSED);
+    }
     return new SecretInfo(
         name,
         version,

@@ -35,7 +35,9 @@ public final class SecretException extends RuntimeException {
     HIGH_THRESHOLD(
         "its threshold needs f more members than that, and too few gave their keys; start or add members, or lower it with 'lockstep secret reshare NAME --threshold N'"),
     OTHER_VERSION("it does not have the expected version, so it was not written"),
-    TOO_MANY_RULES("there would be more than " + CreationRules.MAX_PREFIXES + " prefixes");
+    TOO_MANY_RULES("there would be more than " + CreationRules.MAX_PREFIXES + " prefixes"),
+    EXPOSED(
+        "it was written, but f rose meanwhile, so f replicas could read this value; write a new one");
 
     private final String text;
 

@@ -34,7 +34,12 @@ public final class SecretService extends StoredQuotaService
   private static final int MAX_APPROVAL_BYTES = 8 << 10;
   private static final Set<Operation> NAMELESS =
       Set.of(
-          Operation.LIST, Operation.RESUME, Operation.RESUMED, Operation.DECIDE, Operation.RULES);
+          Operation.LIST,
+          Operation.PROTECTIONS,
+          Operation.RESUME,
+          Operation.RESUMED,
+          Operation.DECIDE,
+          Operation.RULES);
 
   /** What a writer says of its write. Clients of release 0.4 say nothing. */
   private record Intent(boolean isStated, boolean isReshare, boolean lowersThreshold) {
@@ -97,6 +102,15 @@ public final class SecretService extends StoredQuotaService
           command.end();
           reply.flag(true).bytes(records.resumed());
         }
+        case PROTECTION -> {
+          command.end();
+          Protection protection = records.protection(known(name));
+          protection.writeTo(protection.info().writeTo(reply.flag(true)));
+        }
+        case PROTECTIONS -> {
+          command.end();
+          records.protections(name, reply.flag(true));
+        }
         case DESCRIBE, LIST, HISTORY, EVENTS, REFUSALS, CREATION ->
             describe(operation, name, command, reply);
       }
@@ -135,7 +149,9 @@ public final class SecretService extends StoredQuotaService
           RULES,
           EVENTS,
           REFUSALS,
-          CREATION ->
+          CREATION,
+          PROTECTION,
+          PROTECTIONS ->
           true;
       case PUT, GRANT, WRITE -> false;
     };
@@ -199,20 +215,32 @@ public final class SecretService extends StoredQuotaService
                 before.owners(),
                 joined(before.readers(), granted)));
     Records.Content content = new Records.Content(client, envelope);
+    // A client of release 0.4 does not say whether its write is a reshare.
+    Protection protection =
+        before.isDeleted() || (intent.isStated && !intent.isReshare)
+            ? Protection.ofNewValue(after)
+            : records.protection(before).sharedAgain(after);
     long added =
         growthOf(
             () -> {
-              records.put(after);
+              putInfo(protection, context);
               records.setContent(name, content);
               logPut(before, after, kind, isFree, context);
             });
     changeInSteps(
         added - records.costOfReads(name, SecretService::costOf),
         () -> {
-          records.put(after);
+          putInfo(protection, context);
           records.replace(name, content);
           logPut(before, after, kind, isFree, context);
         });
+  }
+
+  private void putInfo(Protection protection, MessageContext context) {
+    records.put(protection.info());
+    if (context.serviceVersion() >= VERSION) {
+      records.put(protection);
+    }
   }
 
   private void checkWrite(
@@ -269,6 +297,9 @@ public final class SecretService extends StoredQuotaService
         () -> {
           records.put(new SecretInfo(name, version, 0, 0, List.of(), owners, List.of()));
           records.replace(name, null);
+          if (context.serviceVersion() >= VERSION) {
+            records.deleteProtection(name);
+          }
           records.log(info, kind, context, context.client());
         });
   }
