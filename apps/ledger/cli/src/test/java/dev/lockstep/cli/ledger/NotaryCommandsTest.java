@@ -67,7 +67,7 @@ class NotaryCommandsTest {
     assertThat(group.path("r3")).doesNotExist();
     assertThat(group.refused("notary commit @g" + spend(1, 2))).contains("other inputs");
     assertThat(group.refused("notary commit @g" + spend(2, 2))).contains("quota");
-    assertThat(group.ok("status @g")).contains("1 of its 1 states");
+    assertThat(group.run("status @g").out()).contains("DEGRADED", "1 of its 1 states");
 
     group.ok("notary verify --trust @trust @r1" + transaction);
     group.ok("notary verify --trust @trust @r2" + transaction);
