@@ -1,5 +1,7 @@
 package dev.lockstep.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.Delivery;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -94,6 +97,14 @@ final class OfflineReplica {
               results::addAll,
               failure::complete,
               System::nanoTime);
+      // Exceptions of the past are no news, but the last one may explain a refusal.
+      AtomicReference<Runnable> explanation = new AtomicReference<>(() -> {});
+      executor.failures.divertTo(
+          (context, thrown) -> {
+            if (!failure.isDone()) {
+              explanation.set(() -> executor.failures.log(context, thrown));
+            }
+          });
       try {
         if (stored != null) {
           stored.start(segments, failure::complete);
@@ -142,7 +153,9 @@ final class OfflineReplica {
           await(1, executed -> {}, watch);
         }
         warning = check.warning();
-        if (!failure.isDone()) {
+        if (failure.isDone()) {
+          requireNonNull(explanation.get()).run();
+        } else {
           atEnd.run();
         }
       } finally {

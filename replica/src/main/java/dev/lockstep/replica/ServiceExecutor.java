@@ -73,7 +73,7 @@ final class ServiceExecutor {
   private final Replier replier;
   private final boolean quick;
   private final int resultBytes;
-  private final ServiceFailures failures;
+  final ServiceFailures failures;
   private final Latencies times;
   private final ThrownCommands thrown = new ThrownCommands();
   private final ReadExecution readExecution;

@@ -2,8 +2,10 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.MessageContext;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,7 @@ final class ServiceFailures {
   private final LongSupplier nanoTime;
   private long minuteStart;
   private int logged;
+  private volatile @Nullable BiConsumer<MessageContext, Throwable> diversion;
 
   ServiceFailures(int self, ReplicaCounters counters, LongSupplier nanoTime) {
     this.self = self;
@@ -40,6 +43,11 @@ final class ServiceFailures {
       throw (Error) e;
     }
     counters.serviceException();
+    BiConsumer<MessageContext, Throwable> instead = diversion;
+    if (instead != null) {
+      instead.accept(context, e);
+      return;
+    }
     long now = nanoTime.getAsLong();
     if (logged == 0 || now - minuteStart >= TimeUnit.MINUTES.toNanos(1)) {
       minuteStart = now;
@@ -47,7 +55,16 @@ final class ServiceFailures {
     }
     if (logged < MAX_LOGGED_PER_MINUTE) {
       logged++;
-      LOG.warn("replica {}: the service threw at {}", self, context, e);
+      log(context, e);
     }
+  }
+
+  void log(MessageContext context, Throwable e) {
+    LOG.warn("replica {}: the service threw at {}", self, context, e);
+  }
+
+  /** From now on the listener gets the exceptions, and the log does not. */
+  void divertTo(BiConsumer<MessageContext, Throwable> listener) {
+    diversion = listener;
   }
 }
