@@ -1,6 +1,7 @@
 package dev.lockstep.api;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * Calls a replicated service. Calls of one invoker are executed in the order in which they were
@@ -45,7 +46,16 @@ public interface Invoker {
    * @param key 1 to 255 characters, such as the number of an order
    */
   default Invoker withIdempotencyKey(String key) {
-    return new KeyedInvoker(this, key);
+    return withIdempotencyKey(key, UnaryOperator.identity());
+  }
+
+  /**
+   * The same for commands that can be spelled in several ways.
+   *
+   * @param normalForm gives equal bytes for commands that mean the same
+   */
+  default Invoker withIdempotencyKey(String key, UnaryOperator<byte[]> normalForm) {
+    return new KeyedInvoker(this, key, normalForm);
   }
 
   /**

@@ -111,7 +111,7 @@ public final class KeyedCommand {
       case REUSED ->
           throw new InvocationException(
               InvocationException.Outcome.REFUSED,
-              "the idempotency key belongs to another command");
+              "the idempotency key belongs to another command, which was executed");
       case FULL ->
           throw new InvocationException(
               InvocationException.Outcome.BUSY,

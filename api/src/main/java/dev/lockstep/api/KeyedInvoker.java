@@ -1,16 +1,22 @@
 package dev.lockstep.api;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /** Puts one idempotency key on each ordered call. */
 @NullMarked
-record KeyedInvoker(Invoker plain, String key) implements Invoker {
+record KeyedInvoker(Invoker plain, String key, UnaryOperator<byte[]> normalForm)
+    implements Invoker {
   KeyedInvoker {
     if (key.isEmpty() || key.length() > KeyedCommand.MAX_KEY_LENGTH) {
       throw new IllegalArgumentException(
           "an idempotency key has 1 to " + KeyedCommand.MAX_KEY_LENGTH + " characters");
     }
+  }
+
+  private byte[] keyed(byte[] operation) {
+    return KeyedCommand.of(key, normalForm.apply(operation), operation);
   }
 
   private static InvocationException unsupported() {
@@ -22,9 +28,7 @@ record KeyedInvoker(Invoker plain, String key) implements Invoker {
   @Override
   public CompletableFuture<byte[]> invokeOrderedAsync(byte[] operation) {
     return plain.keepsIdempotencyKeys()
-        ? plain
-            .invokeOrderedAsync(KeyedCommand.of(key, operation, operation))
-            .thenApply(KeyedCommand::result)
+        ? plain.invokeOrderedAsync(keyed(operation)).thenApply(KeyedCommand::result)
         : CompletableFuture.failedFuture(unsupported());
   }
 
@@ -33,7 +37,7 @@ record KeyedInvoker(Invoker plain, String key) implements Invoker {
     if (!plain.keepsIdempotencyKeys()) {
       throw unsupported();
     }
-    return KeyedCommand.result(plain.invokeOrdered(KeyedCommand.of(key, operation, operation)));
+    return KeyedCommand.result(plain.invokeOrdered(keyed(operation)));
   }
 
   @Override
@@ -47,7 +51,7 @@ record KeyedInvoker(Invoker plain, String key) implements Invoker {
   }
 
   @Override
-  public Invoker withIdempotencyKey(String other) {
-    return plain.withIdempotencyKey(other);
+  public Invoker withIdempotencyKey(String other, UnaryOperator<byte[]> otherForm) {
+    return plain.withIdempotencyKey(other, otherForm);
   }
 }

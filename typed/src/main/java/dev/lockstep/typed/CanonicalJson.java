@@ -8,7 +8,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +86,45 @@ final class CanonicalJson {
     } catch (IOException e) {
       throw malformed();
     }
+  }
+
+  /**
+   * The JSON from an offset on with sorted fields, whatever its type; or throws {@link Mismatch}.
+   */
+  static byte[] normalForm(byte[] bytes, int from) {
+    char[] text = text(bytes, from);
+    requireJson(text);
+    try (JsonParser in = JSON.createParser(text)) {
+      return (in.nextToken() == null ? "" : normalForm(in)).getBytes(UTF_8);
+    } catch (IOException e) {
+      throw malformed();
+    }
+  }
+
+  private static String normalForm(JsonParser in) throws IOException {
+    JsonToken first = in.currentToken();
+    if (first == JsonToken.FIELD_NAME) {
+      String name = quoted(in.getText());
+      in.nextToken();
+      return name + ":" + normalForm(in);
+    } else if (!first.isStructStart()) {
+      return first == JsonToken.VALUE_STRING ? quoted(in.getText()) : in.getText();
+    }
+    List<String> parts = new ArrayList<>();
+    while (!in.nextToken().isStructEnd()) {
+      parts.add(normalForm(in));
+    }
+    if (first == JsonToken.START_ARRAY) {
+      return "[" + String.join(",", parts) + "]";
+    }
+    Collections.sort(parts);
+    return "{" + String.join(",", parts) + "}";
+  }
+
+  private static String quoted(String text) {
+    StringBuilder out = new StringBuilder();
+    quote(text, out);
+    return out.toString();
   }
 
   private static char[] text(byte[] bytes, int from) {

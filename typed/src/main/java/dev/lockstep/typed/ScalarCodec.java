@@ -37,7 +37,9 @@ record ScalarCodec(
     BiConsumer<Object, StringBuilder> printer,
     @Nullable Object absent)
     implements Codec {
-  private static final String DATE = "[0-9]{4}-[0-9]{2}-[0-9]{2}";
+  /** A year outside 0000 to 9999 has a sign, as in ISO 8601. */
+  private static final String DATE = "([0-9]{4}|\\+[1-9][0-9]{4,9}|-[0-9]{4,10})-[0-9]{2}-[0-9]{2}";
+
   private static final Pattern DECIMAL_FORM = Pattern.compile("-?[0-9]{1,100}(\\.[0-9]{1,100})?");
 
   private static final Codec BOOLEAN =
@@ -111,7 +113,7 @@ record ScalarCodec(
                   "date-time",
                   "a time like \"2030-01-31T12:00:00Z\"",
                   DATE + "T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,9})?(Z|[+-][0-9]{2}:[0-9]{2})",
-                  text -> OffsetDateTime.parse(text).toInstant())),
+                  ScalarCodec::instant)),
           Map.entry(
               LocalDate.class,
               formed("date", "a date like \"2030-01-31\"", DATE, LocalDate::parse)),
@@ -120,8 +122,13 @@ record ScalarCodec(
               formed(
                   "duration",
                   "a duration like \"PT1H30M\"",
-                  "P([0-9]{1,7}D)?(T(-?[0-9]{1,9}H)?(-?[0-9]{1,9}M)?(-?[0-9]{1,12}(\\.[0-9]{1,9})?S)?)?",
+                  "P([0-9]{1,7}D)?(T(-?[0-9]{1,16}H)?(-?[0-9]{1,9}M)?(-?[0-9]{1,12}(\\.[0-9]{1,9})?S)?)?",
                   Duration::parse)));
+
+  /** Only an {@code Instant} reaches the years with ten digits. */
+  private static Instant instant(String text) {
+    return text.indexOf('-', 1) > 10 ? Instant.parse(text) : OffsetDateTime.parse(text).toInstant();
+  }
 
   private static String type(String type, String format) {
     return "\"type\":\"" + type + (format.isEmpty() ? "" : "\",\"format\":\"" + format) + "\"";

@@ -37,6 +37,19 @@ public final class TypedCalls {
   }
 
   /**
+   * The command without its spelling: white space, escapes and the order of fields. An idempotency
+   * key belongs to this form, so a call can be repeated by any client.
+   */
+  public static byte[] normalForm(byte[] command) {
+    String method = firstWord(command);
+    try {
+      return command(method, CanonicalJson.normalForm(command, after(method, command)));
+    } catch (Mismatch malformed) {
+      return command;
+    }
+  }
+
+  /**
    * The JSON in a reply; empty for a void method.
    *
    * @throws RefusedException if the call has changed nothing

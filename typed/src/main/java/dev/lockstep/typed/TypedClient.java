@@ -55,7 +55,7 @@ public final class TypedClient<T> {
 
   /** A client for one command; see {@link Invoker#withIdempotencyKey}. */
   public TypedClient<T> withIdempotencyKey(String key) {
-    return new TypedClient<>(api, methods, invoker.withIdempotencyKey(key));
+    return new TypedClient<>(api, methods, invoker.withIdempotencyKey(key, TypedCalls::normalForm));
   }
 
   /** The service, whose methods wait for their results. */

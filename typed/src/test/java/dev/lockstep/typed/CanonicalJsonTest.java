@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -171,5 +174,49 @@ class CanonicalJsonTest {
         .map(key -> codec.decode(key, 0))
         .isEqualTo(pairs);
     assertThat(keys.get(4)).asHexString().isEqualTo("6263008000000000000001");
+  }
+
+  private static String roundTrip(Object value) {
+    Codec codec = Codecs.of(value.getClass(), "");
+    byte[] json = CanonicalJson.write("", codec, value, 1);
+    assertThat(CanonicalJson.read(json, 0, codec, 1)).isEqualTo(value);
+    return new String(json, UTF_8).replace("\"", "");
+  }
+
+  @Test
+  void everyTimeHasAnEncoding() {
+    assertThat(
+            Stream.of(
+                    Instant.MAX,
+                    Instant.MIN,
+                    OffsetDateTime.parse("9999-12-31T23:00:00-05:00").toInstant(),
+                    OffsetDateTime.parse("0000-01-01T00:00:00+01:00").toInstant(),
+                    LocalDate.MAX,
+                    LocalDate.MIN,
+                    ChronoUnit.FOREVER.getDuration(),
+                    Duration.ofSeconds(Long.MIN_VALUE))
+                .map(CanonicalJsonTest::roundTrip))
+        .containsExactly(
+            "+1000000000-12-31T23:59:59.999999999Z",
+            "-1000000000-01-01T00:00:00Z",
+            "+10000-01-01T04:00:00Z",
+            "-0001-12-31T23:00:00Z",
+            "+999999999-12-31",
+            "-999999999-01-01",
+            "PT2562047788015215H30M7.999999999S",
+            "PT-2562047788015215H-30M-8S");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      pay { "b": [2, 1, {"y":null, "x":1.50}], "\\u0061": "\\/" }| pay {"a":"/","b":[2,1,{"x":1.50,"y":null}]}
+      pay {"a": | pay {"a":
+      pay "\\ud800"| pay "\\ud800"
+      """)
+  void normalFormIsFixed(String command, String expected) {
+    assertThat(TypedCalls.normalForm(command.getBytes(UTF_8))).asString(UTF_8).isEqualTo(expected);
   }
 }

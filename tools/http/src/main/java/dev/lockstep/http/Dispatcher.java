@@ -1,5 +1,6 @@
 package dev.lockstep.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
@@ -93,6 +94,14 @@ final class Dispatcher {
   private static Response unstarted(Throwable failure, boolean hasKey) {
     Problem problem = Problem.of(failure, true);
     return (hasKey ? problem.ofKeyedRequest() : problem).response();
+  }
+
+  private static byte[] meaning(Route route, String head, Request call) {
+    if (route.spec.keyedBy != null) {
+      return route.spec.keyedBy.apply(call);
+    }
+    byte[] line = (head + "\n").getBytes(UTF_8);
+    return ByteBuffer.allocate(line.length + call.body().length).put(line).put(call.body()).array();
   }
 
   /** One request, from its head to its response. */
@@ -261,7 +270,9 @@ final class Dispatcher {
                       key == null || chosen.spec.isReadOnly
                           ? start(chosen, call)
                           : caller.keys.once(
-                              key, head, call.body(), keyed -> start(chosen, call.with(keyed))))
+                              key,
+                              meaning(chosen, head, call),
+                              keyed -> start(chosen, call.with(keyed))))
               .exceptionally(failure -> unstarted(failure, key != null));
       isCalling = true;
       calls++;

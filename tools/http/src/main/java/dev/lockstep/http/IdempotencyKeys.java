@@ -1,6 +1,5 @@
 package dev.lockstep.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.api.KeyedCommand;
 import java.security.MessageDigest;
@@ -46,21 +45,18 @@ final class IdempotencyKeys {
   /**
    * Starts the call, unless the key is known.
    *
-   * @param head all of the request that has a meaning, except for its body
+   * @param meaning what must be equal in each repetition
    * @param start returns a future that does not fail
    */
   CompletableFuture<Response> once(
-      String key,
-      String head,
-      byte[] body,
-      Function<KeyedRequest, CompletableFuture<Response>> start) {
+      String key, byte[] meaning, Function<KeyedRequest, CompletableFuture<Response>> start) {
     if (key.isEmpty() || key.length() > KEY_MAX) {
       throw Problem.badRequest("An " + HEADER + " has 1 to " + KEY_MAX + " characters.");
     }
-    Call call = new Call(fingerprint(head, body), new CompletableFuture<>());
+    Call call = new Call(fingerprint(meaning), new CompletableFuture<>());
     Call first = register(key, call);
     if (first == null) {
-      KeyedRequest keyed = new KeyedRequest(key, call.fingerprint);
+      KeyedRequest keyed = new KeyedRequest(key, meaning);
       keyed
           .run(() -> start.apply(keyed))
           .thenAccept(
@@ -77,7 +73,9 @@ final class IdempotencyKeys {
 
   static Problem reused() {
     return Problem.notExecuted(
-        422, "key-reused", "This " + HEADER + " belongs to another request.");
+        422,
+        "key-reused",
+        "This " + HEADER + " belongs to another request, which may have taken effect.");
   }
 
   static Response replayed(Response response) {
@@ -108,11 +106,9 @@ final class IdempotencyKeys {
     }
   }
 
-  private static byte[] fingerprint(String head, byte[] body) {
+  private static byte[] fingerprint(byte[] meaning) {
     try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update((head + "\n").getBytes(UTF_8));
-      return digest.digest(body);
+      return MessageDigest.getInstance("SHA-256").digest(meaning);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JVM has SHA-256", e);
     }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class KeyedRequest {
   private final String key;
-  private final byte[] fingerprint;
+  private final byte[] meaning;
   private final AtomicInteger steps = new AtomicInteger();
   private volatile boolean isReplay;
 
-  KeyedRequest(String key, byte[] fingerprint) {
+  KeyedRequest(String key, byte[] meaning) {
     this.key = key;
-    this.fingerprint = fingerprint;
+    this.meaning = meaning;
   }
 
   boolean isKeptInGroup() {
@@ -56,7 +56,7 @@ final class KeyedRequest {
         isReplay = false;
         return group
             .invokeOrderedAsync(
-                KeyedCommand.of(step == 0 ? key : key + "\n" + step, fingerprint, operation))
+                KeyedCommand.of(step == 0 ? key : key + "\n" + step, meaning, operation))
             .handle(KeyedRequest.this::result);
       }
 

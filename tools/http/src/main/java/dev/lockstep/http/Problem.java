@@ -2,6 +2,7 @@ package dev.lockstep.http;
 
 import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.typed.RefusedException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -107,6 +108,8 @@ public final class Problem extends RuntimeException {
     String detail = String.valueOf(cause.getMessage());
     if (cause instanceof CommandThrewException) {
       return failed("service-threw", detail, InvocationException.Outcome.EXECUTED, isReadOnly);
+    } else if (cause instanceof RefusedException refused) {
+      return notExecuted(status(refused), refused.code(), detail);
     } else if (cause instanceof InvocationException call) {
       return switch (call.outcome()) {
         case BUSY -> busy(detail);
@@ -125,6 +128,17 @@ public final class Problem extends RuntimeException {
         "The request failed unexpectedly; the server's log has the reason.",
         InvocationException.Outcome.MAY_EXECUTE,
         isReadOnly);
+  }
+
+  private static int status(RefusedException refused) {
+    return switch (refused.code()) {
+      case RefusedException.INVALID_ARGUMENT -> 400;
+      case "forbidden" -> 403;
+      case RefusedException.UNKNOWN_METHOD, "not-found" -> 404;
+      case "conflict" -> 409;
+      case RefusedException.SERVICE_THREW -> 500;
+      default -> 422;
+    };
   }
 
   private static Problem failed(

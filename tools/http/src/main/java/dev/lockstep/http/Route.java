@@ -117,6 +117,7 @@ public final class Route {
     @Nullable Content body;
     @Nullable Content reply;
     @Nullable Family family;
+    @Nullable Function<Request, byte[]> keyedBy;
     boolean isReadOnly;
     boolean isOpen;
     boolean takesRest;
@@ -191,6 +192,15 @@ public final class Route {
     /** The call changes nothing, so it can be repeated after any failure. */
     public Builder readOnly() {
       isReadOnly = true;
+      return this;
+    }
+
+    /**
+     * What must be equal in requests with one {@code Idempotency-Key}, in place of their URL,
+     * headers and body. If it is the route's only command, a Java client can repeat that too.
+     */
+    public Builder keyedBy(Function<Request, byte[]> meaning) {
+      keyedBy = meaning;
       return this;
     }
 

@@ -259,7 +259,6 @@ class WebServerTest {
         key ->
             keys.once(
                 key,
-                "",
                 new byte[0],
                 keyed -> completedFuture(Response.text("" + calls.incrementAndGet())));
     call.accept("a");

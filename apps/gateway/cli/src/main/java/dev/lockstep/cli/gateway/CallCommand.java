@@ -159,7 +159,7 @@ final class CallCommand implements Callable<Integer> {
       throw new IOException(
           "the argument is too long: this group's commands have at most " + most + " bytes");
     }
-    Invoker invoker = key == null ? proxy : proxy.withIdempotencyKey(key);
+    Invoker invoker = key == null ? proxy : proxy.withIdempotencyKey(key, TypedCalls::normalForm);
     byte[] result =
         TypedCalls.result(
             operation.isRead() ? invoker.invokeUnordered(command) : invoker.invokeOrdered(command));

@@ -1,10 +1,15 @@
 package dev.lockstep.cli.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.typed.TypedClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -92,5 +97,45 @@ class TypedRoutesTest extends GroupTest {
           .startsWith("200");
       assertThat(gateway.ask("DELETE", "/v1/kv/a", null, "If-Match", "*")).startsWith("412");
     }
+  }
+
+  @Test
+  void keyedCallIsTheSameInAnySpellingAndFromAnyClient() throws Exception {
+    group.init("--replicas 1");
+    group.ok("up @g" + SERVICE);
+    try (RunningGateway gateway = RunningGateway.of(group, "@g");
+        ServiceProxy proxy =
+            ServiceProxy.builder(ClientDirectory.open(group.path("g/client"))).build()) {
+      assertThat(call(gateway, "pay", "{ \"\\u0061mount\": 10 }\r\n", KEY, "k"))
+          .isEqualTo("200 10");
+      assertThat(call(gateway, "pay", TEN, KEY, "k")).isEqualTo("200 10");
+      assertThat(group.ok("call @g pay {\"amoun\\u0074\":10} --idempotency-key k"))
+          .isEqualToIgnoringNewLines("10");
+      TypedClient<Bank> bank = TypedClient.of(Bank.class, proxy).withIdempotencyKey("k");
+      assertThat(bank.service().pay(new Bank.Payment(10))).isEqualTo(10);
+      assertThat(bank.callAsync(each -> each.pay(new Bank.Payment(10))).join()).isEqualTo(10);
+      assertThatThrownBy(() -> bank.service().pay(new Bank.Payment(11)))
+          .hasMessageContaining("another command");
+
+      byte[] raw = "pay {\"amount\": 1}".getBytes(UTF_8);
+      assertThat(proxy.withIdempotencyKey("raw").invokeOrdered(raw)).asString().isEqualTo("ok 11");
+      assertThat(gateway.ask("POST", "/v1/commands", new String(raw, UTF_8), KEY, "raw"))
+          .isEqualTo("200 ok 11");
+      assertThat(bank.service().total()).isEqualTo(11);
+    }
+  }
+
+  @Test
+  void trialOfCodeShowsNoExceptionOfThePast() throws Exception {
+    group.init("--replicas 1");
+    group.ok("up @g" + SERVICE);
+    group.ok("call @g pay " + TEN);
+    assertThat(group.refused("call @g pay {\"amount\":" + Long.MAX_VALUE + "}"))
+        .contains("service-threw");
+    group.ok("down @g");
+    long logged = Files.size(group.log());
+    assertThat(group.ok("replay @g")).contains("keep their effects");
+    assertThat(Files.readString(group.log()).substring((int) logged))
+        .doesNotContain("ArithmeticException");
   }
 }

@@ -8,6 +8,7 @@ import dev.lockstep.api.PushListener;
 import dev.lockstep.api.ServiceWrapper;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.http.EventStream;
+import dev.lockstep.http.Request;
 import dev.lockstep.http.Response;
 import dev.lockstep.http.Route;
 import java.util.Arrays;
@@ -44,6 +45,7 @@ public final class ServiceRoutes {
                 "Have the service execute a command, in the total order.")
             .accepts(byte[].class)
             .returns(byte[].class)
+            .keyedBy(Request::body)
             .async(
                 request ->
                     request.calls(invoker).invokeOrderedAsync(request.body()).thenApply(response)),

@@ -16,10 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A route for each method of a typed service. The group describes them, so they follow its
@@ -96,6 +94,7 @@ public final class TypedRoutes implements Route.Family {
     method.argument().ifPresent(route::acceptsJson);
     method.result().ifPresent(route::returnsJson);
     return (method.isRead() ? route.readOnly() : route)
+        .keyedBy(request -> TypedCalls.normalForm(TypedCalls.command(name, request.body())))
         .async(
             request -> {
               byte[] command = TypedCalls.command(name, request.body());
@@ -103,32 +102,15 @@ public final class TypedRoutes implements Route.Family {
                       method.isRead()
                           ? proxy.invokeUnorderedAsync(command)
                           : request.calls(proxy).invokeOrderedAsync(command))
-                  .handle(TypedRoutes::response);
+                  .thenApply(TypedRoutes::response);
             });
   }
 
-  private static Response response(byte[] json, @Nullable Throwable failure) {
-    if (failure == null) {
-      return json.length == 0
-          ? Response.empty()
-          : Response.of(
-              "application/json",
-              ByteBuffer.allocate(json.length + 1).put(json).put((byte) '\n').array());
-    } else if (failure.getCause() instanceof RefusedException refused) {
-      throw Problem.notExecuted(
-          status(refused.code()), refused.code(), String.valueOf(refused.getMessage()));
-    }
-    throw new CompletionException(failure.getCause());
-  }
-
-  private static int status(String code) {
-    return switch (code) {
-      case RefusedException.INVALID_ARGUMENT -> 400;
-      case "forbidden" -> 403;
-      case RefusedException.UNKNOWN_METHOD, "not-found" -> 404;
-      case "conflict" -> 409;
-      case RefusedException.SERVICE_THREW -> 500;
-      default -> 422;
-    };
+  private static Response response(byte[] json) {
+    return json.length == 0
+        ? Response.empty()
+        : Response.of(
+            "application/json",
+            ByteBuffer.allocate(json.length + 1).put(json).put((byte) '\n').array());
   }
 }
