@@ -39,11 +39,12 @@ class ManualLinksTest {
   }
 
   @Test
-  void theReadmeLinksToEveryPage() throws IOException {
-    assertThat(Files.readString(ROOT.resolve("README.md")))
+  void theIndexLinksToEveryPage() throws IOException {
+    assertThat(ManualPage.read("README.md").text())
         .contains(
             pages(ManualPage.DOCS, 2).stream()
-                .map(page -> "(docs/" + ManualPage.DOCS.relativize(page) + ")")
+                .filter(page -> !page.endsWith("README.md"))
+                .map(page -> "(" + ManualPage.DOCS.relativize(page) + ")")
                 .toList());
   }
 

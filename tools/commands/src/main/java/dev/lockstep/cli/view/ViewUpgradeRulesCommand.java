@@ -46,6 +46,9 @@ public final class ViewUpgradeRulesCommand implements Callable<Integer> {
                 : ViewChange::withThirdRules);
       }
       group.say("The group runs under rules version %d.", group.manager().view().rulesVersion());
+      if (group.manager().view().rulesVersion() == RulesVersion.SECOND) {
+        group.say("Once no replica runs release 0.4, --to 3 switches to version 3.");
+      }
       return 0;
     }
   }
