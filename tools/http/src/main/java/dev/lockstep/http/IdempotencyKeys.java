@@ -1,6 +1,5 @@
 package dev.lockstep.http;
 
-
 import dev.lockstep.api.KeyedCommand;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
