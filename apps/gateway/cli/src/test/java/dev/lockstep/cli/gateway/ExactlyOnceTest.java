@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.ServingCommand;
+import dev.lockstep.cli.fixtures.TestGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -36,8 +37,10 @@ class ExactlyOnceTest extends GroupTest {
   private static final int CALLERS = 16;
   private static final int KILLS = 8;
   private static final Path NGINX = Path.of("/usr/sbin/nginx");
+  private static final List<String> JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
 
   private final ServingCommand[] gateways = new ServingCommand[2];
+  private final ServingCommand[] replicas = new ServingCommand[4];
   private final AtomicInteger next = new AtomicInteger();
   private final AtomicInteger replayed = new AtomicInteger();
   private final Semaphore allowed = new Semaphore(0);
@@ -47,10 +50,13 @@ class ExactlyOnceTest extends GroupTest {
   void eachPaymentIsMadeOnceAndItsCallerLearnsTheResult() throws Exception {
     assumeTrue(Files.isExecutable(NGINX), "nginx is not installed");
     group.init("");
-    group.ok("up @g --service " + Bank.Service.class.getName());
     ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
     Process nginx = nginx();
     try {
+      for (int id = 0; id < replicas.length; id++) {
+        startReplica(id);
+      }
+      awaitReplicas();
       startGateway(0);
       startGateway(1);
       List<Future<Void>> callers =
@@ -74,7 +80,10 @@ class ExactlyOnceTest extends GroupTest {
           "[measured] " + PAYMENTS + " payments, " + replayed + " answered from their key");
     } finally {
       threads.shutdownNow();
-      Stream.of(gateways).filter(Objects::nonNull).forEach(ServingCommand::close);
+      Stream.of(gateways, replicas)
+          .flatMap(Stream::of)
+          .filter(Objects::nonNull)
+          .forEach(ServingCommand::close);
       nginx.destroy();
       nginx.waitFor();
     }
@@ -85,18 +94,25 @@ class ExactlyOnceTest extends GroupTest {
     gateways[round % 2].close();
     for (int id = 0; id < 4; id++) {
       if (id == round || round == 5) {
-        ProcessHandle replica =
-            ProcessHandle.of(
-                    Long.parseLong(
-                        Files.readString(group.path("g/replica-" + id + "/replica.pid"))
-                            .split("\\s")[0]))
-                .orElseThrow();
-        replica.destroyForcibly();
-        replica.onExit().get();
+        replicas[id].close();
+        startReplica(id);
       }
     }
     startGateway(round % 2);
-    group.ok("up @g");
+    awaitReplicas();
+  }
+
+  private void startReplica(int id) throws IOException {
+    replicas[id] =
+        ServingCommand.inJvm(
+            group.path(""),
+            JVM,
+            group.arguments(
+                "replica @g/replica-" + id + " --service " + Bank.Service.class.getName()));
+  }
+
+  private void awaitReplicas() throws Exception {
+    TestGroup.await("all replicas", () -> group.run("status @g").code() == 0);
   }
 
   private int port(int index) {
@@ -107,7 +123,7 @@ class ExactlyOnceTest extends GroupTest {
     gateways[index] =
         ServingCommand.inJvm(
             group.path(""),
-            List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
+            JVM,
             group.arguments("gateway @g --timeout 3 --host-name bank --listen " + port(index)));
     gateways[index].await("(listens)");
   }
