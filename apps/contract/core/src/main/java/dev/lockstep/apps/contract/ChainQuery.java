@@ -18,26 +18,33 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ChainQuery {
+  /** It keeps no part of the tree; see {@link Parsed}. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Question(boolean isServed, String kind, String address, byte[] argument) {
+    static Question of(byte[] request) {
+      JsonNode json = Fields.parse(new String(request, UTF_8));
+      String kind = Fields.variant(json).equals("wasm") ? Fields.variant(json.path("wasm")) : "";
+      if (!List.of("smart", "raw", "contract_info").contains(kind)) {
+        return new Question(false, kind.isEmpty() ? Fields.variant(json) : kind, "", new byte[0]);
+      }
+      JsonNode fields = json.path("wasm").path(kind);
+      return new Question(
+          true,
+          kind,
+          Fields.text(fields, "contract_addr"),
+          Fields.binary(fields, kind.equals("raw") ? "key" : "msg"));
+    }
+  }
+
   private ChainQuery() {}
 
   /** A failure is an answer too, so that the contract can go on. */
   static JsonNode answer(
       byte[] request, Registry registry, Gas gas, BiFunction<ContractInfo, byte[], byte[]> smart) {
     gas.charge(Gas.ENTRY);
-    String kind;
-    String address;
-    byte[] argument;
+    Question question;
     try {
-      JsonNode json = Fields.parse(new String(request, UTF_8));
-      kind = Fields.variant(json).equals("wasm") ? Fields.variant(json.path("wasm")) : "";
-      if (!List.of("smart", "raw", "contract_info").contains(kind)) {
-        return error(
-            "unsupported_request",
-            Fields.object().put("kind", kind.isEmpty() ? Fields.variant(json) : kind));
-      }
-      JsonNode fields = json.path("wasm").path(kind);
-      address = Fields.text(fields, "contract_addr");
-      argument = Fields.binary(fields, kind.equals("raw") ? "key" : "msg");
+      question = Question.of(request);
     } catch (Trap malformed) {
       return error(
           "invalid_request",
@@ -45,7 +52,12 @@ final class ChainQuery {
               .put("error", malformed.getMessage())
               .put("request", Fields.base64(request)));
     }
-    if (kind.equals("raw") && Program.isAddress(address)) {
+    String kind = question.kind;
+    String address = question.address;
+    byte[] argument = question.argument;
+    if (!question.isServed) {
+      return error("unsupported_request", Fields.object().put("kind", kind));
+    } else if (kind.equals("raw") && Program.isAddress(address)) {
       return ok(
           Objects.requireNonNullElse(
               registry.store().get(Keys.join(Keys.storage(address), argument)), new byte[0]));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ final class MessageTree {
 
   @SuppressWarnings("ArrayRecordComponent")
   private record Done(String address, String response, byte @Nullable [] data) {}
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Response(byte @Nullable [] data, List<Supplier<SubMessage>> messages) {}
 
   private final Registry registry;
   private final EntryPoints entries;
@@ -138,6 +142,17 @@ final class MessageTree {
       ContractInfo contract, String entry, List<byte[]> arguments, Gas gas, int depth) {
     String text = entries.call(contract, entry, arguments, gas);
     gas.charge(text.length());
+    Response response = read(contract, entry, text);
+    byte[] data = response.data;
+    for (int i = 0; i < response.messages.size(); i++) {
+      byte[] replaced = send(contract.address(), i, response.messages.get(i).get(), gas, depth + 1);
+      data = replaced == null ? data : replaced;
+    }
+    return new Done(contract.address(), text, data);
+  }
+
+  /** Adds the events, and keeps no part of the tree; see {@link Parsed}. */
+  private Response read(ContractInfo contract, String entry, String text) {
     JsonNode response = Fields.parse(text);
     announce(contract, entry);
     byte[] data = null;
@@ -150,12 +165,18 @@ final class MessageTree {
         throw malformed;
       }
     }
-    JsonNode messages = Fields.array(response, "messages");
-    for (int i = 0; i < messages.size(); i++) {
-      byte[] replaced = send(contract.address(), i, SubMessage.of(messages.get(i)), gas, depth + 1);
-      data = replaced == null ? data : replaced;
+    List<Supplier<SubMessage>> messages = new ArrayList<>();
+    for (JsonNode each : Fields.array(response, "messages")) {
+      try {
+        SubMessage message = SubMessage.of(each);
+        messages.add(() -> message);
+      } catch (Trap malformed) {
+        // The call fails there, so the rest never runs.
+        messages.add(Parsed.failing(malformed));
+        break;
+      }
     }
-    return new Done(contract.address(), text, data);
+    return new Response(data, messages);
   }
 
   /** Returns the data of the sender's reply, if it has one. */
@@ -164,7 +185,7 @@ final class MessageTree {
     int firstEvent = events.size();
     ObjectNode result;
     try {
-      Done done = entries.layer(() -> dispatch(sender, message.message(), part, depth));
+      Done done = entries.layer(() -> dispatch(sender, message.message().get(), part, depth));
       if (!message.wantsReply(true)) {
         return null;
       }

@@ -9,12 +9,19 @@ import dev.lockstep.protocol.bytes.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** A message in a contract's response, and the reply that the contract wants to it. */
 @NullMarked
-record SubMessage(BigInteger id, String payload, long gasLimit, String replyOn, JsonNode body) {
+record SubMessage(
+    BigInteger id,
+    String payload,
+    long gasLimit,
+    String replyOn,
+    String kind,
+    Supplier<ContractMessage> message) {
   static SubMessage of(JsonNode json) {
     String replyOn = Fields.text(json, "reply_on");
     Fields.require(List.of("always", "success", "error", "never").contains(replyOn), "reply_on");
@@ -22,12 +29,15 @@ record SubMessage(BigInteger id, String payload, long gasLimit, String replyOn, 
         Fields.isAbsent(json.path("gas_limit"))
             ? Long.MAX_VALUE
             : Fields.u64(json, "gas_limit").min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
+    JsonNode body = json.path("msg");
+    String kind = Fields.variant(body).equals("wasm") ? Fields.variant(body.path("wasm")) : "";
     return new SubMessage(
         Fields.u64(json, "id"),
         Fields.base64(Fields.binary(json, "payload")),
         limit,
         replyOn,
-        json.path("msg"));
+        kind,
+        Parsed.now(() -> message(kind, body.path("wasm").path(kind))));
   }
 
   boolean wantsReply(boolean succeeded) {
@@ -35,9 +45,7 @@ record SubMessage(BigInteger id, String payload, long gasLimit, String replyOn, 
   }
 
   /** Throws a {@link Trap} for a kind that is not served. */
-  ContractMessage message() {
-    String kind = Fields.variant(body).equals("wasm") ? Fields.variant(body.path("wasm")) : "";
-    JsonNode fields = body.path("wasm").path(kind);
+  private static ContractMessage message(String kind, JsonNode fields) {
     if (!Fields.array(fields, "funds").isEmpty()) {
       throw new Trap("it has funds, and there are no coins");
     }
@@ -74,7 +82,6 @@ record SubMessage(BigInteger id, String payload, long gasLimit, String replyOn, 
 
   /** The result of a success. Its data is the protobuf response that wasmd would give. */
   ObjectNode success(String address, byte @Nullable [] data, JsonNode events) {
-    String kind = Fields.variant(body.path("wasm"));
     ByteArrayOutputStream response = new ByteArrayOutputStream();
     if (kind.equals("instantiate")) {
       field(response, 1, address.getBytes(UTF_8));

@@ -57,6 +57,32 @@ class SmallHeapTest {
         .isEqualTo(Result.Kind.OK);
   }
 
+  @Test
+  void nestedMessagesWithBulkyResponses(@TempDir Path folder) throws Exception {
+    byte[] relay = DirectContracts.module("relay");
+    SmallHeap.run(folder, 40, heap -> nest(relay));
+  }
+
+  /** As a tree, each response takes about 50 times its length. */
+  private static void nest(byte[] relay) {
+    DirectContracts contracts = new DirectContracts(Map.of());
+    contracts.upgrade();
+    ContractClient client = contracts.as(DirectContracts.DEPLOYER);
+    String code = client.store(relay).name();
+    String bulk = "[" + ("[".repeat(50) + "]".repeat(50) + ",").repeat(1_200) + "0]";
+    String address = client.instantiate(code, "{\"ok\":{}}", 0).name();
+    for (int i = 0; i < 9; i++) {
+      String response =
+          """
+          {"ok":{"messages":[{"id":1,"reply_on":"never","msg":{"wasm":{"execute":
+          {"contract_addr":"%s","msg":"e30=","bulk":%s}}}}]}}"""
+              .formatted(address, bulk);
+      address = client.instantiate(code, response, 0).name();
+    }
+    assertThat(client.send(ContractMessage.execute(address, "{}"), 0).kind())
+        .isEqualTo(Result.Kind.OK);
+  }
+
   private static String deploy(ContractClient client, byte[] module) {
     Result made = client.instantiate(client.store(module).name(), "{\"supply\":9}", MAX_GAS);
     assertThat(made.kind()).isEqualTo(Result.Kind.OK);
