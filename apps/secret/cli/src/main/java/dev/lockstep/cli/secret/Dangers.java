@@ -66,7 +66,7 @@ record Dangers(ViewChange before, ViewChange after, boolean isRestore) {
     String danger =
         protection.lowestThreshold() <= faults
             ? "could be read by f = " + faults + " replicas"
-            : "may have had a threshold of " + faults + " or less before";
+            : "may have a value that once had a threshold of " + faults + " or less";
     String upgrade =
         before.serviceVersion() < SecretService.VERSION
             ? "run 'lockstep view upgrade-service', and "
@@ -81,7 +81,7 @@ record Dangers(ViewChange before, ViewChange after, boolean isRestore) {
         upgrade
             + "have an owner "
             + reshare
-            + "put a new value, because logs and backups keep the earlier shares");
+            + "put a new value with --new-value, because logs and backups keep the earlier shares");
   }
 
   private Optional<Loss> loss(SecretInfo secret, String danger, String remedy) {

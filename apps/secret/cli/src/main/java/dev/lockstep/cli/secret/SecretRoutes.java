@@ -15,6 +15,7 @@ import dev.lockstep.http.Route;
 import dev.lockstep.services.ServiceException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -67,6 +68,10 @@ final class SecretRoutes {
                     "Create a secret that the gateway's client owns, or replace its value."))
             .query(
                 "coOwner", boolean.class, "true to replace a secret that another client created.")
+            .query(
+                "newValue",
+                boolean.class,
+                "true to state that the value was never sent to the group before.")
             .header(
                 IF_MATCH,
                 "ETags of which the secret must have one, or * if it must have any value.")
@@ -104,10 +109,8 @@ final class SecretRoutes {
     if (request.body().length == 0) {
       throw Problem.badRequest("The value is empty.");
     }
-    String coOwner = request.query("coOwner").orElse("false");
-    if (!List.of("true", "false").contains(coOwner)) {
-      throw Problem.badRequest("The parameter coOwner is true or false.");
-    }
+    Set<SecretClient.PutOption> options =
+        ValueCommands.options(flag(request, "coOwner"), flag(request, "newValue"));
     LongPredicate expected =
         request
             .header(IF_MATCH)
@@ -120,11 +123,17 @@ final class SecretRoutes {
                     .orElse(version -> false)
                     .negate());
     SecretInfo written =
-        writing(request)
-            .putIf(
-                expected, request.path("name"), request.body(), List.of(), coOwner.equals("true"));
+        writing(request).putIf(expected, request.path("name"), request.body(), List.of(), options);
     return Response.json(Shown.secret(written, proxy.view()))
         .withHeader("ETag", tag(written.version()));
+  }
+
+  private static boolean flag(Request request, String name) {
+    String text = request.query(name).orElse("false");
+    if (!List.of("true", "false").contains(text)) {
+      throw Problem.badRequest("The parameter " + name + " is true or false.");
+    }
+    return text.equals("true");
   }
 
   private static LongPredicate matching(String header) {

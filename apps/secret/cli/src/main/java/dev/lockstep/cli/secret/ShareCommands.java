@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -58,11 +59,12 @@ final class ShareCommands {
       List<Protection> protections = secrets.protections();
       List<SecretInfo> infos = protections.stream().map(Protection::info).toList();
       int faults = proxy.view().faults();
-      Set<String> exposed =
-          protections.stream()
-              .filter(each -> each.lowestThreshold() <= Math.max(1, faults))
-              .map(each -> each.info().name())
-              .collect(Collectors.toCollection(TreeSet::new));
+      int tolerated = Math.max(1, faults);
+      Set<String> exposed = names(protections, each -> each.lowestThreshold() <= tolerated);
+      Set<String> doubtful =
+          names(
+              protections,
+              each -> each.lowestThreshold() > tolerated && !each.withstands(tolerated));
       List<Shown.Secret> all =
           infos.stream().map(info -> Shown.secret(info, proxy.view())).toList();
       List<Bytes> unusable = new ArrayList<>(proxy.view().revokedIdentities());
@@ -76,7 +78,16 @@ final class ShareCommands {
               .collect(Collectors.toCollection(TreeSet::new));
       if (json) {
         Json.print(
-            out, Json.fields("secrets", all, "without_usable_owner", stranded, "exposed", exposed));
+            out,
+            Json.fields(
+                "secrets",
+                all,
+                "without_usable_owner",
+                stranded,
+                "exposed",
+                exposed,
+                "possibly_exposed",
+                doubtful));
       } else if (all.isEmpty()) {
         out.println("There are no secrets.");
       } else {
@@ -84,6 +95,9 @@ final class ShareCommands {
             each ->
                 out.println(
                     describe(each, faults, exposed.contains(each.name()))
+                        + (doubtful.contains(each.name())
+                            ? "; f replicas MAY read it, unless its value is new"
+                            : "")
                         + (stranded.contains(each.name()) ? "; NO USABLE OWNER" : "")));
       }
       if (secrets.pendingResumption().isPresent()) {
@@ -101,7 +115,7 @@ final class ShareCommands {
       }
       if (!exposed.isEmpty()) {
         throw new CommandFailure(
-            "%d of %d values have been shared with too low a threshold, and logs and backups keep those shares; their owners put a new value"
+            "%d of %d values have been shared with too low a threshold, and logs and backups keep those shares; their owners put a new value with --new-value"
                 .formatted(exposed.size(), all.size()));
       }
       long stale = all.stream().filter(Shown.Secret::stale).count();
@@ -110,6 +124,13 @@ final class ShareCommands {
             "%d of %d secrets are not shared among the present members; their owners run 'lockstep secret reshare'"
                 .formatted(stale, all.size()));
       }
+    }
+
+    private static Set<String> names(List<Protection> all, Predicate<Protection> wanted) {
+      return all.stream()
+          .filter(wanted)
+          .map(each -> each.info().name())
+          .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static String describe(Shown.Secret secret, int faults, boolean isExposed) {

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.secret;
 
 import dev.lockstep.apps.secret.SecretClient;
+import dev.lockstep.apps.secret.SecretClient.PutOption;
 import dev.lockstep.apps.secret.SecretInfo;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.options.ClientNames;
@@ -20,7 +21,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,6 +35,12 @@ import picocli.CommandLine.Parameters;
 @NullMarked
 final class ValueCommands {
   private ValueCommands() {}
+
+  static Set<PutOption> options(boolean coOwner, boolean newValue) {
+    return Stream.of(PutOption.values())
+        .filter(each -> each == PutOption.CO_OWNER ? coOwner : newValue)
+        .collect(Collectors.toSet());
+  }
 
   static void requireNew(Path file) throws IOException {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -75,6 +85,12 @@ final class ValueCommands {
     private boolean coOwner;
 
     @Option(
+        names = "--new-value",
+        description =
+            "State that this value was never sent to the group, not even in a put that failed. Earlier, lower thresholds then do not count for it.")
+    private boolean newValue;
+
+    @Option(
         names = "--if-version",
         paramLabel = "N",
         description = "Write only if the secret has this version; 0 if it must have no value.")
@@ -93,7 +109,11 @@ final class ValueCommands {
       }
       SecretInfo info =
           secrets.putIf(
-              version -> expected == null || version == expected, name, value, added, coOwner);
+              version -> expected == null || version == expected,
+              name,
+              value,
+              added,
+              options(coOwner, newValue));
       out.println(ShareCommands.describeWrite(info, proxy));
     }
 

@@ -116,18 +116,24 @@ class SecretOwnersTest extends GroupTest {
     String put = "secret put @g/client-leaver db/root @value";
     group.ok("secret reshare @g/client-leaver --threshold 3");
     assertThat(group.refused("view set-faults @g 2")).contains("new value", "--give-up db/root");
-    group.ok(put);
-    assertThat(group.refused("view set-faults @g 2")).as("the same value").contains("new value");
+    assertThat(group.refused(put + " --new-value")).contains("not new");
     group.ok("view set-faults @g 2 --give-up db/root");
     Commands.Output status = group.run("secret status @g");
     assertThat(status.out()).contains("f replicas CAN READ IT");
-    assertThat(status.err()).contains("new value");
+    assertThat(status.err()).contains("--new-value");
     assertThat(group.json("secret status @g").get("exposed")).hasToString("[\"db/root\"]");
-    group.ok("view set-faults @g 1");
-    Files.writeString(group.path("value"), "hunter3");
+    Files.writeString(group.path("other"), "hunter3");
+    group.ok("secret put @g/client-leaver db/root @other --new-value");
+    assertThat(group.ok("secret status @g")).doesNotContain("CAN READ", "MAY read");
+
+    group.ok("secret delete @g/client-leaver db/root");
     group.ok(put);
+    assertThat(group.ok("secret status @g")).as("the first value is back").contains("MAY read");
+    group.ok("view set-faults @g 1");
+    assertThat(group.refused("view set-faults @g 2")).contains("--new-value");
+    Files.writeString(group.path("value"), "hunter4");
+    group.ok(put + " --new-value");
     group.ok("view set-faults @g 2");
-    assertThat(group.ok("secret status @g")).doesNotContain("CAN READ");
   }
 
   @Test
@@ -135,11 +141,12 @@ class SecretOwnersTest extends GroupTest {
     start(" --replicas 7 --faults 1 --rules 2");
     group.ok("secret reshare @g/client-leaver --threshold 3");
     assertThat(group.refused("view set-faults @g 2")).contains("upgrade-service");
+    assertThat(group.json("secret status @g").get("possibly_exposed")).hasSize(1);
     group.ok("view upgrade-service @g");
     group.ok("secret reshare @g/client-leaver db/root");
     assertThat(group.refused("view set-faults @g 2")).contains("new value");
     Files.writeString(group.path("value"), "hunter3");
-    group.ok("secret put @g/client-leaver db/root @value");
+    group.ok("secret put @g/client-leaver db/root @value --new-value");
     group.ok("view set-faults @g 2");
   }
 

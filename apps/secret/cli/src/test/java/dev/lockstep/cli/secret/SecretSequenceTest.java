@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -48,7 +50,9 @@ class SecretSequenceTest extends GroupTest {
   /** The lowest threshold with which the replicas were seen to store each value. */
   private final Map<String, Integer> lowest = new TreeMap<>();
 
+  private final Map<String, String> firstValues = new TreeMap<>();
   private final List<String> story = new ArrayList<>();
+  private final Set<String> wentBack = new HashSet<>();
   private EmbeddedReplicas replicas;
   private SplittableRandom random;
   private int names;
@@ -104,6 +108,7 @@ class SecretSequenceTest extends GroupTest {
             + " @value"
             + (secret.reader.isEmpty() ? "" : " --reader " + secret.reader));
     secrets.put(name, secret);
+    firstValues.putIfAbsent(name, value);
     noteThresholds();
   }
 
@@ -119,12 +124,22 @@ class SecretSequenceTest extends GroupTest {
     story.add("rotate");
     for (String name : List.copyOf(secrets.keySet())) {
       Secret old = secrets.get(name);
-      String value = random.nextInt(4) == 0 ? old.value : fresh();
+      boolean isNew = random.nextInt(4) > 0;
+      String value = isNew ? fresh() : random.nextBoolean() ? old.value : firstValues.get(name);
       Files.writeString(group.path("value"), value);
       Commands.Output put =
-          group.run("secret put @g/client-" + old.owner + " " + name + " @value --co-owner");
+          group.run(
+              "secret put @g/client-"
+                  + old.owner
+                  + " "
+                  + name
+                  + " @value --co-owner"
+                  + (isNew ? " --new-value" : ""));
       if (put.code() == 0) {
         secrets.put(name, new Secret(value, old.owner, old.reader));
+        if (lowest.getOrDefault(value, Integer.MAX_VALUE) <= replicas.view().faults()) {
+          wentBack.add(name);
+        }
       } else {
         assertThat(put.err()).contains("its threshold needs f more members");
       }
@@ -303,14 +318,21 @@ class SecretSequenceTest extends GroupTest {
       String name = shown.get("name").asText();
       boolean isExposed = status.get("exposed").toString().contains('"' + name + '"');
       assertThat(holders(name)).hasSize(shown.get("shares").asInt());
+      boolean isDoubtful = status.get("possibly_exposed").toString().contains('"' + name + '"');
       if (secrets.containsKey(name)) {
-        assertThat(lowest.get(secrets.get(name).value))
-            .isGreaterThan(Math.max(1, replicas.view().faults()));
+        // Only an owner that puts an exposed value back can get here with one.
+        if (!isDoubtful || !wentBack.contains(name)) {
+          assertThat(lowest.get(secrets.get(name).value))
+              .isGreaterThan(Math.max(1, replicas.view().faults()));
+        }
         assertThat(isExposed).isFalse();
         assertThat(shown.get("ownerless").asBoolean()).isFalse();
       } else {
         assertThat(
-                shown.get("ownerless").asBoolean() || shown.get("stale").asBoolean() || isExposed)
+                shown.get("ownerless").asBoolean()
+                    || shown.get("stale").asBoolean()
+                    || isExposed
+                    || isDoubtful)
             .as("status shows what was given up: %s", shown)
             .isTrue();
         group.ok("secret discard @g " + name);

@@ -31,7 +31,7 @@ enum Operation {
   RESUMED,
   /**
    * From here on, version 2. A flag: whether it is a reshare. A flag: whether the threshold may
-   * fall. Then as {@link #PUT}.
+   * fall. A flag: whether the value was never written before. Then as {@link #PUT}.
    */
   WRITE,
   /** A {@link SecretDecision}, bytes the managers' approval. Answers whether that was valid. */
@@ -44,8 +44,6 @@ enum Operation {
   REFUSALS,
   /** i64 ignored. Answers a page with the {@link Event} that created the secret. */
   CREATION,
-  /** Answers the {@link SecretInfo} and its {@link Protection}. */
-  PROTECTION,
   /** As {@link #LIST}, with the {@link Protection} after each {@link SecretInfo}. */
   PROTECTIONS;
 

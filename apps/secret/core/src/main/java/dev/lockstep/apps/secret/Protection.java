@@ -6,39 +6,52 @@ import dev.lockstep.services.command.RefusedException;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How few members could read the present value of a secret. A reshare does not raise that number,
- * because logs and backups keep the earlier shares.
+ * How few members could read the present value of a secret. Logs and backups keep the shares of
+ * earlier writes, also of refused ones, and the group cannot see whether two of them had the same
+ * value. Only a writer can say that its value is new.
  *
- * @param lowestThreshold among the versions that have this value
- * @param isCertain false if version 1 of the service stored some of them, since it kept no record
+ * <p>A threshold of 0 is unknown, because version 1 of the service kept no record.
+ *
+ * @param lowestThreshold since the last put, so this many members can read the value
+ * @param assuredThreshold fewer members cannot read it, even if it is an earlier value
+ * @param lowestEver among all writes to this name
  */
 @NullMarked
-public record Protection(SecretInfo info, int lowestThreshold, boolean isCertain) {
-  /** Of a secret that version 1 of the service wrote last. */
+public record Protection(
+    SecretInfo info, int lowestThreshold, int assuredThreshold, int lowestEver) {
+  /** Of a secret that version 1 of the service wrote last, or of a name without any write. */
   static Protection unrecorded(SecretInfo info) {
-    return new Protection(info, info.threshold(), info.version() <= 1);
+    int known =
+        info.version() == 0 ? Integer.MAX_VALUE : info.version() == 1 ? info.threshold() : 0;
+    return new Protection(info, info.threshold(), known, known);
   }
 
-  static Protection ofNewValue(SecretInfo info) {
-    return new Protection(info, info.threshold(), true);
+  Protection afterReshare(SecretInfo after) {
+    int threshold = after.threshold();
+    return new Protection(
+        after,
+        Math.min(lowestThreshold, threshold),
+        Math.min(assuredThreshold, threshold),
+        Math.min(lowestEver, threshold));
   }
 
-  /** After a write that may have kept the value. */
-  Protection sharedAgain(SecretInfo after) {
-    return new Protection(after, Math.min(lowestThreshold, after.threshold()), isCertain);
+  Protection afterPut(SecretInfo after, boolean isNewValue) {
+    int threshold = after.threshold();
+    int ever = Math.min(lowestEver, threshold);
+    return new Protection(after, threshold, isNewValue ? threshold : ever, ever);
   }
 
   /** Whether it is certain that so many members cannot read the value together. */
   public boolean withstands(int members) {
-    return isCertain && lowestThreshold > members;
+    return assuredThreshold > members;
   }
 
   /** Writes all but the secret's own record. */
   ByteWriter writeTo(ByteWriter out) {
-    return out.i32(lowestThreshold).flag(isCertain);
+    return out.i32(lowestThreshold).i32(assuredThreshold).i32(lowestEver);
   }
 
   static Protection read(SecretInfo info, ByteReader in) throws RefusedException {
-    return new Protection(info, in.i32(), in.flag());
+    return new Protection(info, in.i32(), in.i32(), in.i32());
   }
 }

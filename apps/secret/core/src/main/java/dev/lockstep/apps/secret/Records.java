@@ -45,7 +45,10 @@ record Records(SortedStore store) {
   /** Holds the event that created a name again after the managers had freed it. */
   private static final char RECREATED = 'c';
 
-  /** Holds the {@link Protection} of a value that version 2 of the service has written. */
+  /**
+   * Holds the {@link Protection} of a name that version 2 of the service has written. It outlasts
+   * deletions.
+   */
   private static final char PROTECTION = 't';
 
   /** The whole key. */
@@ -119,10 +122,6 @@ record Records(SortedStore store) {
     store.put(
         first(PROTECTION, protection.info().name()),
         protection.writeTo(new ByteWriter()).toByteArray());
-  }
-
-  void deleteProtection(String name) {
-    store.delete(first(PROTECTION, name));
   }
 
   /** As {@link #list}, with the protection of each secret. */

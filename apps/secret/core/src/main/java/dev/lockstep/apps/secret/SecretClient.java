@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -51,6 +52,24 @@ public final class SecretClient {
   private final Duration patience;
   private final SecureRandom random = new SecureRandom();
 
+  /** What a writer states in {@link #putIf}. */
+  public enum PutOption {
+    /** As in {@link #putAsCoOwner}. */
+    CO_OWNER,
+    /**
+     * The value was never sent to the group, not even in a write that failed. Its {@link
+     * Protection} then does not depend on earlier thresholds. The present value is read, and
+     * refused.
+     */
+    NEW_VALUE
+  }
+
+  private enum Purpose {
+    PUT,
+    NEW_VALUE,
+    RESHARE
+  }
+
   /** A value, with what was public of its secret when it was read. */
   @SuppressWarnings("ArrayRecordComponent")
   public record Opened(SecretInfo info, byte[] value) {}
@@ -77,7 +96,7 @@ public final class SecretClient {
    * readers are added.
    */
   public SecretInfo put(String name, byte[] value, List<UUID> readers) {
-    return putIf(version -> true, name, value, readers, false);
+    return putIf(version -> true, name, value, readers, Set.of());
   }
 
   /**
@@ -87,8 +106,13 @@ public final class SecretClient {
    * @param expected is given 0 for a secret without a value
    */
   public SecretInfo putIf(
-      LongPredicate expected, String name, byte[] value, List<UUID> readers, boolean asCoOwner) {
+      LongPredicate expected,
+      String name,
+      byte[] value,
+      List<UUID> readers,
+      Set<PutOption> chosen) {
     requireAllowedSize(name, value);
+    boolean asCoOwner = chosen.contains(PutOption.CO_OWNER);
     SecretInfo before = asCoOwner ? describe(name) : describeOrNew(name);
     // Anybody can take a name first, make this client an owner too, and wait for the value.
     if (!asCoOwner && !before.owners().isEmpty() && !creator(name).equals(proxy.id())) {
@@ -99,25 +123,22 @@ public final class SecretClient {
       throw new SecretException(name, Reason.OTHER_VERSION);
     }
     int threshold = Math.max(before.threshold(), leastThreshold());
-    return write(before, value, readers, threshold, repeatsWeakerValue(before, value, threshold));
+    boolean isNewValue = chosen.contains(PutOption.NEW_VALUE);
+    if (isNewValue && isPresentValue(before, value)) {
+      throw new SecretException(name, Reason.SAME_VALUE);
+    }
+    return write(before, value, readers, threshold, isNewValue ? Purpose.NEW_VALUE : Purpose.PUT);
   }
 
-  /**
-   * Whether the value stays the same, although it was shared under a lower threshold before. Such a
-   * write must count as a reshare. These reads take no idempotency key: their repetition would get
-   * no shares.
-   */
-  private boolean repeatsWeakerValue(SecretInfo before, byte[] value, int threshold) {
-    if (before.isDeleted() || before.valueBytes() != value.length || !has(Operation.PROTECTION)) {
+  /** This read takes no idempotency key, because its repetition would get no shares. */
+  private boolean isPresentValue(SecretInfo before, byte[] value) {
+    if (before.isDeleted() || before.valueBytes() != value.length) {
       return false;
     }
-    String name = before.name();
-    SecretClient plain = new SecretClient(proxy, patience);
     try {
-      return !plain
-              .call(name, command(Operation.PROTECTION, name), false, SecretClient::protection)
-              .withstands(threshold - 1)
-          && MessageDigest.isEqual(value, plain.get(name));
+      Opened present = new SecretClient(proxy, patience).open(before.name());
+      return present.info.version() == before.version()
+          && MessageDigest.isEqual(value, present.value);
     } catch (SecretException e) {
       // An owner must be able to replace a value that cannot be read.
       return false;
@@ -153,7 +174,7 @@ public final class SecretClient {
    * value, so check them with {@link #describe} first. The readers are added.
    */
   public SecretInfo putAsCoOwner(String name, byte[] value, List<UUID> readers) {
-    return putIf(version -> true, name, value, readers, true);
+    return putIf(version -> true, name, value, readers, Set.of(PutOption.CO_OWNER));
   }
 
   private static void requireAllowedSize(String name, byte[] value) {
@@ -196,7 +217,7 @@ public final class SecretClient {
         opened.value,
         List.of(),
         threshold.orElse(Math.max(opened.info.threshold(), leastThreshold())),
-        true);
+        Purpose.RESHARE);
   }
 
   /** Removes the value and the readers. The name stays with its owners, and its history stays. */
@@ -313,7 +334,8 @@ public final class SecretClient {
 
   /** The group has just answered, so the proxy knows the current view. */
   private SecretInfo write(
-      SecretInfo before, byte[] value, List<UUID> readers, int threshold, boolean isReshare) {
+      SecretInfo before, byte[] value, List<UUID> readers, int threshold, Purpose purpose) {
+    boolean isReshare = purpose == Purpose.RESHARE;
     String name = before.name();
     long version = before.version() + 1;
     View view = proxy.view();
@@ -337,7 +359,10 @@ public final class SecretClient {
     }
     ByteWriter command =
         has(Operation.WRITE)
-            ? command(Operation.WRITE, name).flag(isReshare).flag(threshold < before.threshold())
+            ? command(Operation.WRITE, name)
+                .flag(isReshare)
+                .flag(threshold < before.threshold())
+                .flag(purpose == Purpose.NEW_VALUE)
             : command(Operation.PUT, name);
     call(
         name,

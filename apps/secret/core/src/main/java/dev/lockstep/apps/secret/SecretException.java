@@ -37,7 +37,8 @@ public final class SecretException extends RuntimeException {
     OTHER_VERSION("it does not have the expected version, so it was not written"),
     TOO_MANY_RULES("there would be more than " + CreationRules.MAX_PREFIXES + " prefixes"),
     EXPOSED(
-        "it was written, but f rose meanwhile, so f replicas could read this value; write a new one");
+        "it was written, but f rose meanwhile, so f replicas could read this value; write a new one"),
+    SAME_VALUE("the value is not new but its present one, so it was not written");
 
     private final String text;
 

@@ -42,8 +42,9 @@ public final class SecretService extends StoredQuotaService
           Operation.RULES);
 
   /** What a writer says of its write. Clients of release 0.4 say nothing. */
-  private record Intent(boolean isStated, boolean isReshare, boolean lowersThreshold) {
-    static final Intent UNSTATED = new Intent(false, false, false);
+  private record Intent(
+      boolean isStated, boolean isReshare, boolean lowersThreshold, boolean isNewValue) {
+    static final Intent UNSTATED = new Intent(false, false, false, false);
   }
 
   private final Records records;
@@ -83,7 +84,11 @@ public final class SecretService extends StoredQuotaService
       switch (operation) {
         case PUT -> put(name, Intent.UNSTATED, command, context);
         case WRITE -> {
-          put(name, new Intent(true, command.flag(), command.flag()), command, context);
+          put(
+              name,
+              new Intent(true, command.flag(), command.flag(), command.flag()),
+              command,
+              context);
           reply.flag(true);
         }
         case DECIDE -> {
@@ -101,11 +106,6 @@ public final class SecretService extends StoredQuotaService
         case RESUMED -> {
           command.end();
           reply.flag(true).bytes(records.resumed());
-        }
-        case PROTECTION -> {
-          command.end();
-          Protection protection = records.protection(known(name));
-          protection.writeTo(protection.info().writeTo(reply.flag(true)));
         }
         case PROTECTIONS -> {
           command.end();
@@ -150,7 +150,6 @@ public final class SecretService extends StoredQuotaService
           EVENTS,
           REFUSALS,
           CREATION,
-          PROTECTION,
           PROTECTIONS ->
           true;
       case PUT, GRANT, WRITE -> false;
@@ -215,11 +214,10 @@ public final class SecretService extends StoredQuotaService
                 before.owners(),
                 joined(before.readers(), granted)));
     Records.Content content = new Records.Content(client, envelope);
-    // A client of release 0.4 does not say whether its write is a reshare.
     Protection protection =
-        before.isDeleted() || (intent.isStated && !intent.isReshare)
-            ? Protection.ofNewValue(after)
-            : records.protection(before).sharedAgain(after);
+        intent.isReshare
+            ? records.protection(before).afterReshare(after)
+            : records.protection(before).afterPut(after, intent.isNewValue);
     long added =
         growthOf(
             () -> {
@@ -297,9 +295,6 @@ public final class SecretService extends StoredQuotaService
         () -> {
           records.put(new SecretInfo(name, version, 0, 0, List.of(), owners, List.of()));
           records.replace(name, null);
-          if (context.serviceVersion() >= VERSION) {
-            records.deleteProtection(name);
-          }
           records.log(info, kind, context, context.client());
         });
   }

@@ -55,7 +55,9 @@ class SecondVersionTest {
     assertThat(put(1, 1)).isFalse();
     assertThat(put(1, 3)).isTrue();
     assertThat(put(2, 2)).isFalse();
-    assertThat(write(DirectSecrets.command(Operation.WRITE).flag(true).flag(true), 2, 2)).isTrue();
+    assertThat(
+            write(DirectSecrets.command(Operation.WRITE).flag(true).flag(true).flag(false), 2, 2))
+        .isTrue();
     ByteReader page = new ByteReader(order(DirectSecrets.command(Operation.HISTORY).i64(1)));
     page.i32(); // the format, the status and two flags
     assertThat(Event.read(new ByteReader(page.bytes(100))).kind()).isEqualTo(Event.Kind.PUT);
