@@ -60,6 +60,24 @@ public final class KeyedCommand {
   private KeyedCommand() {}
 
   /**
+   * Refuses a key that an HTTP header could not carry unchanged, such as one with the end of a
+   * line.
+   *
+   * @throws IllegalArgumentException with the rule for keys
+   */
+  public static void checkKey(String key) {
+    if (key.isEmpty()
+        || key.length() > MAX_KEY_LENGTH
+        || !key.equals(key.trim())
+        || key.chars().anyMatch(each -> each < ' ' && each != '\t')) {
+      throw new IllegalArgumentException(
+          "an idempotency key has 1 to "
+              + MAX_KEY_LENGTH
+              + " characters, without control characters or spaces at its ends");
+    }
+  }
+
+  /**
    * Puts a key on a command.
    *
    * @param request what must be equal in each repetition: the command, or what it was made from

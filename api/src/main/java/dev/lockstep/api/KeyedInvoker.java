@@ -9,10 +9,7 @@ import org.jspecify.annotations.NullMarked;
 record KeyedInvoker(Invoker plain, String key, UnaryOperator<byte[]> normalForm)
     implements Invoker {
   KeyedInvoker {
-    if (key.isEmpty() || key.length() > KeyedCommand.MAX_KEY_LENGTH) {
-      throw new IllegalArgumentException(
-          "an idempotency key has 1 to " + KeyedCommand.MAX_KEY_LENGTH + " characters");
-    }
+    KeyedCommand.checkKey(key);
   }
 
   private byte[] keyed(byte[] operation) {

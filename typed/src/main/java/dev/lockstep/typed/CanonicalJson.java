@@ -143,7 +143,9 @@ final class CanonicalJson {
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
         values += depth == 0 ? 1 : 0;
         depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
-        if (depth > MAX_DEPTH || values > 1) {
+        if (depth > MAX_DEPTH) {
+          throw new Mismatch("has more than " + MAX_DEPTH + " levels");
+        } else if (values > 1) {
           throw malformed();
         }
       }
@@ -153,7 +155,7 @@ final class CanonicalJson {
   }
 
   private static Mismatch malformed() {
-    return new Mismatch("is not valid JSON of at most " + MAX_DEPTH + " levels");
+    return new Mismatch("is not valid JSON");
   }
 
   static boolean isNull(JsonParser in) {

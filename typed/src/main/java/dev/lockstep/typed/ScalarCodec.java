@@ -38,7 +38,7 @@ record ScalarCodec(
     @Nullable Object absent)
     implements Codec {
   /** A year outside 0000 to 9999 has a sign, as in ISO 8601. */
-  private static final String DATE = "([0-9]{4}|\\+[1-9][0-9]{4,9}|-[0-9]{4,10})-[0-9]{2}-[0-9]{2}";
+  private static final String DATE = "([0-9]{4}|\\+[0-9]{5,10}|-[0-9]{4,10})-[0-9]{2}-[0-9]{2}";
 
   private static final Pattern DECIMAL_FORM = Pattern.compile("-?[0-9]{1,100}(\\.[0-9]{1,100})?");
 
@@ -122,7 +122,7 @@ record ScalarCodec(
               formed(
                   "duration",
                   "a duration like \"PT1H30M\"",
-                  "P([0-9]{1,7}D)?(T(-?[0-9]{1,16}H)?(-?[0-9]{1,9}M)?(-?[0-9]{1,12}(\\.[0-9]{1,9})?S)?)?",
+                  "-?P([0-9]{1,7}D)?(T(-?[0-9]{1,16}H)?(-?[0-9]{1,9}M)?(-?[0-9]{1,12}(\\.[0-9]{1,9})?S)?)?",
                   Duration::parse)));
 
   /** Only an {@code Instant} reaches the years with ten digits. */

@@ -82,7 +82,8 @@ public final class TypedCalls {
         });
   }
 
-  static RefusedException threw() {
+  /** The refusal that stands for a {@link CommandThrewException}. */
+  public static RefusedException threw() {
     return new RefusedException(
         RefusedException.SERVICE_THREW,
         "the service threw an exception, and changed nothing; the replicas' logs have the stack trace");

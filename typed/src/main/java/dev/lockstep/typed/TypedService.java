@@ -218,7 +218,7 @@ public abstract class TypedService extends StoredService
   public final void onDeadline(MessageContext context, Outbox outbox) {
     long now = context.timestampMicros();
     scope.begin(context, context.serviceVersion(), false);
-    Throwable first = null;
+    RuntimeException first = null;
     while (nextDeadlineMicros() <= now) {
       List<byte[]> due = scope.timers.due(now, TIMERS_PER_SCAN);
       if (scope.timers.timeOf(due.get(0)) > now) {
@@ -226,17 +226,17 @@ public abstract class TypedService extends StoredService
       }
       for (byte[] timer : due) {
         // An earlier one may have moved or cancelled it.
-        Throwable failure = scope.timers.timeOf(timer) <= now ? fire(timer, now) : null;
+        RuntimeException failure = scope.timers.timeOf(timer) <= now ? fire(timer, now) : null;
         first = first == null ? failure : first;
         scope.sendPushes(outbox);
       }
     }
     if (first != null) {
-      throw new IllegalStateException("a timer failed, and is tried again in a minute", first);
+      throw first;
     }
   }
 
-  private @Nullable Throwable fire(byte[] timer, long now) {
+  private @Nullable RuntimeException fire(byte[] timer, long now) {
     scope.timers.cancel(timer);
     try {
       scope.atomically(
@@ -249,7 +249,11 @@ public abstract class TypedService extends StoredService
       return null;
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       scope.timers.set(timer, now + RETRY_MICROS);
-      return e;
+      return new IllegalStateException(
+          "one of the timers '"
+              + StoreLayout.nameIn(timer)
+              + "' failed, and is tried again in a minute",
+          e);
     }
   }
 

@@ -128,9 +128,9 @@ class CanonicalJsonTest {
       {"n":1,"words":["a",null]}| the field 'words.1' must be a string in quotes
       {"n":1,"words":["\\ud800"]}| the field 'words.0' is not valid Unicode
       {"money":1e999999999}| the field 'money' must be a number like 12.50, with at most 100 digits on either side and no exponent
-      {"n":"a",}| it is not valid JSON of at most 32 levels
-      {"n":1}{}| it is not valid JSON of at most 32 levels
-      {"n":1,"words":[| it is not valid JSON of at most 32 levels
+      {"n":"a",}| it is not valid JSON
+      {"n":1}{}| it is not valid JSON
+      {"n":1,"words":[| it is not valid JSON
       """)
   void errorsAreFixed(String json, String expected) {
     assertThat(error(json.getBytes(UTF_8))).isEqualTo(expected);
@@ -185,6 +185,15 @@ class CanonicalJsonTest {
 
   @Test
   void everyTimeHasAnEncoding() {
+    assertThat(CanonicalJson.read("\"-PT5S\"".getBytes(UTF_8), 0, Codecs.of(Duration.class, ""), 1))
+        .isEqualTo(Duration.ofSeconds(-5));
+    assertThat(
+            CanonicalJson.read(
+                "\"+010000-01-01T00:00:00.000Z\"".getBytes(UTF_8),
+                0,
+                Codecs.of(Instant.class, ""),
+                1))
+        .hasToString("+10000-01-01T00:00:00Z");
     assertThat(
             Stream.of(
                     Instant.MAX,

@@ -270,7 +270,7 @@ final class Dispatcher {
                       key == null || chosen.spec.isReadOnly
                           ? start(chosen, call)
                           : caller.keys.once(
-                              key,
+                              IdempotencyKeys.keyOf(key),
                               meaning(chosen, head, call),
                               keyed -> start(chosen, call.with(keyed))))
               .exceptionally(failure -> unstarted(failure, key != null));

@@ -1,5 +1,8 @@
 package dev.lockstep.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.lockstep.api.KeyedCommand;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -23,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class IdempotencyKeys {
   static final String HEADER = "Idempotency-Key";
   static final Duration KEPT = Duration.ofMinutes(10);
-  private static final int KEY_MAX = KeyedCommand.MAX_KEY_LENGTH;
   private static final int ENTRY_BYTES = 600;
 
   private record Call(byte[] fingerprint, CompletableFuture<Response> result) {}
@@ -42,6 +44,25 @@ final class IdempotencyKeys {
   }
 
   /**
+   * The key in a header, which arrives with one character for each byte. Clients send UTF-8 or ISO
+   * 8859-1, and those that follow the IETF's draft put the key in quotes.
+   */
+  static String keyOf(String header) {
+    byte[] bytes = header.getBytes(ISO_8859_1);
+    String decoded = new String(bytes, UTF_8);
+    String key = Arrays.equals(decoded.getBytes(UTF_8), bytes) ? decoded : header;
+    if (key.length() > 1 && key.startsWith("\"") && key.endsWith("\"")) {
+      key = key.substring(1, key.length() - 1);
+    }
+    try {
+      KeyedCommand.checkKey(key);
+    } catch (IllegalArgumentException e) {
+      throw Problem.badRequest("The header " + HEADER + " is not valid: " + e.getMessage() + ".");
+    }
+    return key;
+  }
+
+  /**
    * Starts the call, unless the key is known.
    *
    * @param meaning what must be equal in each repetition
@@ -49,9 +70,6 @@ final class IdempotencyKeys {
    */
   CompletableFuture<Response> once(
       String key, byte[] meaning, Function<KeyedRequest, CompletableFuture<Response>> start) {
-    if (key.isEmpty() || key.length() > KEY_MAX) {
-      throw Problem.badRequest("An " + HEADER + " has 1 to " + KEY_MAX + " characters.");
-    }
     Call call = new Call(fingerprint(meaning), new CompletableFuture<>());
     Call first = register(key, call);
     if (first == null) {

@@ -1,7 +1,10 @@
 package dev.lockstep.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.KeyedCommand;
@@ -50,5 +53,14 @@ class KeyedRequestTest {
     assertThat(List.of(attempt(), attempt(), attempt(), attempt()))
         .containsExactly(429, 429, 200, 200);
     assertThat(kept).hasSize(3);
+  }
+
+  @Test
+  void headerNamesTheSameKeyInUtf8InLatin1AndInQuotes() {
+    String utf8 = new String("größe".getBytes(UTF_8), ISO_8859_1);
+    assertThat(List.of(utf8, "größe", '"' + utf8 + '"'))
+        .map(IdempotencyKeys::keyOf)
+        .containsOnly("größe");
+    assertThatThrownBy(() -> IdempotencyKeys.keyOf("\"\"")).isInstanceOf(Problem.class);
   }
 }

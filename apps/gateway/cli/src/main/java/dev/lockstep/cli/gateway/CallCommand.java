@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.apps.gateway.Descriptions;
@@ -96,10 +97,12 @@ final class CallCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (timeout < 1) {
       throw new ParameterException(spec.commandLine(), "--timeout must be at least 1");
-    } else if (key != null && (key.isEmpty() || key.length() > KeyedCommand.MAX_KEY_LENGTH)) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--idempotency-key must have 1 to " + KeyedCommand.MAX_KEY_LENGTH + " characters");
+    } else if (key != null) {
+      try {
+        KeyedCommand.checkKey(key);
+      } catch (IllegalArgumentException e) {
+        throw new ParameterException(spec.commandLine(), "--idempotency-key: " + e.getMessage());
+      }
     }
     try (ServiceProxy proxy =
         ClientFolders.connect(ClientFolders.open(directory), Duration.ofSeconds(timeout))) {
@@ -117,9 +120,15 @@ final class CallCommand implements Callable<Integer> {
       return 0;
     } catch (ExecutionException e) {
       throw new IOException(requireNonNull(e.getCause()).getMessage(), e);
+    } catch (CommandThrewException e) {
+      throw refusal(TypedCalls.threw());
     } catch (RefusedException e) {
-      throw new IOException(e.code() + ": " + Text.printable(String.valueOf(e.getMessage())), e);
+      throw refusal(e);
     }
+  }
+
+  private static IOException refusal(RefusedException e) {
+    return new IOException(e.code() + ": " + Text.printable(String.valueOf(e.getMessage())), e);
   }
 
   private void list(ServiceDescription service) throws IOException {

@@ -117,6 +117,9 @@ class TypedRoutesTest extends GroupTest {
       assertThatThrownBy(() -> bank.service().pay(new Bank.Payment(11)))
           .hasMessageContaining("another command");
 
+      assertThat(call(gateway, "pay", TEN, KEY, "\"k\"")).isEqualTo("200 10");
+      assertThatThrownBy(() -> proxy.withIdempotencyKey("k\r")).hasMessageContaining("control");
+
       byte[] raw = "pay {\"amount\": 1}".getBytes(UTF_8);
       assertThat(proxy.withIdempotencyKey("raw").invokeOrdered(raw)).asString().isEqualTo("ok 11");
       assertThat(gateway.ask("POST", "/v1/commands", new String(raw, UTF_8), KEY, "raw"))
@@ -130,12 +133,25 @@ class TypedRoutesTest extends GroupTest {
     group.init("--replicas 1");
     group.ok("up @g" + SERVICE);
     group.ok("call @g pay " + TEN);
-    assertThat(group.refused("call @g pay {\"amount\":" + Long.MAX_VALUE + "}"))
-        .contains("service-threw");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(
+              group.refused("call @g pay {\"amount\":" + Long.MAX_VALUE + "} --idempotency-key k"))
+          .contains("service-threw");
+    }
     group.ok("down @g");
     long logged = Files.size(group.log());
     assertThat(group.ok("replay @g")).contains("keep their effects");
     assertThat(Files.readString(group.log()).substring((int) logged))
         .doesNotContain("ArithmeticException");
+  }
+
+  @Test
+  void callFindsTheMethodsAfterTheFounderHasLeft() throws Exception {
+    group.init("--replicas 1");
+    group.ok("up @g" + SERVICE);
+    group.ok("call @g pay " + TEN + " --idempotency-key k");
+    group.ok("view replace @g 0");
+    assertThat(group.ok("call @g/client pay " + TEN + " --idempotency-key k --timeout 10"))
+        .isEqualToIgnoringNewLines("10");
   }
 }

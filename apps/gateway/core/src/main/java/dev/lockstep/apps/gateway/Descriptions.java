@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Descriptions {
+  private static final long LOOK_MILLIS = 100;
+
   private Descriptions() {}
 
   /**
@@ -25,9 +28,28 @@ public final class Descriptions {
    * if too few agree.
    */
   public static CompletableFuture<Optional<ServiceDescription>> ask(ServiceProxy proxy) {
-    View view = proxy.view();
-    int needed = view.byzantine() ? view.faults() + 1 : 1;
     CompletableFuture<Optional<ServiceDescription>> agreed = new CompletableFuture<>();
+    followViews(proxy, -1, agreed);
+    return agreed;
+  }
+
+  /** A new client knows only the view in its folder, whose members may all have left. */
+  private static void followViews(
+      ServiceProxy proxy, int asked, CompletableFuture<Optional<ServiceDescription>> agreed) {
+    if (agreed.isDone()) {
+      return;
+    }
+    View view = proxy.view();
+    if (view.id() != asked) {
+      askMembers(proxy, view, agreed);
+    }
+    CompletableFuture.delayedExecutor(LOOK_MILLIS, TimeUnit.MILLISECONDS)
+        .execute(() -> followViews(proxy, view.id(), agreed));
+  }
+
+  private static void askMembers(
+      ServiceProxy proxy, View view, CompletableFuture<Optional<ServiceDescription>> agreed) {
+    int needed = view.byzantine() ? view.faults() + 1 : 1;
     Map<Optional<ServiceDescription>, Integer> votes = new ConcurrentHashMap<>();
     AtomicInteger open = new AtomicInteger(view.size());
     for (View.Member member : view.members()) {
@@ -36,6 +58,9 @@ public final class Descriptions {
       agreed.whenComplete((description, failure) -> answer.cancel(false));
       answer.whenComplete(
           (bytes, failure) -> {
+            if (proxy.view().id() != view.id()) {
+              return;
+            }
             if (failure == null
                 || (failure instanceof InvocationException e
                     && e.outcome() == InvocationException.Outcome.REFUSED)) {
@@ -53,7 +78,6 @@ public final class Descriptions {
             }
           });
     }
-    return agreed;
   }
 
   /** Why there is no such method, as a sentence without a full stop. */
