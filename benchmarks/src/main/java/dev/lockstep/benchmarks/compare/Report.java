@@ -76,8 +76,9 @@ public final class Report {
     Map<Integer, Spread> verifies = results.signatureSpeeds(SignatureSpeed::verifies);
     return String.format(
         Locale.ROOT,
-        "This machine: TLS round trip of 64 bytes %.0f us, fsync of 4 KB %.0f us, %,.0f P-256"
+        "This machine: %s, TLS round trip of 64 bytes %.0f us, fsync of 4 KB %.0f us, %,.0f P-256"
             + " verifications/s on one thread, CPU steal up to %.0f%% in a round.",
+        Processor.ofThisMachine().describe(),
         results.machine(MachineSpeed::echoMicros).median(),
         results.machine(MachineSpeed::syncMicros).median(),
         verifies.get(1).median(),

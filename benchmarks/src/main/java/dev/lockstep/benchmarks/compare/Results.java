@@ -136,6 +136,9 @@ public final class Results {
     map.put("rounds", plan.rounds());
     map.put("warmup_seconds", plan.warmupSeconds());
     map.put("seconds", plan.seconds());
+    Processor cpu = Processor.ofThisMachine();
+    map.put("cpu", cpu.model());
+    cpu.hasSha().ifPresent(has -> map.put("sha_instructions", has));
     map.put("tls_echo_us", machine(MachineSpeed::echoMicros).toMap());
     map.put("forced_write_us", machine(MachineSpeed::syncMicros).toMap());
     map.put("taken_by_host", machine(MachineSpeed::stolen).toMap());

@@ -1,10 +1,12 @@
 package dev.lockstep.cli.etcd;
 
+import dev.lockstep.apps.etcd.bench.FilledKeys;
 import dev.lockstep.apps.etcd.bench.LoadGenerator;
 import dev.lockstep.cli.Json;
 import dev.lockstep.cli.Main;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.cli.options.ReportOption;
+import dev.lockstep.config.Units;
 import dev.lockstep.report.MarkdownTable;
 import dev.lockstep.report.Spread;
 import io.grpc.StatusRuntimeException;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,6 +38,8 @@ import picocli.CommandLine.Parameters;
     versionProvider = Main.Version.class)
 @NullMarked
 final class EtcdBenchCommand implements Callable<Integer> {
+  private static final int PROGRESS_BYTES = 128 << 20;
+
   @Parameters(
       paramLabel = "ENDPOINT",
       arity = "1..*",
@@ -64,6 +69,13 @@ final class EtcdBenchCommand implements Callable<Integer> {
       description = "How long each load runs on each endpoint first (default: ${DEFAULT-VALUE}).")
   private int warmup;
 
+  @Option(
+      names = "--fill",
+      paramLabel = "SIZE",
+      description =
+          "Measure only puts of 1 KiB on a state of this size, such as 2GiB. Its keys are written first, and stay for the next run.")
+  private @Nullable String fill;
+
   @Mixin private EndpointOptions tls;
   @Mixin private ReportOption report;
 
@@ -75,10 +87,14 @@ final class EtcdBenchCommand implements Callable<Integer> {
     if (rounds < 1 || seconds < 1 || warmup < 0) {
       throw new IOException("--rounds and --seconds must be at least 1, and --warm-up at least 0");
     }
+    FilledKeys keys = fill == null ? null : filledKeys(fill);
     List<LoadGenerator> targets = new ArrayList<>();
     try {
       for (String endpoint : endpoints) {
         targets.add(new LoadGenerator(tls.connect(endpoint)));
+      }
+      for (int i = 0; keys != null && i < targets.size(); i++) {
+        fill(targets.get(i), endpoints.get(i), keys);
       }
       measure(targets);
     } finally {
@@ -87,6 +103,34 @@ final class EtcdBenchCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  private static FilledKeys filledKeys(String size) throws IOException {
+    long count = Units.SIZE.parse(size).orElse(0L) / FilledKeys.VALUE_BYTES;
+    if (count < 1) {
+      throw new IOException("--fill must be a size of at least 1KiB, such as 2GiB");
+    }
+    return new FilledKeys(count);
+  }
+
+  private void fill(LoadGenerator target, String endpoint, FilledKeys keys) {
+    try {
+      target.fill(
+          keys,
+          bytes -> {
+            if (bytes % PROGRESS_BYTES == 0) {
+              report.text().printf("%s: %d MiB are written%n", endpoint, bytes >> 20).flush();
+            }
+          });
+    } catch (StatusRuntimeException e) {
+      throw EndpointOptions.failure(endpoint, e);
+    }
+  }
+
+  private List<LoadGenerator.Load> loads() {
+    return Stream.of(LoadGenerator.Load.values())
+        .filter(load -> (load == LoadGenerator.Load.FILLED_PUTS) == (fill != null))
+        .toList();
   }
 
   private static void close(LoadGenerator target, String endpoint) {
@@ -100,7 +144,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
   private void measure(List<LoadGenerator> targets) throws InterruptedException {
     Map<String, List<Double>> results = new HashMap<>();
     for (int round = warmup > 0 ? 0 : 1; round <= rounds; round++) {
-      for (LoadGenerator.Load load : LoadGenerator.Load.values()) {
+      for (LoadGenerator.Load load : loads()) {
         for (int i = 0; i < targets.size(); i++) {
           double result;
           try {
@@ -124,7 +168,7 @@ final class EtcdBenchCommand implements Callable<Integer> {
     MarkdownTable table =
         new MarkdownTable(
             Stream.concat(Stream.of("median (range)"), endpoints.stream()).toArray(String[]::new));
-    for (LoadGenerator.Load load : LoadGenerator.Load.values()) {
+    for (LoadGenerator.Load load : loads()) {
       List<Object> cells = new ArrayList<>(List.of(load.title()));
       for (int i = 0; i < targets.size(); i++) {
         Spread spread = Spread.of(results.getOrDefault(load.name() + i, List.of()));

@@ -240,6 +240,11 @@ class EtcdCommandsTest {
     assertThat(group.ok(bench + " --cacert @ca.crt --cert @app.crt --key @app.key"))
         .contains("| put, one client (ms) |");
     assertThat(group.json("etcd status @g").path("keys").asInt()).isEqualTo(1);
+    assertThat(group.refused(bench + " --fill much")).contains("--fill");
+    assertThat(group.ok(bench + " --fill 200KiB --cacert @ca.crt --cert @app.crt --key @app.key"))
+        .contains("| puts of 1 KiB on the filled keys")
+        .doesNotContain("one client");
+    assertThat(group.json("etcd status @g").path("keys").asInt()).isEqualTo(201);
   }
 
   @Test

@@ -16,7 +16,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +24,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -42,7 +43,8 @@ public final class LoadGenerator implements AutoCloseable {
     PUTS("puts of 256 B, 200 in flight (1/s)"),
     GETS("gets with 10% puts, 200 in flight (1/s)"),
     PUT_LATENCY("put, one client (ms)"),
-    WATCH_LATENCY("put until 100 watchers have the event (ms)");
+    WATCH_LATENCY("put until 100 watchers have the event (ms)"),
+    FILLED_PUTS("puts of 1 KiB on the filled keys, 200 in flight (1/s)");
 
     private final String title;
 
@@ -57,6 +59,7 @@ public final class LoadGenerator implements AutoCloseable {
 
   private final ManagedChannel channel;
   private final String prefix = "/lockstep-bench/" + UUID.randomUUID().toString().substring(24);
+  private FilledKeys filled = new FilledKeys(1);
   private boolean hasFailed;
 
   /** It closes the channel in the end. */
@@ -64,13 +67,22 @@ public final class LoadGenerator implements AutoCloseable {
     this.channel = channel;
   }
 
+  /** Prepares {@link Load#FILLED_PUTS}. The listener hears how many bytes are written. */
+  public void fill(FilledKeys keys, LongConsumer progress) {
+    hasFailed = true;
+    keys.write(this::blocking, progress);
+    hasFailed = false;
+    filled = keys;
+  }
+
   /** Returns calls per second, or the median latency in milliseconds. */
   public double run(Load load, int seconds) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     try {
       return switch (load) {
-        case PUTS -> throughput(end, 100);
-        case GETS -> throughput(end, 10);
+        case PUTS -> throughput(end, 100, this::smallPut);
+        case GETS -> throughput(end, 10, this::smallPut);
+        case FILLED_PUTS -> throughput(end, 100, filled::randomPut);
         case PUT_LATENCY -> latency(end, 0);
         case WATCH_LATENCY -> latency(end, WATCHERS);
       };
@@ -89,15 +101,23 @@ public final class LoadGenerator implements AutoCloseable {
     return ByteString.copyFromUtf8(prefix + "/" + number);
   }
 
+  private ByteString randomKey() {
+    return key(ThreadLocalRandom.current().nextInt(KEYS));
+  }
+
+  private PutRequest smallPut() {
+    return PutRequest.newBuilder().setKey(randomKey()).setValue(VALUE).build();
+  }
+
   private KVGrpc.KVBlockingStub blocking() {
     return KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  private double throughput(long end, int percentPuts)
+  private double throughput(long end, int percentPuts, Supplier<PutRequest> puts)
       throws InterruptedException, ExecutionException, TimeoutException {
     long start = System.nanoTime();
     List<Caller> callers =
-        Stream.generate(() -> new Caller(end, percentPuts)).limit(IN_FLIGHT).toList();
+        Stream.generate(() -> new Caller(end, percentPuts, puts)).limit(IN_FLIGHT).toList();
     callers.forEach(Caller::next);
     long calls = 0;
     for (Caller caller : callers) {
@@ -113,9 +133,11 @@ public final class LoadGenerator implements AutoCloseable {
     private final CompletableFuture<Long> done = new CompletableFuture<>();
     private final long end;
     private final int percentPuts;
+    private final Supplier<PutRequest> puts;
     private long calls;
 
-    Caller(long end, int percentPuts) {
+    Caller(long end, int percentPuts, Supplier<PutRequest> puts) {
+      this.puts = puts;
       this.end = end;
       this.percentPuts = percentPuts;
     }
@@ -126,12 +148,10 @@ public final class LoadGenerator implements AutoCloseable {
         return;
       }
       calls++;
-      Random random = ThreadLocalRandom.current();
-      ByteString key = key(random.nextInt(KEYS));
-      if (random.nextInt(100) < percentPuts) {
-        kv.put(PutRequest.newBuilder().setKey(key).setValue(VALUE).build(), observer());
+      if (ThreadLocalRandom.current().nextInt(100) < percentPuts) {
+        kv.put(puts.get(), observer());
       } else {
-        kv.range(RangeRequest.newBuilder().setKey(key).build(), observer());
+        kv.range(RangeRequest.newBuilder().setKey(randomKey()).build(), observer());
       }
     }
 
