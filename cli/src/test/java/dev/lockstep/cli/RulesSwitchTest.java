@@ -57,7 +57,7 @@ class RulesSwitchTest extends GroupTest {
       assertThat(older.run("replica @g/replica-0 --service kv").out())
           .contains("use the newer release");
       group.ok("up @g --service kv");
-      assertThat(rules()).isEqualTo(2);
+      assertThat(rules()).isEqualTo(3);
       older.ok("kv @g put a 1");
       older.ok("kv @g quota 2MiB");
       group.ok("view @g replace 0");
