@@ -1,5 +1,6 @@
 package dev.lockstep.api;
 
+import java.util.Collection;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -54,5 +55,10 @@ record ReadOnlyStore(SortedStore store) implements SortedStore {
   @Override
   public <T extends @Nullable Object> T atomically(Supplier<T> action) {
     return action.get();
+  }
+
+  @Override
+  public void prefetch(Collection<byte[]> keys) {
+    store.prefetch(keys);
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.api;
 
+import java.util.Collection;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,12 @@ public interface SortedStore {
    * for this.
    */
   int length(byte[] key);
+
+  /**
+   * Says that these keys are about to be read. A store on disk then fetches them in parallel, in
+   * place of those of the previous call. It changes no result.
+   */
+  default void prefetch(Collection<byte[]> keys) {}
 
   /**
    * Sets the value of a key.

@@ -64,6 +64,7 @@ final class RocksIndex implements Index {
   private final IndexFolder folder;
   private final RocksSettings settings;
   private final CompactionRoom room;
+  private final ParallelReads parallel = new ParallelReads();
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private @Nullable RocksDB database;
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
@@ -121,6 +122,11 @@ final class RocksIndex implements Index {
   @Override
   public byte @Nullable [] get(byte[] key) throws IOException {
     return this.<byte @Nullable []>use(db -> db.get(key));
+  }
+
+  @Override
+  public List<Change> getSome(List<byte[]> keys, long mostBytes) throws IOException {
+    return use(db -> parallel.read(db, keys, mostBytes));
   }
 
   private ColumnFamilyHandle lengths() {
@@ -456,6 +462,7 @@ final class RocksIndex implements Index {
     try {
       if (!closed) {
         closed = true;
+        parallel.close();
         closeDatabase();
         settings.close();
       }

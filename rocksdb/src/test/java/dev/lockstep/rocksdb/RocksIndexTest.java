@@ -278,4 +278,35 @@ class RocksIndexTest {
       }
     }
   }
+
+  @Test
+  void prefetchedKeysAreNeverStale() throws IOException {
+    List<byte[]> keys = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      keys.add(new byte[] {(byte) i});
+    }
+    for (int round = 0; round < 30; round++) {
+      store.prefetch(keys);
+      for (int i = 0; i < 100; i++) {
+        byte[] key = keys.get(random.nextInt(keys.size()));
+        byte[] value = new byte[1 + random.nextInt(300)];
+        random.nextBytes(value);
+        try (RollingStore.Mark before = store.mark()) {
+          store.put(key, value);
+          if (i % 5 == 0) {
+            before.revert();
+          } else {
+            expected.put(key, value);
+          }
+        }
+      }
+      keys.forEach(key -> assertThat(store.get(key)).isEqualTo(expected.get(key)));
+    }
+    assertThat(index.getSome(keys, 1 << 20)).hasSameSizeAs(keys);
+    assertThat(index.getSome(keys, 2_000).stream().mapToInt(Change::bytes).sum())
+        .isBetween(1, 2_000);
+    store.prefetch(keys);
+    store.clear();
+    keys.forEach(key -> assertThat(store.get(key)).isNull());
+  }
 }

@@ -23,7 +23,7 @@ public record Change(byte[] key, byte @Nullable [] value) {
   }
 
   /** The encoded length. */
-  int bytes() {
+  public int bytes() {
     return bytes(key, value == null ? 0 : value.length);
   }
 

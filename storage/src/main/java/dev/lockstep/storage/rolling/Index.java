@@ -4,6 +4,7 @@ import dev.lockstep.storage.Scrub;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +25,14 @@ public interface Index extends Closeable {
   /** The length of a key's value, or -1. Every write to the store asks for it. */
   default int length(byte[] key) throws IOException {
     return Change.lengthOf(get(key));
+  }
+
+  /**
+   * Reads as many of these keys as it can read faster together, and stops at about so many bytes.
+   * An absent key has no value.
+   */
+  default List<Change> getSome(List<byte[]> keys, long mostBytes) throws IOException {
+    return List.of();
   }
 
   /** The entries from {@code from} up to but without {@code to}; null is no bound. */

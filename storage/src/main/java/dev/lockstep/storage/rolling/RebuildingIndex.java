@@ -4,6 +4,7 @@ import dev.lockstep.storage.Scrub;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -135,6 +136,11 @@ final class RebuildingIndex implements Index {
   @Override
   public int length(byte[] key) throws IOException {
     return use(() -> index.length(key));
+  }
+
+  @Override
+  public List<Change> getSome(List<byte[]> keys, long mostBytes) throws IOException {
+    return use(() -> index.getSome(keys, mostBytes));
   }
 
   @Override

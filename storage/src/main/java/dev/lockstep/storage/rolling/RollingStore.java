@@ -10,9 +10,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class RollingStore implements SortedStore {
+  private static final int PREFETCHED_KEYS = 2048;
+  private static final int PREFETCHED_BYTES = 2 << 20;
+
   private sealed interface Undo {}
 
   private record Written(Change change, @Nullable Change before) implements Undo {}
@@ -60,6 +66,9 @@ public final class RollingStore implements SortedStore {
   private byte @Nullable [] recentKey;
 
   private int recentLength;
+
+  /** Entries of the index that no later write has replaced. */
+  private Map<byte[], Change> prefetched = new TreeMap<>(Arrays::compareUnsigned);
 
   private int scans;
   private boolean isWriting;
@@ -144,9 +153,32 @@ public final class RollingStore implements SortedStore {
     return recentLength;
   }
 
-  /** The newest change of a key that the index may lack. */
+  @Override
+  public void prefetch(Collection<byte[]> keys) {
+    Map<byte[], Change> next = new TreeMap<>(Arrays::compareUnsigned);
+    List<byte[]> missing = new ArrayList<>();
+    long room = PREFETCHED_BYTES;
+    for (byte[] key : keys.stream().limit(PREFETCHED_KEYS).toList()) {
+      Change kept = prefetched.get(key);
+      if (kept != null) {
+        next.put(kept.key(), kept);
+        room -= kept.bytes();
+      } else if (key.length <= MAX_KEY_BYTES && onHeap(key) == null) {
+        missing.add(key.clone());
+      }
+    }
+    try {
+      writer.queue().index().getSome(missing, room).forEach(each -> next.put(each.key(), each));
+    } catch (IOException e) {
+      throw writer.fail(e);
+    }
+    prefetched = next;
+  }
+
+  /** The newest change of a key that the index may lack, or what was prefetched from there. */
   private @Nullable Change onHeap(byte[] key) {
-    Change found = open.byKey.get(key);
+    Change found = prefetched.get(key);
+    found = found != null ? found : open.byKey.get(key);
     for (Iterator<Changes> older = writer.unwritten.iterator();
         found == null && older.hasNext(); ) {
       found = older.next().byKey.get(key);
@@ -182,6 +214,7 @@ public final class RollingStore implements SortedStore {
     StackRoom.require();
     requireWhole();
     isWriting = true;
+    prefetched.remove(key);
     recentLength = Change.lengthOf(change.value());
     count(key, oldLength, -1);
     count(key, recentLength, 1);
@@ -424,6 +457,7 @@ public final class RollingStore implements SortedStore {
   private void forgetChanges() {
     writer.drain();
     writer.unwritten.clear();
+    prefetched.clear();
     marks.clear();
     undo.clear();
     open = new Changes();

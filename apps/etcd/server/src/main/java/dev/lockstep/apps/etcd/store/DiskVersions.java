@@ -171,6 +171,21 @@ final class DiskVersions implements Versions {
     return position == null ? null : at(key, ByteBuffer.wrap(position));
   }
 
+  /** In two steps, because only a key's first row names its second. */
+  @Override
+  public void prefetchLive(List<byte[]> keys) {
+    List<byte[]> rows = new ArrayList<>(keys.stream().map(key -> row(LIVE, key)).toList());
+    store.prefetch(rows);
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] live = store.get(rows.get(i));
+      if (live != null) {
+        ByteBuffer position = ByteBuffer.wrap(live);
+        rows.add(versionRow(keys.get(i), position.getLong(), position.getInt()));
+      }
+    }
+    store.prefetch(rows);
+  }
+
   @Override
   public void setLive(Version version) {
     byte[] row = row(LIVE, version.key);

@@ -91,6 +91,9 @@ public final class EtcdService
     }
     long before = state.keys.revision();
     state.beginBatch(first.timestampMicros());
+    if (state.keys.isOnDisk()) {
+      state.keys.prefetch(PutKeys.of(commands));
+    }
     byte[][] replies = new byte[commands.length][];
     long spent = 0;
     Map<UUID, Long> spentByClient = new HashMap<>();

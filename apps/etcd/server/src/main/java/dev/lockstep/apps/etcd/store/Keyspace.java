@@ -111,6 +111,11 @@ final class Keyspace {
     return versions.live(key);
   }
 
+  /** Prepares calls of {@link #get}. */
+  void prefetch(List<byte[]> keys) {
+    versions.prefetchLive(keys);
+  }
+
   /** The key as it was at a moment that is not below the floor. */
   @Nullable Version at(byte[] key, Moment wanted) {
     Version found = newestUpTo(key, wanted.revision(), wanted.index());

@@ -2,6 +2,7 @@ package dev.lockstep.apps.etcd.store;
 
 import dev.lockstep.services.command.SnapshotInput;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +29,9 @@ interface Versions {
   byte @Nullable [] lastKey(KeyRange range);
 
   @Nullable Version live(byte[] key);
+
+  /** Prepares calls of {@link #live} for these keys. */
+  default void prefetchLive(List<byte[]> keys) {}
 
   void setLive(Version version);
 
