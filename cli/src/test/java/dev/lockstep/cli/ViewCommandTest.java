@@ -40,7 +40,7 @@ class ViewCommandTest {
   private static String does(String... arguments) {
     Commands.Output done = Commands.run(arguments);
     assertThat(done.err()).isEmpty();
-    assertThat(done.code()).isZero();
+    assertThat(done.code()).as(done.out()).isZero();
     return done.out();
   }
 
