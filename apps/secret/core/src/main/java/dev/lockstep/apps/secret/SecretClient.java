@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -415,65 +414,19 @@ public final class SecretClient {
     SecretInfo info = read.getKey();
     Envelope envelope = read.getValue().envelope();
     Binding binding = new Binding(cluster, name, info.version(), read.getValue().writer());
-    Map<Integer, byte[]> shares = shares(info, envelope, binding, oneTime);
+    Map<Integer, byte[]> shares =
+        new ShareCollector(proxy, patience, this::stillReadable)
+            .collect(info, envelope, binding, oneTime);
     return new Opened(
         info,
         Sharing.open(envelope, binding, shares)
             .orElseThrow(() -> new SecretException(name, Reason.WRITER_AT_FAULT)));
   }
 
-  private Map<Integer, byte[]> shares(
-      SecretInfo info, Envelope envelope, Binding binding, Hpke oneTime) {
-    View view = proxy.view();
-    List<Integer> holders = members(view).stream().filter(envelope.holders()::contains).toList();
-    if (holders.size() < envelope.threshold()) {
-      throw new SecretException(info.name(), Reason.TOO_FEW_SHARES);
-    }
-    byte[] query = ShareQueries.shareQuery(info.name(), info.version(), oneTime.publicKey());
-    try (MemberPoll poll =
-        new MemberPoll(
-            proxy,
-            holders,
-            query,
-            (member, answer) ->
-                Arrays.equals(answer, ShareQueries.UNREADABLE)
-                    ? Optional.of(answer)
-                    : oneTime
-                        .open(binding.released(member), answer)
-                        .filter(
-                            share ->
-                                Sharing.matches(envelope.slotOf(member).orElseThrow(), share)))) {
-      long deadline = System.nanoTime() + patience.toNanos();
-      while (true) {
-        SortedMap<Integer, byte[]> answers =
-            poll.await(
-                all -> all.size() == holders.size() || good(all).size() >= envelope.threshold(),
-                Duration.ofSeconds(1));
-        if (good(answers).size() >= envelope.threshold()) {
-          return good(answers);
-        } else if (answers.size() == holders.size()
-            || System.nanoTime() - deadline > 0
-            || Thread.currentThread().isInterrupted()) {
-          boolean isBlamed = answers.size() - good(answers).size() > view.faults();
-          throw new SecretException(
-              info.name(), isBlamed ? Reason.WRITER_AT_FAULT : Reason.TOO_FEW_SHARES);
-        } else if (!stillReadable(info)) {
-          throw new SecretException(info.name(), Reason.CHANGED);
-        }
-      }
-    }
-  }
-
   /** Members give no share once the secret is replaced, or the reader is revoked. */
   private boolean stillReadable(SecretInfo read) {
     SecretInfo now = describe(read.name());
     return now.version() == read.version() && !now.isDeleted() && now.mayRead(proxy.id());
-  }
-
-  private static Map<Integer, byte[]> good(SortedMap<Integer, byte[]> answers) {
-    Map<Integer, byte[]> shares = new TreeMap<>(answers);
-    shares.values().removeIf(answer -> answer.length != Envelope.SHARE_BYTES);
-    return shares;
   }
 
   private <T> List<T> pages(
