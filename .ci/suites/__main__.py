@@ -29,7 +29,7 @@ def main() -> int:
     suites = definitions.read(Path(".ci/suites.txt"))
     if not arguments.names:
         for suite in suites.values():
-            print(f"{suite.name:16}{suite.description}")
+            print(f"{suite.name:20}{suite.description}")
         return 0
     for name in arguments.names:
         if name not in suites and name != "all":
@@ -47,7 +47,7 @@ def main() -> int:
     print()
     for name, result in results.items():
         verdict = "FAILED" if result.faults else "passed"
-        print(f"{name:16}{verdict}{result.seconds / 60:6.1f} min{result.tests:6} tests")
+        print(f"{name:20}{verdict}{result.seconds / 60:6.1f} min{result.tests:6} tests")
         for fault in result.faults:
             print(f"  {fault}")
     return 1 if any(result.faults for result in results.values()) else 0

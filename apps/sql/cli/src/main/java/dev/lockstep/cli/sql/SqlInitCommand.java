@@ -49,6 +49,9 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
 
   private static final int BATCH_BYTES = 8 << 20;
 
+  /** The parameter with the locale. Groups without it have C. */
+  static final String LOCALE = "lockstep.sql-locale";
+
   /** Databases that can be chosen. */
   enum Engine {
     H2,
@@ -96,6 +99,13 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
       description = "Add a spare replica, and give these 2F replicas WHEAT's larger weight.")
   private List<Integer> heavy = List.of();
 
+  @Option(
+      names = "--locale",
+      paramLabel = "NAME",
+      description =
+          "How the PostgreSQL servers that replicas make sort text and change its case, like en_US.UTF-8 or C (default: C.UTF-8, which sorts by code point). It cannot be changed later.")
+  private String locale;
+
   @Mixin private InitOptions options;
 
   @Option(names = "--json", description = "Print the result as one JSON object.")
@@ -125,10 +135,22 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
               + count
               + " replicas, with --engine postgres");
     }
+    boolean makesServers = engine == Engine.POSTGRES && databases.isEmpty();
+    if (locale != null && !(makesServers && locale.matches("C|\\w+\\.(UTF-8|utf8)"))) {
+      throw bad(
+          "--locale is C or a name like en_US.UTF-8, and needs --engine postgres without --database");
+    }
     Limits limits = limits();
     ClusterDirectory made =
         options.create(
-            "sql", count, (builder, keys) -> weigh(builder.faults(faults).limits(limits)));
+            "sql",
+            count,
+            (builder, keys) -> {
+              if (makesServers && !"C".equals(locale)) {
+                builder.parameter(LOCALE, locale == null ? "C.UTF-8" : locale);
+              }
+              weigh(builder.faults(faults).limits(limits));
+            });
     SqlClusterFile sql = file(made.cluster());
     for (int id = 0; id < databases.size(); id++) {
       new DatabaseFile(databases.get(id)).write(made.replica(id));

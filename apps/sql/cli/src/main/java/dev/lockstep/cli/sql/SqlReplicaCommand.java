@@ -65,12 +65,14 @@ public final class SqlReplicaCommand implements Callable<Integer> {
       ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);
     }
     Optional<DatabaseFile> given = DatabaseFile.readIfThere(directory);
+    String locale = opened.cluster().parameters().getOrDefault(SqlInitCommand.LOCALE, "C");
     Set<String> skipped = SkippedCommands.read(directory);
     Supervisor supervisor =
         new Supervisor(
             opened.settings().data().orElseThrow(), // what was read from files has one
             () ->
-                SqlReplica.builder(ReplicaDirectory.open(directory), engine(sql.engine(), given))
+                SqlReplica.builder(
+                        ReplicaDirectory.open(directory), engine(sql.engine(), given, locale))
                     .skip(skipped)
                     .sessionPort(sql.port(opened.cluster().member(opened.settings().id()))));
     Thread closing = new Thread(supervisor::close, "lockstep-shutdown");
@@ -96,12 +98,13 @@ public final class SqlReplicaCommand implements Callable<Integer> {
     err.flush();
   }
 
-  private Engine engine(String engine, Optional<DatabaseFile> given) throws IOException {
+  private Engine engine(String engine, Optional<DatabaseFile> given, String locale)
+      throws IOException {
     if (engine.equals("h2")) {
       return H2Engine.inFile(directory.resolve("database").resolve("lockstep"));
     }
     return given.isPresent()
         ? given.get().engine()
-        : PostgresServer.start(directory.resolve("database"), 0).engine();
+        : PostgresServer.start(directory.resolve("database"), 0, locale).engine();
   }
 }

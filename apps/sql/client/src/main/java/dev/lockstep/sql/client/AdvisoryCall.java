@@ -18,8 +18,14 @@ record AdvisoryCall(String function, long key) {
               + "\\s*\\(\\s*(-?\\d{1,19}|\\?)\\s*\\)\\s*;?\\s*",
           Pattern.CASE_INSENSITIVE);
 
+  private static final Pattern UNLOCK_ALL =
+      Pattern.compile("(?i)\\s*SELECT\\s+pg_advisory_unlock_all\\s*\\(\\s*\\)\\s*;?\\s*");
+
   /** Null if it is another statement, or its key is no 64-bit integer. */
   static AdvisoryCall ofOrNull(SqlStatement statement) {
+    if (UNLOCK_ALL.matcher(statement.sql()).matches()) {
+      return new AdvisoryCall("pg_advisory_unlock_all", 0);
+    }
     Matcher parts = CALL.matcher(statement.sql());
     if (!parts.matches()) {
       return null;

@@ -81,6 +81,13 @@ final class AdvisoryLocks {
    */
   SqlResult execute(AdvisoryCall call, Snapshot snapshot, long deadline) throws SQLException {
     cancelled = false;
+    if (call.function().endsWith("_all")) {
+      for (long key : List.copyOf(ofSession.keySet())) {
+        ofSession.remove(key);
+        giveUpIfUnused(key, deadline);
+      }
+      return result(call, "");
+    }
     if (call.unlocks()) {
       return result(call, unlock(call.key(), deadline));
     }

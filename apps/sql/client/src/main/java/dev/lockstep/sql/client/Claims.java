@@ -46,6 +46,17 @@ final class Claims {
     return claims.get(index).step();
   }
 
+  /** The hash of what the application saw of a step. */
+  byte[] shown(int index) {
+    return shown.get(index);
+  }
+
+  /** The bytes of the rows that the commit must carry for a step. */
+  int neededRowBytes(int index) {
+    WrittenRows rows = written.get(index);
+    return rows == null || optional.contains(index) ? 0 : rows.rows().length;
+  }
+
   void add(SqlStep step, StepResult result) {
     claims.add(new SqlCommand.Claim(step, ResultHash.of(result)));
     shown.add(

@@ -4,8 +4,10 @@ import dev.lockstep.api.InvocationException;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,10 +18,17 @@ import java.util.concurrent.locks.LockSupport;
 /** Asks the group as a whole. What it answers is what enough replicas say. */
 final class Group {
   private static final long DEFERRED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long DEFERRED_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Under a lease, a command is ordered in parts. */
+  private static final int LEASED_BYTES_MAX = 64 << 20;
 
   private final ServiceProxy proxy;
   private final int commandBytesMax;
   private final Runnable onDissent;
+
+  /** What carries its commands, if they belong to a lease. */
+  private SqlCommand.Lease leaseOrNull;
 
   /**
    * @param commandBytesMax longest command that can be ordered
@@ -32,21 +41,55 @@ final class Group {
   }
 
   int commandBytesMax() {
-    return commandBytesMax;
+    return isLeased() ? LEASED_BYTES_MAX : commandBytesMax;
+  }
+
+  /** The same group for the step with an index, of the transaction that has the lease. */
+  Group leased(long transaction, int index) {
+    Group leased = new Group(proxy, commandBytesMax, onDissent);
+    leased.leaseOrNull = new SqlCommand.Lease(SqlCommand.Lease.Action.RUN, transaction, index);
+    return leased;
+  }
+
+  boolean isLeased() {
+    return leaseOrNull != null;
   }
 
   /** An ordered command, without waiting. */
   CompletableFuture<byte[]> order(SqlCommand command) throws SQLException {
     byte[] bytes = command.encode();
-    if (bytes.length > commandBytesMax) {
+    if (isLeased()) {
+      return orderParts(bytes, 0);
+    } else if (bytes.length > commandBytesMax) {
       throw SqlErrors.exception(
-          "54000",
-          "the transaction has "
-              + bytes.length
-              + " bytes of statements and values, more than the "
-              + commandBytesMax
-              + " that the group orders at a time; do it in several transactions");
+          new SqlFailure(
+              "54000",
+              SqlFailure.TOO_LARGE,
+              "the transaction has "
+                  + bytes.length
+                  + " bytes of statements and values, more than the "
+                  + commandBytesMax
+                  + " that the group orders at a time; do it in several transactions"));
     }
+    return order(bytes);
+  }
+
+  private CompletableFuture<byte[]> orderParts(byte[] whole, int from) {
+    int to = Math.min(whole.length, from + commandBytesMax / 2);
+    SqlCommand.Lease.Action action =
+        to < whole.length ? SqlCommand.Lease.Action.PART : leaseOrNull.action();
+    CompletableFuture<byte[]> reply =
+        order(
+            new SqlCommand.Lease(
+                    action,
+                    leaseOrNull.transaction(),
+                    leaseOrNull.index(),
+                    Arrays.copyOfRange(whole, from, to))
+                .encode());
+    return to < whole.length ? reply.thenComposeAsync(any -> orderParts(whole, to)) : reply;
+  }
+
+  private CompletableFuture<byte[]> order(byte[] bytes) {
     AtomicBoolean dissent = new AtomicBoolean();
     CompletableFuture<byte[]> reply =
         proxy.invokeOrderedAsync(
@@ -89,7 +132,9 @@ final class Group {
 
   /** A question, which usually is not ordered. */
   CompletableFuture<byte[]> ask(SqlCommand command) {
-    return proxy.invokeUnorderedAsync(command.encode(), SqlReply::isSame, all -> all.get(0));
+    return isLeased()
+        ? orderParts(command.encode(), 0)
+        : proxy.invokeUnorderedAsync(command.encode(), SqlReply::isSame, all -> all.get(0));
   }
 
   /**
@@ -130,18 +175,41 @@ final class Group {
         unknown ? "08007" : "08006", "the group did not answer: " + cause.getMessage());
   }
 
-  /** An ordered command and its answer; asks again while the group prepares a checkpoint. */
+  /** An ordered command and its answer; asks again during a checkpoint or another's lease. */
   SqlReply call(SqlCommand command, long deadline) throws SQLException {
-    while (true) {
+    for (long since = System.nanoTime(); ; pause(since, deadline)) {
       SqlReply reply = await(order(command), deadline);
       if (!(reply instanceof SqlReply.Deferred)) {
         return reply;
       }
-      if (System.nanoTime() - deadline > 0) {
-        throw SqlErrors.exception("08006", "the group prepares a checkpoint for too long");
-      }
-      LockSupport.parkNanos(DEFERRED_PAUSE_NANOS);
     }
+  }
+
+  /** Waits for the beginning of a read. A lease notices those who wait only in the order. */
+  SqlReply awaitRead(SqlCommand.BeginRead begin, CompletableFuture<byte[]> asked, long deadline)
+      throws SQLException {
+    long since = System.nanoTime();
+    for (CompletableFuture<byte[]> call = asked; ; call = order(begin)) {
+      try {
+        return awaitAnswer(call, deadline);
+      } catch (SQLException e) {
+        if (e.getErrorCode() != SqlFailure.LEASED) {
+          throw e;
+        }
+        pause(since, deadline);
+      }
+    }
+  }
+
+  private static void pause(long since, long deadline) throws SQLException {
+    long now = System.nanoTime();
+    long pause = Math.min(DEFERRED_PAUSE_NANOS_MAX, DEFERRED_PAUSE_NANOS + (now - since) / 20);
+    if (deadline - now < 3 * pause) {
+      throw SqlErrors.exception(
+          "57014",
+          "the statement has waited for too long for another transaction's schema change, or for a checkpoint");
+    }
+    LockSupport.parkNanos(pause);
   }
 
   /** See {@link AdvisoryLocks.Lender}. */

@@ -5,7 +5,9 @@ import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.SqlVoucher;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which version of the SQL rules the group follows, and switches it to version 3 once all
+ * Finds out which version of the SQL rules the group follows, and switches it to version 4 once all
  * replicas can. Safe for any number of threads.
  */
 @NullMarked
@@ -32,25 +34,24 @@ final class GroupRules {
   private static final long STRAGGLERS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final int LATEST = 3;
+  private static final int LATEST = 4;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final ReplicatedSqlClient client;
   private final Executor background;
-  private final int rowBytesMax;
+
   private final AtomicLong askedNanos = new AtomicLong();
 
   /** 0 until the group has said it. */
   private volatile int version;
 
-  GroupRules(ReplicatedSqlClient client, Executor background, int rowBytesMax) {
+  GroupRules(ReplicatedSqlClient client, Executor background) {
     this.client = client;
     this.background = background;
-    this.rowBytesMax = rowBytesMax;
   }
 
   /**
-   * Whether it follows version 2 or a later one. Asks the group the first time; before version 3
+   * Whether it follows version 2 or a later one. Asks the group the first time; before version 4
    * asks again now and then, without waiting.
    */
   boolean isVersion2(long deadline) throws SQLException {
@@ -65,11 +66,9 @@ final class GroupRules {
     return version >= 2;
   }
 
-  /** A statement or a batch in the form of version 2; any other step as it is. */
-  SqlStep checked(SqlStep step, long clockMicros) {
-    return step instanceof SqlStep.Execute || step instanceof SqlStep.Batch
-        ? new SqlStep.Checked(step, clockMicros, rowBytesMax, List.of())
-        : step;
+  /** As far as the group has said. */
+  int version() {
+    return version;
   }
 
   private synchronized void askFirst(long deadline) throws SQLException {
@@ -93,6 +92,39 @@ final class GroupRules {
   }
 
   private int ask(long deadline) throws SQLException {
+    if (isDone(
+        client.group().ask(new SqlCommand.UpgradeTo4(SqlVoucher.abstention(), Map.of())),
+        deadline)) {
+      return 4;
+    }
+    int earlier = askUpTo3(deadline);
+    if (earlier < 3) {
+      return earlier;
+    }
+    Map<ByteBuffer, Map<Integer, byte[]>> byLocale = new HashMap<>();
+    vouchers(SqlVoucher.UPGRADE_TO_4_ATTEMPT, deadline)
+        .forEach(
+            (replica, voucher) ->
+                byLocale
+                    .computeIfAbsent(ByteBuffer.wrap(voucher.digest()), any -> new HashMap<>())
+                    .put(replica, voucher.signature()));
+    if (byLocale.size() > 1) {
+      LOG.warn(
+          "the databases of these replicas have different locales: {}",
+          byLocale.values().stream().map(Map::keySet).toList());
+    }
+    for (Map.Entry<ByteBuffer, Map<Integer, byte[]>> each : byLocale.entrySet()) {
+      byte[] locale = new byte[each.getKey().remaining()];
+      each.getKey().get(0, locale);
+      if (upgrades(
+          each.getValue(), signatures -> new SqlCommand.UpgradeTo4(locale, signatures), deadline)) {
+        return 4;
+      }
+    }
+    return 3;
+  }
+
+  private int askUpTo3(long deadline) throws SQLException {
     if (isDone(client.group().ask(new SqlCommand.UpgradeTo3(Map.of())), deadline)) {
       return 3;
     }
@@ -106,7 +138,17 @@ final class GroupRules {
   private boolean upgrades(
       int attempt, Function<Map<Integer, byte[]>, SqlCommand> command, long deadline)
       throws SQLException {
-    Map<Integer, byte[]> signatures = signatures(attempt, deadline);
+    Map<Integer, byte[]> signatures = new HashMap<>();
+    vouchers(attempt, deadline)
+        .forEach((replica, voucher) -> signatures.put(replica, voucher.signature()));
+    return upgrades(signatures, command, deadline);
+  }
+
+  private boolean upgrades(
+      Map<Integer, byte[]> signatures,
+      Function<Map<Integer, byte[]>, SqlCommand> command,
+      long deadline)
+      throws SQLException {
     return signatures.size() >= client.all().size() - client.faults()
         && isDone(client.group().order(command.apply(signatures)), deadline);
   }
@@ -127,7 +169,8 @@ final class GroupRules {
    * every replica answers, and whose answer comes after the signature, if there is one. If such a
    * replica has answered, none are returned for version 3: a new database would leave it behind.
    */
-  private Map<Integer, byte[]> signatures(int attempt, long deadline) throws SQLException {
+  private Map<Integer, SessionMessage.Voucher> vouchers(int attempt, long deadline)
+      throws SQLException {
     long id = client.newTransactionId();
     Probe probe = new Probe(id, attempt);
     client.links().listen(id, probe);
@@ -152,7 +195,7 @@ final class GroupRules {
   }
 
   private final class Probe implements SessionLinks.Listener {
-    private final Map<Integer, byte[]> signatures = new ConcurrentHashMap<>();
+    private final Map<Integer, SessionMessage.Voucher> signatures = new ConcurrentHashMap<>();
     private final Set<Integer> heard = ConcurrentHashMap.newKeySet();
     private final long id;
     private final int attempt;
@@ -164,7 +207,7 @@ final class GroupRules {
 
     @Override
     public void onVoucher(int replica, SessionMessage.Voucher voucher) {
-      signatures.put(replica, voucher.signature());
+      signatures.put(replica, voucher);
       heard.add(replica);
     }
 

@@ -36,6 +36,7 @@ final class ReadTransaction implements SessionLinks.Listener {
   private static final int STEPS_KEPT = 1000;
 
   private final ReplicatedSqlClient client;
+  private final Route route;
   private final String schema;
   private final long id;
   private final Answers answers = new Answers();
@@ -51,13 +52,10 @@ final class ReadTransaction implements SessionLinks.Listener {
   private final List<ByteBuffer> shown = new ArrayList<>();
 
   /** Begins with the first step, so that both take one round trip together. */
-  ReadTransaction(ReplicatedSqlClient client, String schema) {
-    this(client, schema, ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
-  }
-
-  private ReadTransaction(ReplicatedSqlClient client, String schema, long clockMicros) {
+  ReadTransaction(Route route, String schema, long clockMicros) {
     this.clockMicros = clockMicros;
-    this.client = client;
+    this.route = route;
+    client = route.client();
     this.schema = schema;
     id = client.newTransactionId();
     client.links().listen(id, this);
@@ -70,7 +68,7 @@ final class ReadTransaction implements SessionLinks.Listener {
    */
   StepResult perform(SqlStep given, long deadline) throws SQLException {
     boolean checked = client.rules().isVersion2(deadline);
-    SqlStep step = checked ? client.rules().checked(given, clockMicros) : given;
+    SqlStep step = checked ? route.checked(given, clockMicros) : given;
     int index = stepsBegun++;
     answers.expectNone();
     if (index < STEPS_KEPT) {
@@ -80,9 +78,10 @@ final class ReadTransaction implements SessionLinks.Listener {
       send(client.all(), index, step);
       return agreed(deadline);
     }
-    CompletableFuture<byte[]> beginning = client.group().ask(new SqlCommand.BeginRead(id, schema));
+    SqlCommand.BeginRead begin = new SqlCommand.BeginRead(id, schema);
+    CompletableFuture<byte[]> beginning = route.group().ask(begin);
     send(client.all(), index, step);
-    SqlReply reply = client.group().awaitAnswer(beginning, deadline);
+    SqlReply reply = route.group().awaitRead(begin, beginning, deadline);
     if (!(reply instanceof SqlReply.ReadBegun begun)) {
       throw Group.unexpected(reply);
     }
@@ -108,7 +107,7 @@ final class ReadTransaction implements SessionLinks.Listener {
     if (!client.group().isStale(new SqlCommand.CheckLock(key, id, version), deadline)) {
       return this;
     }
-    ReadTransaction newer = new ReadTransaction(client, schema, clockMicros);
+    ReadTransaction newer = new ReadTransaction(route, schema, clockMicros);
     ReadTransaction ending = newer;
     try {
       for (SqlStep step : steps) {
@@ -226,5 +225,10 @@ final class ReadTransaction implements SessionLinks.Listener {
   @Override
   public void onDisconnected(int replica) {
     answers.onConnection(replica, false);
+  }
+
+  /** The time for one that stands alone. */
+  static long clock() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 }

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlParameter;
@@ -9,10 +10,10 @@ import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,21 +22,18 @@ import org.slf4j.LoggerFactory;
 final class ReplicatedSession implements SqlSession {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedSession.class);
 
-  /** Replicas that do not agree about a query for so often never will. */
-  private static final int READ_ATTEMPTS_MAX = 4;
-
-  /** How often a statement with auto-commit is run that conflicts with others. */
-  private static final int TRIES_MAX = 10;
-
   private final ReplicatedSqlClient client;
   private final AdvisoryLocks locks;
   private boolean autoCommit = true;
   private boolean readOnly;
   private String schemaOrNull;
   private int timeoutMillis;
-  private WriteTransaction writing;
+  private boolean readCommitted;
+  private boolean transactionalDdl;
+  private final SingleSteps single = new SingleSteps();
+  private volatile SessionTransaction writing;
   private volatile ReadTransaction reading;
-  private volatile WriteTransaction cancellable;
+
   private volatile boolean closed;
 
   ReplicatedSession(ReplicatedSqlClient client) {
@@ -67,7 +65,7 @@ final class ReplicatedSession implements SqlSession {
     }
   }
 
-  private String schemaText() {
+  String schemaText() {
     return schemaOrNull == null ? "" : schemaOrNull;
   }
 
@@ -100,12 +98,35 @@ final class ReplicatedSession implements SqlSession {
 
   @Override
   public boolean isInTransaction() {
-    return writing != null || reading != null;
+    return writing != null && !writing.isEmpty() || reading != null;
   }
 
   @Override
-  public void setSchema(String schema) throws SQLException {
+  public void useTransactionalDdl() throws SQLException {
+    if (foldsToUpperCase()) {
+      throw SqlErrors.exception("0A000", "only PostgreSQL changes its schema in transactions");
+    }
+    transactionalDdl = true;
+  }
+
+  @Override
+  public boolean isExclusive() {
+    return writing != null && writing.leased() != null;
+  }
+
+  @Override
+  public void setReadCommitted(boolean on) {
+    readCommitted = on;
+  }
+
+  @Override
+  public void setSchema(String given) throws SQLException {
     checkOpen();
+    Map<String, String> settings = SessionScope.settingsOf(schemaText());
+    String schema =
+        given == null || SessionScope.isOne(given) || settings.isEmpty()
+            ? given
+            : SessionSettings.scope(List.of(given), settings);
     if (isInTransaction()) {
       inTransaction(new SqlStep.UseSchema(schema == null ? "" : schema), deadline());
     }
@@ -116,7 +137,9 @@ final class ReplicatedSession implements SqlSession {
   public String schema() throws SQLException {
     checkOpen();
     if (schemaOrNull != null) {
-      return schemaOrNull;
+      return SessionScope.isOne(schemaOrNull)
+          ? SessionScope.parse(schemaOrNull).path().stream().findFirst().orElse(null)
+          : schemaOrNull;
     }
     return foldsToUpperCase() ? "PUBLIC" : "public";
   }
@@ -158,11 +181,6 @@ final class ReplicatedSession implements SqlSession {
       result = inTransaction(step, deadline);
     } else if (readOnly) {
       result = done(readAlone(step, deadline));
-    } else if (first == FirstWord.MAY_READ) {
-      StepResult read = readAlone(step, deadline);
-      boolean changes =
-          read instanceof StepResult.Failed failed && failed.failure().sqlState().equals("25006");
-      result = done(changes ? now(step, deadline) : read);
     } else {
       result = done(now(step, deadline));
     }
@@ -194,37 +212,28 @@ final class ReplicatedSession implements SqlSession {
   private SqlResult inTransaction(SqlStep step, long deadline) throws SQLException {
     if (readOnly) {
       if (reading == null) {
-        reading = new ReadTransaction(client, schemaText());
+        reading = new ReadTransaction(client.route(), schemaText(), ReadTransaction.clock());
       }
       return done(reading.perform(step, deadline));
     }
-    return done(writing(step, deadline).perform(step, deadline));
+    return done(writing().perform(schemaText(), step, deadline));
   }
 
-  /** The transaction that is open, or one that begins with this step. */
-  private WriteTransaction writing(SqlStep step, long deadline) throws SQLException {
+  /** The transaction that is open, or a new one. */
+  private SessionTransaction writing() throws SQLException {
     if (writing == null) {
-      writing = WriteTransaction.begin(client, schemaText(), step, deadline);
-      cancellable = writing;
+      writing =
+          new SessionTransaction(
+              client.route(),
+              single,
+              readCommitted && client.rulesVersion() >= 4,
+              transactionalDdl);
     }
     return writing;
   }
 
   private StepResult readAlone(SqlStep step, long deadline) throws SQLException {
-    for (int attempts = 1; ; attempts++) {
-      ReadTransaction alone = new ReadTransaction(client, schemaText());
-      try {
-        reading = alone;
-        return alone.perform(step, deadline);
-      } catch (SQLException e) {
-        if (!"40001".equals(e.getSQLState()) || attempts == READ_ATTEMPTS_MAX) {
-          throw e;
-        }
-      } finally {
-        reading = null;
-        alone.end();
-      }
-    }
+    return single.read(client.route(), schemaText(), step, ReadTransaction.clock(), deadline);
   }
 
   private static SqlResult done(StepResult result) throws SQLException {
@@ -236,54 +245,37 @@ final class ReplicatedSession implements SqlSession {
     throw SqlErrors.exception("08P01", "the replicas answered something else");
   }
 
-  /** A transaction that is done where it is ordered, if it cannot take long. */
+  /** A transaction of one step. If no command can hold it, a lease may. */
   private StepResult now(SqlStep step, long deadline) throws SQLException {
     try {
-      return client.executeNow(schemaText(), step, deadline);
-    } catch (SQLTransactionRollbackException e) {
-      if (e.getErrorCode() == SqlFailure.UNTRIED) {
-        return tried(step, deadline);
+      StepResult result = single.perform(client.route(), schemaText(), step, deadline);
+      if (!transactionalDdl || !SessionTransaction.isTooLarge(result.failureOrNull())) {
+        return result;
       }
-      throw e;
-    }
-  }
-
-  /**
-   * What is ordered all replicas must finish, whatever time and memory it takes. So what may take
-   * much is done ahead of the order first; if that fails, nobody has to.
-   */
-  private StepResult tried(SqlStep step, long deadline) throws SQLException {
-    for (int attempts = 1; ; attempts++) {
-      try {
-        StepResult result = writing(step, deadline).performBatch(step, deadline);
-        if (result.failureOrNull() == null) {
-          end(true);
-          return result;
-        }
-        end(false);
-        if (!isConflict(result.failureOrNull().sqlState()) || attempts == TRIES_MAX) {
-          return result;
-        }
-      } catch (SQLException e) {
-        end(false);
-        if (!isConflict(e.getSQLState()) || attempts == TRIES_MAX) {
-          throw e;
-        }
+    } catch (SQLException e) {
+      if (!transactionalDdl || e.getErrorCode() != SqlFailure.TOO_LARGE) {
+        throw e;
       }
     }
-  }
-
-  private static boolean isConflict(String sqlState) {
-    return "40001".equals(sqlState);
+    StepResult result = null;
+    try {
+      result = writing().exclusively(schemaText(), step, deadline());
+      return result;
+    } finally {
+      end(result != null && result.failureOrNull() == null);
+    }
   }
 
   private SqlResult define(SqlStatement statement, long deadline) throws SQLException {
     if (readOnly) {
       throw SqlErrors.exception("25006", "the transaction may only read");
     }
+    SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
+    if (transactionalDdl && !autoCommit) {
+      return done(writing().exclusively(schemaText(), step, deadline));
+    }
     end(true);
     try {
-      SqlStep step = new SqlStep.Execute(MaxRows.without(statement), List.of());
       return done(now(step, deadline));
     } finally {
       client.ids().forget();
@@ -315,8 +307,7 @@ final class ReplicatedSession implements SqlSession {
   }
 
   private StepResult batchInTransaction(SqlStep step) throws SQLException {
-    long deadline = deadline();
-    return writing(step, deadline).performBatch(step, deadline);
+    return writing().perform(schemaText(), step, deadline());
   }
 
   @Override
@@ -335,15 +326,14 @@ final class ReplicatedSession implements SqlSession {
     return done(question(new SqlStep.Metadata(method, values))).rowsOrNull();
   }
 
-  /** Asked of what is committed, beside a transaction that may be open. */
+  /**
+   * Asked of what is committed, beside a transaction that may be open, unless that has the lease.
+   */
   private StepResult question(SqlStep step) throws SQLException {
     checkOpen();
-    ReadTransaction open = reading;
-    try {
-      return readAlone(step, deadline());
-    } finally {
-      reading = open;
-    }
+    return isExclusive()
+        ? writing.leased().ask(schemaText(), step, deadline())
+        : readAlone(step, deadline());
   }
 
   // ---- transactions -------------------------------------------------------------------------
@@ -370,9 +360,9 @@ final class ReplicatedSession implements SqlSession {
   private void end(boolean commits) throws SQLException {
     checkOpen();
     endReading();
-    WriteTransaction ending = writing;
+    SessionTransaction ending = writing;
     writing = null;
-    cancellable = null;
+
     if (ending != null && commits) {
       ending.commit(deadline());
     } else if (ending != null) {
@@ -421,7 +411,8 @@ final class ReplicatedSession implements SqlSession {
   public void cancel() throws SQLException {
     checkOpen();
     locks.cancel();
-    WriteTransaction write = cancellable;
+    single.cancel();
+    SessionTransaction write = writing;
     if (write != null) {
       write.cancel();
     }
@@ -451,15 +442,17 @@ final class ReplicatedSession implements SqlSession {
     if (!closed) {
       closed = true;
       client.forget(this);
-      WriteTransaction open = cancellable;
-      if (open != null) {
-        open.cancel();
-        try {
+      SessionTransaction open = writing;
+      try {
+        single.cancel();
+        single.abort();
+        if (open != null) {
+          open.cancel();
           open.rollback();
-        } catch (SQLException e) {
-          // The group ends it when its time is over.
-          LOG.debug("a transaction cannot be rolled back while its session is aborted", e);
         }
+      } catch (SQLException e) {
+        // The group ends it when its time is over.
+        LOG.debug("a transaction cannot be rolled back while its session is aborted", e);
       }
       ReadTransaction read = reading;
       if (read != null) {

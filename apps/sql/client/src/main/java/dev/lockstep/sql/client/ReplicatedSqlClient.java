@@ -7,9 +7,8 @@ import dev.lockstep.network.Endpoint;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.message.SqlStep;
-import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.message.TrialLoad;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,6 +51,7 @@ final class ReplicatedSqlClient implements SqlClient {
   private final AtomicLong verifiedNanos = new AtomicLong(System.nanoTime() - VERIFY_PAUSE_NANOS);
   private final ExecutorService background = thread("lockstep-sql-verify");
   private final ScheduledExecutorService keeper = thread("lockstep-sql-locks");
+  private final ScheduledExecutorService timer = thread("lockstep-sql-lease");
   private volatile Map<String, Object> properties;
   private volatile boolean closed;
 
@@ -70,7 +70,7 @@ final class ReplicatedSqlClient implements SqlClient {
             cluster.view().limits().requestBytes(),
             () -> onDissent("replicas contradicted each other"));
     ids = new IdBlocks(group, settings.idBlock());
-    rules = new GroupRules(this, background, group.commandBytesMax());
+    rules = new GroupRules(this, background);
     keeper.scheduleWithFixedDelay(
         () -> sessions.forEach(ReplicatedSession::keepLocks),
         AdvisoryLocks.KEEP_MICROS,
@@ -107,10 +107,6 @@ final class ReplicatedSqlClient implements SqlClient {
 
   GroupRules rules() {
     return rules;
-  }
-
-  Crowds crowds() {
-    return crowds;
   }
 
   int faults() {
@@ -174,18 +170,23 @@ final class ReplicatedSqlClient implements SqlClient {
       links().send(all(), new SessionMessage.End(id));
       return true;
     } catch (SQLException e) {
-      return false;
+      return e.getErrorCode() == SqlFailure.LEASED;
     }
   }
 
-  /** Has all replicas execute a step where it is ordered. */
-  StepResult executeNow(String schema, SqlStep given, long deadline) throws SQLException {
-    SqlStep step = rules.isVersion2(deadline) ? rules.checked(given, 0) : given;
-    SqlReply reply = group.call(new SqlCommand.ExecuteNow(schema, step), deadline);
-    if (!(reply instanceof SqlReply.Result result)) {
-      throw Group.unexpected(reply);
-    }
-    return result.result().visible();
+  Route route() {
+    return new Route(this, group, ids, crowds);
+  }
+
+  /** For tasks that never wait. */
+  ScheduledExecutorService timer() {
+    return timer;
+  }
+
+  @Override
+  public int rulesVersion() throws SQLException {
+    rules.isVersion2(deadline());
+    return rules.version();
   }
 
   void forget(ReplicatedSession session) {
@@ -243,6 +244,7 @@ final class ReplicatedSqlClient implements SqlClient {
     List.copyOf(sessions).forEach(ReplicatedSession::abort);
     background.shutdownNow();
     keeper.shutdownNow();
+    timer.shutdownNow();
     proxy.close();
     links.close();
   }

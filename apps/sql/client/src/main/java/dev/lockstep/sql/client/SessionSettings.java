@@ -1,13 +1,18 @@
 package dev.lockstep.sql.client;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * {@code SET SCHEMA} and PostgreSQL's {@code search_path}, which sessions do themselves: the schema
@@ -32,6 +37,12 @@ final class SessionSettings {
   private static final Pattern SHOW = statement("SHOW\\s+search_path");
   private static final Pattern ROLE = statement("SET\\s+ROLE\\s*" + NAME);
 
+  /** The two forms in which an export gives the scope of a definition. */
+  private static final Pattern WHOLE_PATH = statement("SET search_path TO \"(.*)\"");
+
+  private static final Pattern SETTING =
+      statement("SET (timezone|intervalstyle|datestyle|\\w+\\.[\\w.]+) = '((?:[^']++|'')*+)'");
+
   private SessionSettings() {}
 
   private static Pattern statement(String words) {
@@ -42,7 +53,7 @@ final class SessionSettings {
   static SqlResult executeOrNull(ReplicatedSession session, SqlStatement statement)
       throws SQLException {
     String sql = statement.sql();
-    if (setsSchema(session, sql)) {
+    if (setsScope(session, sql) || setsSchema(session, sql)) {
       return SqlResult.ofCount(0);
     } else if (SHOW.matcher(sql).matches()) {
       return session.execute(SqlStatement.of("SELECT CURRENT_SCHEMA AS search_path"));
@@ -56,6 +67,41 @@ final class SessionSettings {
     return role.matches() && name(role, session).equals(user(session))
         ? SqlResult.ofCount(0)
         : null;
+  }
+
+  private static boolean setsScope(ReplicatedSession session, String sql) throws SQLException {
+    Matcher path = WHOLE_PATH.matcher(sql);
+    Matcher setting = SETTING.matcher(sql);
+    boolean setsPath = path.matches() && sql.contains("\", \"");
+    if (!(setsPath || setting.matches())
+        || session.foldsToUpperCase()
+        || session.client().rulesVersion() < 4) {
+      return false;
+    }
+    String now = session.schemaText();
+    Map<String, String> settings = new HashMap<>(SessionScope.settingsOf(now));
+    List<String> schemas =
+        SessionScope.isOne(now) ? SessionScope.parse(now).path() : List.of(session.schema());
+    if (setsPath) {
+      schemas =
+          Stream.of(path.group(1).split("\", \""))
+              .map(each -> each.replace("\"\"", "\""))
+              .filter(each -> !each.equals("$user"))
+              .toList();
+    } else {
+      settings.put(setting.group(1).toLowerCase(Locale.ROOT), setting.group(2).replace("''", "'"));
+    }
+    settings.entrySet().removeAll(SessionScope.FIXED.entrySet());
+    session.setSchema(scope(schemas, settings));
+    return true;
+  }
+
+  static String scope(List<String> path, Map<String, String> settings) throws SQLException {
+    try {
+      return new SessionScope(path, settings, false).text();
+    } catch (IllegalArgumentException e) {
+      throw SqlErrors.exception("0A000", e.getMessage());
+    }
   }
 
   private static boolean setsSchema(ReplicatedSession session, String sql) throws SQLException {

@@ -83,6 +83,11 @@ public interface SqlClient extends AutoCloseable {
     return false;
   }
 
+  /** The version of the SQL rules that the group follows. It may rise later. */
+  default int rulesVersion() throws SQLException {
+    return 1;
+  }
+
   /** A session of its own, with auto-commit on. Sends nothing. */
   SqlSession openSession() throws SQLException;
 

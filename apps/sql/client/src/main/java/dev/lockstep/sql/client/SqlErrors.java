@@ -72,4 +72,9 @@ public final class SqlErrors {
         "each replica comes to another result, so nothing was done. The outcome depends on the physical order of rows (add ORDER BY, or make each row match"
             + " once), on a time such as 'now' in quotes (write CURRENT_TIMESTAMP), or on another value that belongs to one replica");
   }
+
+  static SqlFailure failure(SQLException e) {
+    return new SqlFailure(
+        String.valueOf(e.getSQLState()), e.getErrorCode(), String.valueOf(e.getMessage()));
+  }
 }

@@ -62,6 +62,27 @@ public interface SqlSession extends AutoCloseable {
   /** What {@link #setSchema} was told last, or the engine's default. */
   String schema() throws SQLException;
 
+  /**
+   * Makes definitions a part of their transactions from the next one on, and lets those exceed the
+   * size of a command. Such a transaction keeps all others waiting. It needs PostgreSQL, and
+   * version 4 of the SQL rules.
+   */
+  default void useTransactionalDdl() throws SQLException {
+    throw SqlErrors.exception("0A000", "this session commits each definition at once");
+  }
+
+  /** Whether the open transaction is of that kind, so that other sessions wait for it. */
+  default boolean isExclusive() {
+    return false;
+  }
+
+  /**
+   * Whether the next transactions take their snapshot only at the first write or lock, and are
+   * repeated after conflicts for as long as their results stay the same. Each read before that sees
+   * all commits. No effect before version 4 of the SQL rules.
+   */
+  default void setReadCommitted(boolean on) {}
+
   /** Executes one statement. */
   SqlResult execute(SqlStatement statement) throws SQLException;
 

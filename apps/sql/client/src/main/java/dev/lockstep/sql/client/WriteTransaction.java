@@ -28,15 +28,11 @@ final class WriteTransaction implements SessionLinks.Listener {
    */
   private static final int DOUBLINGS_MAX = 10;
 
-  /** How often a transaction is begun anew before the application is told. */
-  private static final int BEGUN_AGAIN_MAX = 5;
-
-  /** The same before it has written anything: then it only queues for a row that many want. */
-  private static final int QUEUED_MAX = 50;
-
   private static final Set<String> EXHAUSTED_SEQUENCE = Set.of("2200H", "90006");
 
   private final ReplicatedSqlClient client;
+  private final Route route;
+  private final Retries retries;
   private final String schema;
   private final Crowds.Place place;
 
@@ -52,8 +48,6 @@ final class WriteTransaction implements SessionLinks.Listener {
   private int master;
   private long epoch;
   private int attempt;
-  private int timesBegunAgain;
-  private int timesQueued;
 
   /** Why nothing more can be done but to roll back; null while all is well. */
   private SqlFailure failure;
@@ -62,9 +56,11 @@ final class WriteTransaction implements SessionLinks.Listener {
   private boolean mendable;
 
   private WriteTransaction(
-      ReplicatedSqlClient client, String schema, Crowds.Place place, boolean checked) {
+      Route route, String schema, Crowds.Place place, boolean checked, Retries retries) {
+    this.route = route;
+    this.retries = retries;
     this.checked = checked;
-    this.client = client;
+    client = route.client();
     this.schema = schema;
     this.place = place;
     vouchers = new Vouchers(client);
@@ -77,23 +73,29 @@ final class WriteTransaction implements SessionLinks.Listener {
    * @param first its first step, which is not done yet
    */
   static WriteTransaction begin(
-      ReplicatedSqlClient client, String schema, SqlStep first, long deadline) throws SQLException {
-    boolean checked = client.rules().isVersion2(deadline);
+      Route route, String schema, SqlStep first, Retries retries, long deadline)
+      throws SQLException {
+    boolean checked = route.client().rules().isVersion2(deadline);
     WriteTransaction transaction =
-        new WriteTransaction(client, schema, client.crowds().join(first), checked);
-    transaction.begin(deadline);
+        new WriteTransaction(route, schema, route.crowds().join(first), checked, retries);
+    transaction.begin(false, deadline);
     return transaction;
   }
 
-  private void begin(long deadline) throws SQLException {
+  private void begin(boolean renews, long deadline) throws SQLException {
+    long earlier = id;
     id = client.newTransactionId();
     vouchers.forget();
     client.links().listen(id, this);
     boolean begun = false;
     try {
-      place.awaitTurn(deadline);
-      place.begun();
-      SqlReply reply = client.group().call(new SqlCommand.Begin(id, schema), deadline);
+      if (!renews) {
+        place.awaitTurn(deadline);
+        place.begun();
+      }
+      SqlCommand.Begin begin = new SqlCommand.Begin(id, schema);
+      SqlReply reply =
+          route.group().call(renews ? new SqlCommand.Renew(earlier, begin) : begin, deadline);
       if (!(reply instanceof SqlReply.Begun known)) {
         throw Group.unexpected(reply);
       }
@@ -119,33 +121,50 @@ final class WriteTransaction implements SessionLinks.Listener {
    * @return whether it is under way again; if not, it is rolled back
    */
   private boolean begunAgain(SqlFailure why, long deadline) throws SQLException {
-    if (why.isConflict()) {
+    if (why.isConflict() && !retries.readCommitted()) {
       place.conflict(claims.size());
     }
-    if (!why.isConflict() && !why.isEndedByGroup()) {
+    if (!retries.allow(why, claims, deadline)) {
       return false;
     }
-    if (claims.haveWritten() ? ++timesBegunAgain > BEGUN_AGAIN_MAX : ++timesQueued > QUEUED_MAX) {
-      return false;
-    }
-    end();
-    attempt = 0;
-    answers.clear();
-    begin(deadline);
     boolean again = false;
     try {
-      if (!repeat(deadline)) {
-        replaceMaster(deadline);
-      }
-      again = true;
-    } catch (SQLTransactionRollbackException e) {
-      again = false; // it would notice; the application is told why it should have begun anew
+      SqlFailure hindrance;
+      do {
+        hindrance = onNewSnapshotOrNull(deadline);
+      } while (hindrance != null
+          && retries.readCommitted()
+          && retries.allow(hindrance, claims, deadline));
+      again = hindrance == null;
     } finally {
       if (!again) {
         rollback();
       }
     }
+    if (!again && !why.sqlState().equals("40001")) {
+      throw SqlErrors.exception(SqlFailure.conflict());
+    }
     return again;
+  }
+
+  /** Begins anew and repeats the steps; returns why that fails, if it does. */
+  private SqlFailure onNewSnapshotOrNull(long deadline) throws SQLException {
+    if (retries.readCommitted()) {
+      client.links().forget(id);
+    } else {
+      end();
+    }
+    attempt = 0;
+    answers.clear();
+    begin(retries.readCommitted(), deadline);
+    try {
+      if (!repeat(deadline)) {
+        replaceMaster(deadline);
+      }
+      return null;
+    } catch (SQLTransactionRollbackException e) {
+      return SqlErrors.failure(e);
+    }
   }
 
   /** See {@link AdvisoryLocks.Snapshot}. */
@@ -155,7 +174,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       SqlFailure before = failure;
       failure = SqlErrors.STALE_SNAPSHOT; // stays if anything goes wrong
       mendable = false;
-      if (client.group().isStale(new SqlCommand.CheckLock(key, id, -1), deadline)
+      if (route.group().isStale(new SqlCommand.CheckLock(key, id, -1), deadline)
           && !begunAgain(failure, deadline)) {
         throw SqlErrors.exception(failure);
       }
@@ -168,20 +187,15 @@ final class WriteTransaction implements SessionLinks.Listener {
     return failure != null;
   }
 
-  // ---- steps --------------------------------------------------------------------------------
-
-  /**
-   * Does a step.
-   *
-   * @throws SQLException what the master says; the transaction has failed then
-   */
-  StepResult perform(SqlStep step, long deadline) throws SQLException {
-    StepResult result = performBatch(step, deadline);
-    if (result.failureOrNull() != null) {
-      throw SqlErrors.exception(result.failureOrNull());
-    }
-    return result;
+  long id() {
+    return id;
   }
+
+  Claims claims() {
+    return claims;
+  }
+
+  // ---- steps --------------------------------------------------------------------------------
 
   /**
    * Does a step of which it is of interest how far it came if it fails.
@@ -216,7 +230,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   }
 
   private StepResult exchange(SqlStep first, long deadline) throws SQLException {
-    SqlStep step = checked ? client.rules().checked(first, 0) : first;
+    SqlStep step = checked ? route.checked(first, 0) : first;
     int index = claims.size();
     boolean hasIds = false;
     send(index, step);
@@ -231,7 +245,7 @@ final class WriteTransaction implements SessionLinks.Listener {
           && begunAgain(answer.result().failureOrNull(), deadline)) {
         send(index, step);
       } else if (answer.result().needsValues()) {
-        step = client.ids().supply(step, answer.result(), deadline);
+        step = route.ids().supply(step, answer.result(), deadline);
         hasIds = true;
         send(index, step);
       } else {
@@ -262,30 +276,13 @@ final class WriteTransaction implements SessionLinks.Listener {
         System.nanoTime()
             + (TimeUnit.MILLISECONDS.toNanos(client.settings().operationPatienceMillis())
                 << Math.min(attempt, DOUBLINGS_MAX));
-    while (true) {
-      long until = Math.min(patience, deadline);
-      Answers.Event event = answers.nextOrNull(until);
-      if (event == null && System.nanoTime() - deadline >= 0) {
-        cancel();
-        throw SqlErrors.exception("57014", "the statement was not done in time");
-      }
-      if (event == null) {
-        return null;
-      }
-      SessionMessage.Answer answer = event.answerOrNull();
-      if (event.replica() != master) {
-        continue;
-      }
-      if (!event.connected()) {
-        return null;
-      }
-      if (answer == null) {
-        // The step was lost if it was sent before; if it was not, the master has it twice.
-        resend.run();
-      } else if (answer.attempt() == attempt && answer.index() == index) {
-        return answer;
-      }
+    SessionMessage.Answer answer =
+        answers.ofOneOrNull(master, attempt, index, resend, Math.min(patience, deadline));
+    if (answer == null && System.nanoTime() - deadline >= 0) {
+      cancel();
+      throw SqlErrors.exception("57014", "the statement was not done in time");
     }
+    return answer;
   }
 
   // ---- another master -----------------------------------------------------------------------
@@ -294,7 +291,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   private void replaceMaster(long deadline) throws SQLException {
     client.noteMasterFailure(master);
     while (true) {
-      SqlReply reply = client.group().call(new SqlCommand.Suspect(epoch), deadline);
+      SqlReply reply = route.group().call(new SqlCommand.Suspect(epoch), deadline);
       if (!(reply instanceof SqlReply.Master now)) {
         throw Group.unexpected(reply);
       }
@@ -329,8 +326,7 @@ final class WriteTransaction implements SessionLinks.Listener {
         return false;
       }
       if (!claims.replace(i, answer.result())) {
-        throw SqlErrors.exception(
-            "40001", "the new master does not find what the last one showed; run it again");
+        throw SqlErrors.exception(Retries.unrepeatable(answer.result()));
       }
     }
     return true;
@@ -373,9 +369,9 @@ final class WriteTransaction implements SessionLinks.Listener {
     try {
       Map<Integer, byte[]> given = vouchers.given();
       CompletableFuture<byte[]> call =
-          client.group().order(claims.commit(id, given, client.group().commandBytesMax()));
+          route.group().order(claims.commit(id, given, route.group().commandBytesMax()));
       place.committing(!given.isEmpty());
-      SqlReply reply = client.group().await(call, deadline);
+      SqlReply reply = route.group().await(call, deadline);
       if (!(reply instanceof SqlReply.Committed)) {
         throw Group.unexpected(reply);
       }
@@ -386,7 +382,7 @@ final class WriteTransaction implements SessionLinks.Listener {
         gatherVouchers(deadline);
         return false;
       }
-      if (begunAgain(new SqlFailure(e.getSQLState(), e.getErrorCode(), e.getMessage()), deadline)) {
+      if (begunAgain(SqlErrors.failure(e), deadline)) {
         return false;
       }
       throw e;
@@ -411,7 +407,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       throw SqlErrors.differentEverywhere();
     }
     // Perhaps the master has lied. The group believes a client as often as others.
-    client.group().order(new SqlCommand.Suspect(epoch));
+    route.group().order(new SqlCommand.Suspect(epoch));
     boolean isNew = outvoted.add(master);
     Optional<Integer> next =
         vouchers.agreeing(attempt).stream().filter(each -> !outvoted.contains(each)).findFirst();
@@ -440,7 +436,7 @@ final class WriteTransaction implements SessionLinks.Listener {
 
   private void end() throws SQLException {
     client.links().forget(id);
-    client.group().order(new SqlCommand.Rollback(id));
+    route.group().order(new SqlCommand.Rollback(id));
   }
 
   /** Ends the statement that is being done. Any thread. */

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param timeoutMillis how long a call waits for the group
  * @param readOnly whether connections begin as read-only
  * @param schemaOrNull in which names are sought at first
+ * @param transactionalDdl whether definitions are a part of their transactions
  */
 record ConnectionUrl(
     String text,
@@ -32,16 +33,19 @@ record ConnectionUrl(
     SqlVariant variant,
     int timeoutMillis,
     boolean readOnly,
-    String schemaOrNull) {
+    String schemaOrNull,
+    boolean transactionalDdl) {
 
   static final String PREFIX = "jdbc:lockstep:";
   static final String TIMEOUT = "timeoutMillis";
   static final String VARIANT = "variant";
   static final String READ_ONLY = "readOnly";
   static final String SCHEMA = "schema";
+  static final String TRANSACTIONAL_DDL = "transactionalDdl";
   static final int TIMEOUT_DEFAULT_MILLIS = 30_000;
 
-  private static final List<String> NAMES = List.of(TIMEOUT, READ_ONLY, SCHEMA, VARIANT);
+  private static final List<String> NAMES =
+      List.of(TIMEOUT, READ_ONLY, SCHEMA, VARIANT, TRANSACTIONAL_DDL);
 
   /** The folder of the client within that of a cluster on this machine. */
   private static final String CLIENT = "client";
@@ -95,8 +99,9 @@ record ConnectionUrl(
         named ? place.substring(1) : null,
         variant(properties.get(VARIANT)),
         timeout(properties.get(TIMEOUT)),
-        truth(properties.get(READ_ONLY)),
-        properties.get(SCHEMA));
+        truth(READ_ONLY, properties.get(READ_ONLY)),
+        properties.get(SCHEMA),
+        truth(TRANSACTIONAL_DDL, properties.get(TRANSACTIONAL_DDL)));
   }
 
   private static Path folder(String text) throws SQLException {
@@ -161,14 +166,14 @@ record ConnectionUrl(
     throw bad(TIMEOUT + " is '" + textOrNull + "' but must be a positive number.");
   }
 
-  private static boolean truth(String textOrNull) throws SQLException {
+  private static boolean truth(String name, String textOrNull) throws SQLException {
     if (textOrNull == null || textOrNull.equals("false")) {
       return false;
     }
     if (textOrNull.equals("true")) {
       return true;
     }
-    throw bad(READ_ONLY + " is '" + textOrNull + "' but must be true or false.");
+    throw bad(name + " is '" + textOrNull + "' but must be true or false.");
   }
 
   private static SQLException bad(String sentence) {

@@ -48,6 +48,9 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
     this.onClose = onClose;
     timeoutMillis = url.timeoutMillis();
     session.setTimeoutMillis(timeoutMillis);
+    if (url.transactionalDdl()) {
+      session.useTransactionalDdl();
+    }
     if (url.readOnly()) {
       session.setReadOnly(true);
     }

@@ -54,7 +54,7 @@ class LockstepConnectionTest {
 
   private Connection connect() throws SQLException {
     ConnectionUrl url =
-        new ConnectionUrl(URL, null, "test", SqlVariant.OPTIMISED, 5_000, false, null);
+        new ConnectionUrl(URL, null, "test", SqlVariant.OPTIMISED, 5_000, false, null, false);
     return new LockstepConnection(client, url, closes::incrementAndGet);
   }
 

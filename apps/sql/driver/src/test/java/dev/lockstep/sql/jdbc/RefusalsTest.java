@@ -66,7 +66,8 @@ class RefusalsTest {
   void calls() throws Exception {
     PlainClient client = new PlainClient("refusals");
     ConnectionUrl url =
-        new ConnectionUrl("jdbc:lockstep:@x", null, "x", SqlVariant.OPTIMISED, 1000, false, null);
+        new ConnectionUrl(
+            "jdbc:lockstep:@x", null, "x", SqlVariant.OPTIMISED, 1000, false, null, false);
     LockstepConnection connection = new LockstepConnection(client, url, () -> {});
     CallableStatement call =
         new LockstepCallableStatement(connection, "select 1", ResultSet.TYPE_FORWARD_ONLY);

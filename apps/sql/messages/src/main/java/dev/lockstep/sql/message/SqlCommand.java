@@ -146,6 +146,59 @@ public sealed interface SqlCommand {
    */
   record CheckLock(long key, long transaction, long version) implements SqlCommand {}
 
+  /**
+   * Switches the group from version 3 to version 4 of the SQL rules, or asks like {@link
+   * UpgradeTo3}.
+   *
+   * @param locale a digest of the locale that all databases have
+   * @param signatures by replica, over {@link SqlVoucher#upgradeTo4}
+   */
+  record UpgradeTo4(byte[] locale, Map<Integer, byte[]> signatures) implements SqlCommand {
+    public UpgradeTo4 {
+      signatures = Map.copyOf(signatures);
+    }
+  }
+
+  /** Rolls back a transaction, and begins another with its time and seed on a new snapshot. */
+  record Renew(long earlier, Begin begin) implements SqlCommand {}
+
+  /**
+   * Something is done with the lease that gives one transaction the whole database.
+   *
+   * @param transaction that holds it
+   * @param index of a step in the transaction, or of a savepoint, which count from 1
+   */
+  record Lease(Action action, long transaction, int index, byte[] bytes) implements SqlCommand {
+    /** What is done. */
+    public enum Action {
+      /** Ends all transactions. If the holder's was open, the lease has its time and seed. */
+      TAKE,
+      /** Shows that the holder is alive. The answer is {@link SqlReply.Deferred} if others wait. */
+      KEEP,
+      /** The bytes begin the command of the next {@link #RUN}. */
+      PART,
+      /** The bytes are a command, which is executed within the lease. */
+      RUN,
+      SAVEPOINT,
+      RELEASE,
+      ROLL_BACK_TO,
+      COMMIT,
+      ROLL_BACK,
+      /** Also rolls back the sequences, because the holder will repeat its steps. */
+      YIELD
+    }
+
+    /** For an action without bytes. */
+    public Lease(Action action, long transaction, int index) {
+      this(action, transaction, index, new byte[0]);
+    }
+  }
+
+  /** Whether a replica that knows only versions 1 to 3 of the SQL rules cannot decode it. */
+  default boolean needsVersion4() {
+    return this instanceof UpgradeTo4 || this instanceof Renew || this instanceof Lease;
+  }
+
   /** Whether a replica that knows only versions 1 and 2 of the SQL rules cannot decode it. */
   default boolean needsVersion3() {
     return this instanceof UpgradeTo3 || this instanceof CheckLock;
@@ -180,6 +233,16 @@ public sealed interface SqlCommand {
       writeSignatures(out.u8(34), upgrade.signatures);
     } else if (this instanceof UpgradeTo3 upgrade) {
       writeSignatures(out.u8(35), upgrade.signatures);
+    } else if (this instanceof UpgradeTo4 upgrade) {
+      writeSignatures(out.u8(37).bytes(upgrade.locale), upgrade.signatures);
+    } else if (this instanceof Renew renew) {
+      out.u8(38).i64(renew.earlier).i64(renew.begin.transaction).text(renew.begin.schema);
+    } else if (this instanceof Lease lease) {
+      out.u8(39)
+          .u8(lease.action.ordinal())
+          .i64(lease.transaction)
+          .i32(lease.index)
+          .bytes(lease.bytes);
     } else if (this instanceof CheckLock check) {
       out.u8(36).i64(check.key).i64(check.transaction).i64(check.version);
     } else if (this instanceof Rollback rollback) {
@@ -235,24 +298,32 @@ public sealed interface SqlCommand {
           case 7 -> new Properties();
           case 8 -> new Verify();
           case 9 -> new Repair(in.i64(), in.string(MessageCodec.SQL_BYTES_MAX), signatures(in));
-          case 10 -> new Lock(action(in.u8()), in.i64(), in.i64());
+          case 10 -> new Lock(action(Lock.Action.values(), in.u8()), in.i64(), in.i64());
           case 32 ->
               new Commit(in.i64(), Claims.read(in), signatures(in), CheckedCodec.readWritten(in));
           case 33 -> new Rules();
           case 34 -> new Upgrade(signatures(in));
           case 35 -> new UpgradeTo3(signatures(in));
           case 36 -> new CheckLock(in.i64(), in.i64(), in.i64());
+          case 37 -> new UpgradeTo4(in.bytes(ResultHash.BYTES), signatures(in));
+          case 38 -> new Renew(in.i64(), new Begin(in.i64(), MessageCodec.name(in)));
+          case 39 ->
+              new Lease(
+                  action(Lease.Action.values(), in.u8()),
+                  in.i64(),
+                  in.i32(),
+                  in.bytes(Integer.MAX_VALUE));
           default -> throw ValueCodec.malformed("There is no command " + kind);
         };
     in.end();
     return command;
   }
 
-  private static Lock.Action action(int ordinal) throws RefusedException {
-    if (ordinal >= Lock.Action.values().length) {
+  private static <A> A action(A[] all, int ordinal) throws RefusedException {
+    if (ordinal >= all.length) {
       throw ValueCodec.malformed("Nothing of this kind is done with a lock");
     }
-    return Lock.Action.values()[ordinal];
+    return all[ordinal];
   }
 
   private static Map<Integer, byte[]> signatures(ByteReader in) throws RefusedException {

@@ -23,6 +23,15 @@ public record SqlFailure(String sqlState, int vendorCode, String message) {
 
   private static final int CONFLICT = 40_997;
 
+  /** With SQLState 40001: another transaction has the {@link SqlCommand.Lease}. */
+  public static final int LEASED = 40_996;
+
+  /** With SQLState 40001: the {@link SqlCommand.Lease} has ended, and what it did is undone. */
+  public static final int LEASE_LOST = 40_995;
+
+  /** With SQLState 54000: one command cannot hold it, though a {@link SqlCommand.Lease} may. */
+  public static final int TOO_LARGE = 54_999;
+
   /** Of a transaction that another one has overtaken which changed the same. */
   public static SqlFailure conflict() {
     return new SqlFailure(

@@ -48,6 +48,9 @@ public sealed interface SqlReply {
 
   /** What the engine says of itself; sorted. */
   record PropertiesAre(Map<String, Object> values) implements SqlReply {
+    /** Present if PostgreSQL's clients get its own default isolation level. */
+    public static final String POSTGRES_DEFAULTS = "hasPostgresDefaults";
+
     public PropertiesAre {
       values = new TreeMap<>(values);
     }

@@ -42,6 +42,12 @@ public sealed interface SqlStep {
    */
   record Checked(SqlStep step, long clockMicros, int rowBytesMax, List<DrawnRange> ranges)
       implements SqlStep {
+    /**
+     * The clock of a read that belongs to a longer transaction. It fails with 25006 if it needs a
+     * time.
+     */
+    public static final long NO_CLOCK = Long.MIN_VALUE;
+
     public Checked {
       if (!(step instanceof Execute || step instanceof Batch)) {
         throw new IllegalArgumentException("only statements and batches are checked");

@@ -20,6 +20,9 @@ public final class SqlVoucher {
   /** The same for {@link #upgradeTo3}. */
   public static final int UPGRADE_TO_3_ATTEMPT = Integer.MAX_VALUE - 1;
 
+  /** The same for {@link #upgradeTo4}. The voucher's digest is that of the replica's locale. */
+  public static final int UPGRADE_TO_4_ATTEMPT = Integer.MAX_VALUE - 2;
+
   private SqlVoucher() {}
 
   /** What a replica signs to say that it can follow version 2 of the SQL rules. */
@@ -30,6 +33,15 @@ public final class SqlVoucher {
   /** The same for version 3. */
   public static byte[] upgradeTo3(byte[] cluster) {
     return rules(cluster, 3);
+  }
+
+  /** The same for version 4, with the digest of its database's locale. */
+  public static byte[] upgradeTo4(byte[] cluster, byte[] locale) {
+    return new ByteWriter()
+        .text("LOCKSTEP-SQL-LOCALE")
+        .bytes(rules(cluster, 4))
+        .bytes(locale)
+        .toByteArray();
   }
 
   private static byte[] rules(byte[] cluster, int version) {

@@ -9,6 +9,11 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 final class Base {
   private static final Logger LOG = LoggerFactory.getLogger(Base.class);
+
+  /** Under version 4 of the SQL rules: the state also has the locale and the lease. */
+  private static final int FORMAT_OF_VERSION_4 = 5;
 
   /** Under version 3 of the SQL rules: a still longer state. */
   private static final int FORMAT_OF_VERSION_3 = 4;
@@ -60,17 +68,25 @@ final class Base {
   record Executed(Entry entry, long outcome, int skipped) {}
 
   /** The start of a checkpoint. */
-  record Head(byte[] state, boolean version2, boolean version3) {}
+  record Head(byte[] state, boolean version2, boolean version3, boolean version4) {
+    int format() {
+      return version4
+          ? FORMAT_OF_VERSION_4
+          : version3 ? FORMAT_OF_VERSION_3 : version2 ? FORMAT_OF_VERSION_2 : FORMAT;
+    }
+  }
 
-  private final byte[] state;
+  private final Head head;
   private final EngineTransaction transaction;
   private final List<TableInfo> tables;
-  private final boolean version2;
-  private final boolean version3;
+
   private final List<Executed> log = new ArrayList<>();
   private long logBytes;
   private long rows;
   private long outcomes;
+
+  /** Its rows, once they are not read from the transaction any more. */
+  private volatile FileChannel copyOrNull;
 
   // Guarded by this.
   private int readers;
@@ -83,9 +99,7 @@ final class Base {
    * @param transaction whose snapshot it is
    */
   Base(Head head, EngineTransaction transaction, List<TableInfo> tables) {
-    state = head.state;
-    version2 = head.version2;
-    version3 = head.version3;
+    this.head = head;
     this.transaction = transaction;
     this.tables = tables;
   }
@@ -128,25 +142,22 @@ final class Base {
       @Override
       public void writeTo(OutputStream to) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
-        out.writeInt(version3 ? FORMAT_OF_VERSION_3 : version2 ? FORMAT_OF_VERSION_2 : FORMAT);
-        out.writeInt(state.length);
-        out.write(state);
+        out.writeInt(head.format());
+        out.writeInt(head.state.length);
+        out.write(head.state);
         try {
           // One at a time: they share the connection.
           synchronized (transaction) {
-            Dump.write(transaction, tables, out);
+            if (copyOrNull == null) {
+              Dump.write(transaction, tables, out);
+            } else {
+              Channels.newInputStream(copyOrNull.position(0)).transferTo(out);
+            }
           }
         } catch (SQLException e) {
           throw new IOException("the database cannot be read: " + e.getMessage(), e);
         }
-        out.writeInt(entries.size());
-        for (Executed each : entries) {
-          write(out, each.entry);
-          if (version2) {
-            out.writeLong(each.outcome);
-            out.writeInt(each.skipped);
-          }
-        }
+        writeLog(out, entries, head.version2);
         out.flush();
       }
 
@@ -158,6 +169,53 @@ final class Base {
         }
       }
     };
+  }
+
+  Head head() {
+    return head;
+  }
+
+  boolean isCopied() {
+    return copyOrNull != null;
+  }
+
+  /**
+   * Copies its rows to a temporary file, so that its tables can be locked and rewritten while
+   * checkpoints are made. Nobody reads it yet.
+   *
+   * @return its commands, which it forgets
+   */
+  List<Executed> copyAndRewind(Path folder) throws IOException, SQLException {
+    copyOrNull =
+        FileChannel.open(
+            Files.createTempFile(folder, "rows", ""),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
+    DataOutputStream out =
+        new DataOutputStream(
+            new BufferedOutputStream(Channels.newOutputStream(copyOrNull), 1 << 16));
+    Dump.write(transaction, tables, out);
+    out.flush();
+    transaction.rollback();
+    List<Executed> entries = List.copyOf(log);
+    log.clear();
+    logBytes = 0;
+    rows = 0;
+    outcomes = 0;
+    return entries;
+  }
+
+  static void writeLog(DataOutputStream out, List<Executed> entries, boolean version2)
+      throws IOException {
+    out.writeInt(entries.size());
+    for (Executed each : entries) {
+      write(out, each.entry);
+      if (version2) {
+        out.writeLong(each.outcome);
+        out.writeInt(each.skipped);
+      }
+    }
   }
 
   private void leave() {
@@ -204,6 +262,13 @@ final class Base {
       if (!closed) {
         transaction.rollback();
         closed = true;
+        try {
+          if (copyOrNull != null) {
+            copyOrNull.close();
+          }
+        } catch (IOException e) {
+          LOG.debug("a temporary file cannot be closed", e);
+        }
       }
     }
   }
@@ -227,12 +292,12 @@ final class Base {
   /** Where a state begins: the encoded common state, then the rows. */
   static Head readHead(DataInputStream in) throws IOException {
     int format = in.readInt();
-    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_OF_VERSION_3) {
+    if (format < FORMAT_WITHOUT_LOCKS || format > FORMAT_OF_VERSION_4) {
       throw new IOException(
           "the state has the format "
               + format
               + ", but this release reads formats 1 to "
-              + FORMAT_OF_VERSION_3);
+              + FORMAT_OF_VERSION_4);
     }
     int length = in.readInt();
     if (length < 0 || length > 1 << 30) {
@@ -242,7 +307,8 @@ final class Base {
     return new Head(
         format == FORMAT_WITHOUT_LOCKS ? Arrays.copyOf(state, state.length + Integer.BYTES) : state,
         format >= FORMAT_OF_VERSION_2,
-        format == FORMAT_OF_VERSION_3);
+        format >= FORMAT_OF_VERSION_3,
+        format == FORMAT_OF_VERSION_4);
   }
 
   static List<Executed> readLog(DataInputStream in, boolean version2) throws IOException {

@@ -41,7 +41,8 @@ final class Bases {
 
   private static Base of(Database database, ReplicatedState state) {
     return new Base(
-        new Base.Head(state.encode(), database.isVersion2(), database.isVersion3()),
+        new Base.Head(
+            state.encode(), database.isVersion2(), database.isVersion3(), database.isVersion4()),
         database.begin("", Engine.Patience.SHORT),
         database.tables());
   }
@@ -72,6 +73,9 @@ final class Bases {
 
   /** Begins the next one when much has happened, at a moment without open transactions. */
   void renewIfDue(ReplicatedState state, long nowMicros) {
+    if (state.grantOrNull() != null) {
+      return;
+    }
     long rows = database.isVersion3() ? current.rows() : 0;
     if (!draining && (current.logBytes() > settings.baseBytesMax() || rows > ROWS_MAX)) {
       draining = true;

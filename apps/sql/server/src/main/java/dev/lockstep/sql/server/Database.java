@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
@@ -10,6 +11,8 @@ import dev.lockstep.sql.server.determinism.Planner;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy;
+import dev.lockstep.sql.server.engine.DatabaseLocale;
+import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
@@ -33,6 +36,8 @@ final class Database implements Analyzer.Source {
   private volatile ReplicatedState state;
 
   private volatile boolean version3;
+  private volatile boolean version4;
+  private volatile DatabaseLocale locale = DatabaseLocale.C;
   private final LockHistory locks = new LockHistory();
 
   /** Held while a statement uses the engine's sequences. */
@@ -93,6 +98,37 @@ final class Database implements Analyzer.Source {
     return version3;
   }
 
+  /** Follows version 4 from now on, after version 3. No transaction is open. */
+  void followVersion4() throws SQLException {
+    engine.controlOrNull().installVersion4();
+    version4 = true;
+    refresh();
+  }
+
+  boolean isVersion4() {
+    return version4;
+  }
+
+  /** Whether it has leases and {@link SessionScope}s. */
+  boolean isPostgresUnderVersion4() {
+    return version4 && engine.controlOrNull().isVersion4();
+  }
+
+  DatabaseLocale locale() {
+    return locale;
+  }
+
+  void setLocale(DatabaseLocale locale) {
+    this.locale = locale;
+  }
+
+  /** The engine has rolled back to an earlier state under the same rules. */
+  void returnTo(ReplicatedState earlier) {
+    state = earlier;
+    sequences = earlier.version2OrNull.sequences;
+    refresh();
+  }
+
   /** Empty before version 3. */
   LockHistory locks() {
     return locks;
@@ -134,6 +170,7 @@ final class Database implements Analyzer.Source {
    */
   void defineAnew(List<ReplicatedState.Definition> definitions) throws SQLException, RefusedSql {
     version3 = false;
+    version4 = false;
     sequences = null;
     engine.clear();
     for (ReplicatedState.Definition each : definitions) {
@@ -163,7 +200,13 @@ final class Database implements Analyzer.Source {
 
   /** Whether names can be sought in a schema; the empty one is the engine's default. */
   boolean hasSchema(String schema) {
-    return schema.isEmpty() || schemas.contains(schema);
+    try {
+      return SessionScope.isOne(schema)
+          ? isPostgresUnderVersion4() && SessionScope.parse(schema).text().equals(schema)
+          : schema.isEmpty() || schemas.contains(schema);
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   /** Refuses a schema that is not there. */
@@ -175,6 +218,14 @@ final class Database implements Analyzer.Source {
 
   @Override
   public TableInfo findOrNull(String schema, String name) {
+    if (SessionScope.isOne(schema) && hasSchema(schema)) {
+      for (String each : SessionScope.parse(schema).path()) {
+        TableInfo found = findOrNull(each, name);
+        if (found != null || engine.controlOrNull().isView(DatabaseSchema.name(each, name))) {
+          return found;
+        }
+      }
+    }
     for (TableInfo table : tables) {
       if (table.name().equals(name) && table.schema().equals(schema)) {
         return table;

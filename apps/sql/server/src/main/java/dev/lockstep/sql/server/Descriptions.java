@@ -1,11 +1,13 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
+import java.util.Map;
 
 /** Describes statements as applications wrote them. */
 final class Descriptions {
@@ -17,6 +19,10 @@ final class Descriptions {
       throws SQLException, RefusedSql {
     if (database.isVersion2()) {
       Analysis analysis = database.analyzer().analyze(schema, sql);
+      Map<String, String> settings = SessionScope.settingsOf(schema);
+      if (!settings.isEmpty()) {
+        transaction.control().useSettings(settings);
+      }
       SqlDescription plain = transaction.describe(analysis.plain().sql());
       return plain.columnsOrNull() == null
           ? plain

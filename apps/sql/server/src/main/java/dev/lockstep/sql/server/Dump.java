@@ -100,17 +100,29 @@ final class Dump {
           throw new IOException(
               "the state has a table " + name + " that its definitions do not make");
         }
+        int columns = table.stored().size();
         for (int length = in.readInt(); length >= 0; length = in.readInt()) {
           if (length > ROW_BYTES_MAX) {
             throw new IOException("a row of " + name + " is impossibly long");
           }
           byte[] row = in.readNBytes(length);
-          loader.add(table, Rows.decode(row, table.stored().size()));
+          loader.add(table, Rows.decode(row, columns));
         }
       }
       loader.finish();
     } catch (RefusedException e) {
       throw new IOException("a row of the state is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  /** Reads past the rows. */
+  static void skip(DataInputStream in) throws IOException {
+    for (int tables = in.readInt(); tables > 0; tables--) {
+      in.readUTF();
+      in.readUTF();
+      for (int length = in.readInt(); length >= 0; length = in.readInt()) {
+        in.skipNBytes(length);
+      }
     }
   }
 

@@ -54,6 +54,7 @@ final class EarlySteps {
 
   /** It begins. */
   SpeculativeTransaction take(TransactionKey key) {
+    rolledBack.remove(key);
     SpeculativeTransaction known = early.remove(key);
     return known == null ? new SpeculativeTransaction(key, budget) : known;
   }

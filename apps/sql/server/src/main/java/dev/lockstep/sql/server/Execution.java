@@ -15,13 +15,17 @@ import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.RowLock;
+import dev.lockstep.sql.server.engine.TableInfo;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +35,24 @@ final class Execution {
   /** Rows of generated keys that a batch may return. */
   private static final int BATCH_KEYS_MAX = 100_000;
 
+  private static final Pattern PLAIN_KEY =
+      Pattern.compile(
+          "smallint|integer|bigint|text|uuid|date|(numeric|character( varying)?)(\\(.*\\))?");
   private static final Plan.Circumstances UNUSED = new Plan.Circumstances(0, 0);
 
   private final Database database;
   private final EngineTransaction transaction;
   private final AnalyzedStep step;
+  private final Map<String, String> settings;
   private final Set<RowLock> locks = new HashSet<>();
   private long checksum;
 
-  Execution(Database database, EngineTransaction transaction, AnalyzedStep step) {
+  Execution(
+      Database database,
+      EngineTransaction transaction,
+      AnalyzedStep step,
+      Map<String, String> settings) {
+    this.settings = settings;
     this.database = database;
     this.transaction = transaction;
     this.step = step;
@@ -52,12 +65,49 @@ final class Execution {
 
   /** The locks that {@link Locking} has found; without those of rows that were recorded. */
   Set<RowLock> locks() {
-    return locks;
+    if (settings.isEmpty() || !database.engine().controlOrNull().affectsRows(settings)) {
+      return locks;
+    }
+    // Under other settings, another session may have another text for the same key.
+    Set<String> plain =
+        database.tables().stream()
+            .filter(Execution::hasPlainKey)
+            .map(TableInfo::qualified)
+            .collect(Collectors.toSet());
+    return locks.stream()
+        .map(lock -> plain.contains(lock.table()) ? lock : lock.on(RowLock.WHOLE))
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean hasPlainKey(TableInfo table) {
+    return table.columns().stream()
+        .allMatch(
+            each ->
+                !table.primaryKey().contains(each.name())
+                    || PLAIN_KEY.matcher(each.typeName()).matches());
+  }
+
+  private void enter() throws SQLException {
+    if (!settings.isEmpty()) {
+      transaction.control().useSettings(settings);
+    }
+  }
+
+  /**
+   * Rows are logged and checked under the fixed settings. After a failure, the rollback restores
+   * them.
+   */
+  private StepResult left(StepResult result) throws SQLException {
+    if (!settings.isEmpty() && result.failureOrNull() == null) {
+      transaction.control().useSettings(Map.of());
+    }
+    return result;
   }
 
   /** Executes the statements as they are; they draw from the engine's sequences. */
   StepResult plain() throws SQLException {
-    return oneByOne(i -> execute(i, step.analyses().get(i).plain(), List.of()));
+    enter();
+    return left(oneByOne(i -> execute(i, step.analyses().get(i).plain(), List.of())));
   }
 
   /** Executes the statements with the values that were drawn for all of them. */
@@ -69,8 +119,9 @@ final class Execution {
       split.add(ids.subList(used, used + count));
       used += count;
     }
+    enter();
     StepResult together = step.batch() && !split.isEmpty() ? together(split) : null;
-    return together != null ? together : oneByOne(i -> numbered(i, split.get(i)));
+    return left(together != null ? together : oneByOne(i -> numbered(i, split.get(i))));
   }
 
   private interface Single {
@@ -151,11 +202,8 @@ final class Execution {
           : returning(index, plan, checksums.behind(statement.keys()), ids);
     }
     SqlResult result =
-        transaction.execute(
-            analysis.checksumSql(),
-            plan.bind(statement.parameters(), ids, UNUSED, 0),
-            0,
-            SqlStatement.Keys.NONE);
+        transaction.executeForChecksum(
+            analysis.checksumSql(), plan.bind(statement.parameters(), ids, UNUSED, 0));
     if (!result.isQuery()) {
       return counted(result.updateCount());
     }

@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.sql.message.ExportRequest;
 import dev.lockstep.sql.message.ExportRequest.Part;
 import dev.lockstep.sql.message.Ordering;
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
@@ -12,6 +13,7 @@ import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineTransaction;
+import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.ScriptSource;
 import dev.lockstep.sql.server.engine.SequenceState;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -22,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -139,9 +143,22 @@ final class Export {
   private String use(String wanted, String current) {
     Dialect dialect = database.engine().dialect();
     String schema = wanted.isEmpty() ? dialect.defaultSchema() : wanted;
-    if (!schema.equals(current)) {
+    Map<String, String> settings = SessionScope.settingsOf(schema);
+    Map<String, String> earlier = SessionScope.settingsOf(current);
+    for (String name :
+        new TreeSet<>(
+            Stream.concat(settings.keySet().stream(), earlier.keySet().stream()).toList())) {
+      String value = settings.getOrDefault(name, SessionScope.FIXED.getOrDefault(name, ""));
+      if (!value.equals(earlier.get(name))) {
+        before.add("SET " + name + " = '" + value.replace("'", "''") + "'");
+      }
+    }
+    List<String> path =
+        SessionScope.isOne(schema) ? SessionScope.parse(schema).path() : List.of(schema);
+    if (!path.isEmpty() && !SessionScope.namesOf(schema).equals(SessionScope.namesOf(current))) {
       before.add(
-          (dialect == Dialect.H2 ? "SET SCHEMA " : "SET search_path TO ") + Dialect.quoted(schema));
+          (dialect == Dialect.H2 ? "SET SCHEMA " : "SET search_path TO ")
+              + LockTargets.list("", path));
     }
     return schema;
   }

@@ -8,6 +8,8 @@ import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
@@ -33,12 +35,23 @@ final class Questions {
         || command instanceof SqlCommand.Rules
         || (command instanceof SqlCommand.Upgrade && database.isVersion2())
         || (command instanceof SqlCommand.UpgradeTo3 && database.isVersion3())
+        || (command instanceof SqlCommand.UpgradeTo4 && database.isVersion4())
         || command instanceof SqlCommand.CheckLock;
   }
 
   SqlReply answer(SqlCommand command, UUID client, ReplicatedState state) {
     if (command instanceof SqlCommand.BeginRead begin) {
-      return beginRead(new TransactionKey(client, begin.transaction()), begin.schema(), state);
+      Plan.Circumstances circumstances =
+          database.isVersion2()
+              ? new Plan.Circumstances(state.version2OrNull.changedMicros, begin.transaction())
+              : new Plan.Circumstances(0, 0);
+      return state.grantOrNull() != null
+          ? SchemaLease.refusal(begin)
+          : beginRead(
+              new TransactionKey(client, begin.transaction()),
+              begin.schema(),
+              state,
+              circumstances);
     } else if (command instanceof SqlCommand.CheckLock check) {
       OpenTransactions.Open writing = open.get(new TransactionKey(client, check.transaction()));
       boolean stale =
@@ -48,7 +61,11 @@ final class Questions {
       return stale ? new SqlReply.Failed(SqlFailure.conflict()) : new SqlReply.Done();
     } else if (command instanceof SqlCommand.Properties) {
       try {
-        return new SqlReply.PropertiesAre(database.engine().properties());
+        Map<String, Object> properties = new HashMap<>(database.engine().properties());
+        if (database.isPostgresUnderVersion4() && state.version4OrNull.wasNew) {
+          properties.put(SqlReply.PropertiesAre.POSTGRES_DEFAULTS, true);
+        }
+        return new SqlReply.PropertiesAre(properties);
       } catch (SQLException e) {
         throw new DatabaseBroken("the database does not describe itself", e);
       }
@@ -58,7 +75,8 @@ final class Questions {
         : SqlReply.Failed.of("0A000", "this command must be ordered");
   }
 
-  private SqlReply beginRead(TransactionKey key, String schema, ReplicatedState state) {
+  SqlReply beginRead(
+      TransactionKey key, String schema, ReplicatedState state, Plan.Circumstances circumstances) {
     if (!database.hasSchema(schema)) {
       return new SqlReply.Failed(Refusals.noSchema(schema).failure());
     }
@@ -77,10 +95,7 @@ final class Questions {
               + " of one client");
     }
     EngineTransaction transaction = database.begin(schema, Engine.Patience.SHORT);
-    Plan.Circumstances circumstances =
-        database.isVersion2()
-            ? new Plan.Circumstances(state.version2OrNull.changedMicros, key.number())
-            : new Plan.Circumstances(0, 0);
+
     speculation.begin(
         new SpeculativeTransaction.Beginning(
             key, transaction, schema, circumstances, true, state.version, 0));

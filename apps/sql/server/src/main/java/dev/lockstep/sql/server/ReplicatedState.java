@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** What all replicas know in common beside their databases. Service thread only. */
 final class ReplicatedState {
@@ -42,6 +43,9 @@ final class ReplicatedState {
   /** The same for version 3. */
   Version3State version3OrNull;
 
+  /** The same for version 4. */
+  Version4State version4OrNull;
+
   /** Definitions in their order, each with its schema. */
   private final List<Definition> definitions = new ArrayList<>();
 
@@ -58,6 +62,49 @@ final class ReplicatedState {
   void define(String schema, String sql) {
     definitions.add(new Definition(schema, sql));
     definitionCharacters += DEFINITION_OVERHEAD + schema.length() + sql.length();
+  }
+
+  /** Adds what the last definition has done to the schema. */
+  void note(Footprint footprint) {
+    version4OrNull.definitions.add(footprint);
+    definitionCharacters += footprint.characters();
+  }
+
+  /** Forgets the definitions after so many, which a lease has made and rolled back. */
+  void keepDefinitions(int count) {
+    forget(definitions.size() - count, 0);
+  }
+
+  /** Forgets the definitions that any after so many have undone, together with those. */
+  void forgetUndone(int count) {
+    List<Footprint> footprints = version4OrNull.definitions;
+    for (int later = definitions.size() - count - 1; later >= 0; later--) {
+      forget(Footprint.undone(footprints.subList(0, footprints.size() - later)), later);
+    }
+  }
+
+  /** Forgets so many definitions of version 4, before the given number of later ones. */
+  private void forget(int count, int later) {
+    for (Definition each : before(definitions, count, later)) {
+      definitionCharacters -= DEFINITION_OVERHEAD + each.schema.length() + each.sql.length();
+    }
+    before(version4OrNull.definitions, count, later)
+        .forEach(each -> definitionCharacters -= each.characters());
+    Stream.of(
+            definitions,
+            version2OrNull.definitions,
+            version3OrNull.definitions,
+            version4OrNull.definitions)
+        .forEach(list -> before(list, count, later).clear());
+  }
+
+  private static <T> List<T> before(List<T> list, int count, int later) {
+    return list.subList(list.size() - later - count, list.size() - later);
+  }
+
+  /** Null unless a transaction has the lease. */
+  Version4State.Grant grantOrNull() {
+    return version4OrNull == null ? null : version4OrNull.grant;
   }
 
   byte[] encode() {
@@ -81,6 +128,9 @@ final class ReplicatedState {
     }
     if (version3OrNull != null) {
       version3OrNull.write(out);
+    }
+    if (version4OrNull != null) {
+      version4OrNull.write(out);
     }
     return out.toByteArray();
   }
@@ -107,6 +157,11 @@ final class ReplicatedState {
     }
     if (head.version3()) {
       state.version3OrNull = Version3State.read(in);
+    }
+    if (head.version4()) {
+      state.version4OrNull = Version4State.read(in);
+      state.version4OrNull.definitions.forEach(
+          each -> state.definitionCharacters += each.characters());
     }
     in.end();
     return state;

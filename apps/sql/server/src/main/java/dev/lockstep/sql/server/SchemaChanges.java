@@ -114,6 +114,7 @@ final class SchemaChanges {
     for (String probe : definition.probes()) {
       control().probe(change.apply(probe));
     }
+    Map<String, String> objects = objects();
     control().define(change.apply(null), stored);
     try {
       database.sequences().adopt(control().sequences(), state.commands);
@@ -129,6 +130,21 @@ final class SchemaChanges {
         new Version2State.EngineDefinition(stored.equals(original) ? "" : stored, before));
     if (database.isVersion3()) {
       state.version3OrNull.definitions.add(circumstances);
+    }
+    if (database.isPostgresUnderVersion4()) {
+      state.note(Footprint.between(objects, objects()));
+      // A lease may still return to a savepoint, so it forgets at its commit.
+      if (state.grantOrNull() == null) {
+        state.forgetUndone(state.definitions().size() - 1);
+      }
+    }
+  }
+
+  private Map<String, String> objects() {
+    try {
+      return database.isPostgresUnderVersion4() ? control().objects() : Map.of();
+    } catch (SQLException e) {
+      throw new DatabaseBroken("the schema cannot be read", e);
     }
   }
 
@@ -164,6 +180,17 @@ final class SchemaChanges {
       throw new DatabaseBroken("the database cannot follow version 3 of the SQL rules", e);
     }
     state.version3OrNull = new Version3State(members);
+  }
+
+  /** Switches the group from version 3 to version 4. */
+  void upgradeTo4(byte[] locale) {
+    state.version4OrNull = new Version4State(locale, state.definitions().isEmpty());
+    state.version4OrNull.requireLocale(database.locale());
+    try {
+      database.followVersion4();
+    } catch (SQLException e) {
+      throw new DatabaseBroken("the database cannot follow version 4 of the SQL rules", e);
+    }
   }
 
   private void followVersion2(Version2State version2) throws SQLException, RefusedSql {
@@ -208,12 +235,18 @@ final class SchemaChanges {
     List<Plan.Circumstances> timed =
         state.version3OrNull == null ? List.of() : state.version3OrNull.definitions;
     int untimed = all.size() - timed.size();
-    if (older < 0 || untimed < older || (version2 != null && control() == null)) {
+    boolean isTooMany =
+        state.version4OrNull != null && state.version4OrNull.definitions.size() > timed.size();
+    if (older < 0 || untimed < older || isTooMany || (version2 != null && control() == null)) {
       throw Refusals.of("0A000", "its definitions do not fit this database");
     }
     database.defineAnew(all.subList(0, older));
     if (version2 != null) {
       followVersion2(version2);
+      if (state.version4OrNull != null) {
+        state.version4OrNull.requireLocale(database.locale());
+        control().installVersion4();
+      }
       for (int i = older; i < all.size(); i++) {
         Version2State.EngineDefinition each = version2.definitions.get(i - older);
         String sql = each.sql().isEmpty() ? all.get(i).sql() : each.sql();
@@ -240,6 +273,9 @@ final class SchemaChanges {
         database.refresh();
       } else {
         database.followVersion3();
+      }
+      if (state.version4OrNull != null) {
+        database.followVersion4();
       }
     }
   }

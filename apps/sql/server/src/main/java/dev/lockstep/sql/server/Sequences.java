@@ -146,6 +146,29 @@ final class Sequences implements Numbers {
         });
   }
 
+  Sequences copy() {
+    Sequences copy = new Sequences(dialect);
+    copy.states.putAll(states);
+    copy.generations.putAll(generations);
+    return copy;
+  }
+
+  /**
+   * Undoes the definitions since a {@link #copy}. In PostgreSQL, values that were drawn stay drawn.
+   */
+  void returnTo(Sequences earlier, boolean keepsDrawn) {
+    Sequences now = copy();
+    states.keySet().retainAll(earlier.states.keySet());
+    generations.keySet().retainAll(earlier.states.keySet());
+    generations.putAll(earlier.generations);
+    earlier.states.forEach(
+        (name, then) -> {
+          SequenceState drawn =
+              keepsDrawn && now.sequenceOf(source(name)) != null ? now.state(name) : then;
+          states.put(name, then.at(drawn.value(), drawn.called()).equals(drawn) ? drawn : then);
+        });
+  }
+
   void write(ByteWriter out) {
     SequenceState.write(out, states);
     generations.values().forEach(out::i64);

@@ -53,12 +53,6 @@ final class Speculation implements AutoCloseable {
   /** The same for one that was cancelled. */
   private static final long CANCEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final StepResult.Failed NO_ROOM =
-      new StepResult.Failed(
-          "54000",
-          "too many statements wait for their commits; make smaller transactions, or fewer at a"
-              + " time");
-
   private final int self;
   private final Database database;
   private final Consumer<DatabaseBroken> onBroken;
@@ -71,6 +65,9 @@ final class Speculation implements AutoCloseable {
   private boolean verified = true;
   private boolean paused;
   private boolean closed;
+
+  /** Transactions that other threads are still rolling back. */
+  private int stopping;
 
   Speculation(
       int self, Database database, SpeculationBudget budget, Consumer<DatabaseBroken> onBroken) {
@@ -109,11 +106,13 @@ final class Speculation implements AutoCloseable {
       int bytes,
       Consumer<SessionMessage.Answer> answers) {
     StepResult.Failed refusal;
+    TransactionKey key = new TransactionKey(client, operation.transaction());
     synchronized (this) {
-      if (early.wasRolledBack(key(client, operation.transaction()))) {
+      if (early.wasRolledBack(key)) {
         refusal = SpeculativeTransaction.ENDED;
       } else {
-        SpeculativeTransaction transaction = findOrNull(key(client, operation.transaction()));
+        SpeculativeTransaction transaction =
+            closed || begun.containsKey(key) ? begun.get(key) : early.of(key);
         if (transaction == null) {
           return;
         }
@@ -123,7 +122,7 @@ final class Speculation implements AutoCloseable {
           wake(transaction);
           return;
         }
-        refusal = NO_ROOM;
+        refusal = SpeculationBudget.NO_ROOM;
       }
     }
     if (operation.lead()) {
@@ -133,7 +132,8 @@ final class Speculation implements AutoCloseable {
 
   void confirm(UUID client, SessionMessage.Confirm confirm) {
     synchronized (this) {
-      SpeculativeTransaction transaction = begun.get(key(client, confirm.transaction()));
+      SpeculativeTransaction transaction =
+          begun.get(new TransactionKey(client, confirm.transaction()));
       if (transaction != null) {
         transaction.confirm(confirm.attempt(), confirm.steps());
         wake(transaction);
@@ -145,10 +145,12 @@ final class Speculation implements AutoCloseable {
   SpeculativeTransaction.Trial trialOrNull(UUID client, SessionMessage.Vouch of) {
     confirm(client, new SessionMessage.Confirm(of.transaction(), of.attempt(), of.steps()));
     synchronized (this) {
-      if (verified && database.isVersion2() && early.wasRolledBack(key(client, of.transaction()))) {
+      if (verified
+          && database.isVersion2()
+          && early.wasRolledBack(new TransactionKey(client, of.transaction()))) {
         return new SpeculativeTransaction.Trial(0, SqlVoucher.abstention());
       }
-      SpeculativeTransaction transaction = begun.get(key(client, of.transaction()));
+      SpeculativeTransaction transaction = begun.get(new TransactionKey(client, of.transaction()));
       return transaction == null || !verified
           ? null
           : transaction.trialOrNull(of.attempt(), of.steps());
@@ -158,7 +160,7 @@ final class Speculation implements AutoCloseable {
   void cancel(UUID client, long number) {
     SpeculativeTransaction transaction;
     synchronized (this) {
-      transaction = begun.get(key(client, number));
+      transaction = begun.get(new TransactionKey(client, number));
     }
     if (transaction != null) {
       transaction.cancelForClient();
@@ -168,8 +170,8 @@ final class Speculation implements AutoCloseable {
   /** A transaction that only reads is over. */
   void end(UUID client, long number) {
     synchronized (this) {
-      endRead(key(client, number));
-      early.end(key(client, number));
+      endRead(new TransactionKey(client, number));
+      early.end(new TransactionKey(client, number));
     }
   }
 
@@ -186,18 +188,9 @@ final class Speculation implements AutoCloseable {
     transaction.markDead();
     transaction.release();
     if (!closed) {
+      stopping++;
       threads.execute(() -> stop(transaction));
     }
-  }
-
-  private static TransactionKey key(UUID client, long number) {
-    return new TransactionKey(client, number);
-  }
-
-  /** Null if this replica is ending. */
-  private SpeculativeTransaction findOrNull(TransactionKey key) {
-    SpeculativeTransaction known = begun.get(key);
-    return known != null || closed ? known : early.of(key);
   }
 
   // ---- steps --------------------------------------------------------------------------------
@@ -447,16 +440,14 @@ final class Speculation implements AutoCloseable {
   }
 
   private void stop(SpeculativeTransaction transaction) {
-    synchronized (this) {
-      cancelAndAwait(transaction);
-    }
-    transaction.rollback();
-  }
-
-  private void cancelAndAwait(SpeculativeTransaction transaction) {
-    while (transaction.isRunning()) {
-      transaction.cancelRunning();
-      await(5);
+    try {
+      endsWithin(transaction, true, Long.MAX_VALUE);
+      transaction.rollback();
+    } finally {
+      synchronized (this) {
+        stopping--;
+        notifyAll();
+      }
     }
   }
 
@@ -478,10 +469,16 @@ final class Speculation implements AutoCloseable {
       all = List.copyOf(begun.values());
       begun.clear();
       all.forEach(SpeculativeTransaction::markDead);
+      if (verified && !closed) {
+        all.forEach(each -> early.rollBack(each.key()));
+      }
       all.forEach(SpeculativeTransaction::release);
     }
     free(all, () -> false);
     all.forEach(SpeculativeTransaction::rollback);
+    synchronized (this) {
+      Monitors.await(this, () -> stopping == 0);
+    }
   }
 
   /** Ends all transactions and the threads. */

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.sql.message.StepResult;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -9,6 +10,11 @@ import java.util.UUID;
  * what all together may. Guarded by the monitor of {@link Speculation}.
  */
 final class SpeculationBudget {
+  static final StepResult.Failed NO_ROOM =
+      new StepResult.Failed(
+          "54000",
+          "too many statements wait for their commits; make smaller transactions, or fewer at a time");
+
   private final long bytesMax;
   private final Map<UUID, Long> byClient = new HashMap<>();
   private long bytes;

@@ -78,6 +78,9 @@ final class SpeculativeTransaction {
 
   private static final long READ_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
+  /** An export has five minutes for each page, and so long for all. */
+  private static final long EXPORT_NANOS_MAX = TimeUnit.HOURS.toNanos(12);
+
   /** A first step comes with the beginning, unless that was found in a log long afterwards. */
   private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -99,6 +102,7 @@ final class SpeculativeTransaction {
 
   private Beginning beginning;
   private long begunNanos;
+  private long renewedNanos;
   private Database database;
   private TransactionRun run;
   private Consumer<Answer> answers;
@@ -129,6 +133,7 @@ final class SpeculativeTransaction {
   void begin(Beginning with, Database on) {
     beginning = with;
     begunNanos = System.nanoTime();
+    renewedNanos = begunNanos;
     database = on;
     run = newRun();
   }
@@ -148,7 +153,8 @@ final class SpeculativeTransaction {
 
   /** Whether one that only reads has had its snapshot for long enough. */
   boolean isStale(long now) {
-    return now - begunNanos > (answers == null ? UNUSED_NANOS_MAX : READ_NANOS_MAX);
+    return now - begunNanos > EXPORT_NANOS_MAX
+        || now - renewedNanos > (answers == null ? UNUSED_NANOS_MAX : READ_NANOS_MAX);
   }
 
   boolean isRunning() {
@@ -227,6 +233,9 @@ final class SpeculativeTransaction {
     int next = stepsDone + waiting.size() + (isTaskUnderWay() ? 1 : 0);
     if (operation.index() != next) {
       return;
+    }
+    if (Export.requestOf(operation.step()) != null) {
+      renewedNanos = System.nanoTime();
     }
     budget.take(key.client(), cost);
     held += cost;

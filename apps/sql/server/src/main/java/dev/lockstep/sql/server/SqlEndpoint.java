@@ -92,6 +92,13 @@ final class SqlEndpoint implements ClientListener.Handler {
                     ? verification.signUpgrade()
                     : verification.signUpgradeTo3()));
       }
+    } else if (decoded instanceof SessionMessage.Vouch vouch
+        && vouch.attempt() == SqlVoucher.UPGRADE_TO_4_ATTEMPT) {
+      byte[] locale = speculation.database().locale().bytes();
+      send(
+          connection,
+          new SessionMessage.Voucher(
+              vouch.transaction(), vouch.attempt(), locale, verification.signUpgradeTo4(locale)));
     } else if (decoded instanceof SessionMessage.Vouch vouch) {
       SpeculativeTransaction.Trial trial = speculation.trialOrNull(client, vouch);
       if (trial != null) {

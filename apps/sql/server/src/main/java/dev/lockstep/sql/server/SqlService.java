@@ -12,8 +12,7 @@ import dev.lockstep.replica.ViewFollower;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
-import dev.lockstep.sql.server.determinism.Plan;
-import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import java.io.BufferedInputStream;
@@ -24,9 +23,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +55,7 @@ public final class SqlService
         ViewFollower,
         AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SqlService.class);
+  private static final long TRIAL_BYTES_MIN = 64L << 20;
 
   /** What happens to a replica's database that the replica cannot mend by itself. */
   public interface Observer {
@@ -74,15 +77,14 @@ public final class SqlService
   private final Speculation speculation;
   private final Verification verification;
   private final Observer observer;
-  private final OpenTransactions open;
-  private final CommandDecoder decoder;
-  private final Questions questions;
-  private final Bases bases;
+
+  private final OrderedCommands commands;
   private final Outcomes outcomes;
   private final SqlSettings settings;
   private final TrialLoads trials;
-  private ReplicatedState state = new ReplicatedState();
-  private boolean replaying;
+  private Supplier<Path> folder = () -> Path.of(System.getProperty("java.io.tmpdir"));
+  private Supplier<LoadedCheckpoint> keeping = () -> null;
+  private volatile LoadedCheckpoint loadedOrNull;
 
   /** The view that has ordered the present batch, and its members. */
   private View viewOrNull;
@@ -122,7 +124,7 @@ public final class SqlService
       throws SQLException {
     this.outcomes = outcomes;
     this.settings = settings;
-    trials = new TrialLoads(self, engine.dialect(), this::load);
+
     this.self = self;
     this.replicas = replicas;
     this.verification = verification;
@@ -132,11 +134,16 @@ public final class SqlService
         new Speculation(self, database, SpeculationBudget.ofThisProcess(), this::onBroken);
     engine.clear();
     database.refresh();
-    open = new OpenTransactions(speculation, settings);
-    decoder = new CommandDecoder(verification);
+
     members = Members.numbered(replicas, verification.faults());
-    questions = new Questions(database, speculation, open);
-    bases = new Bases(database, open, settings, state);
+
+    if (engine.controlOrNull() != null) {
+      database.setLocale(engine.controlOrNull().locale());
+    }
+    trials = new TrialLoads(self, engine.dialect(), database.locale(), this::load);
+    commands =
+        new OrderedCommands(
+            self, replicas, speculation, settings, verification, outcomes, new Running());
   }
 
   Speculation speculation() {
@@ -169,8 +176,17 @@ public final class SqlService
   @Override
   public byte[] executeOrdered(byte[] command, MessageContext context) {
     Base.Entry entry = new Base.Entry(command, context, context.random().nextLong());
+    if (broken) {
+      return broken().encode();
+    }
     try {
-      return ordered(new Base.Executed(entry, 0, -1)).encode();
+      if (loadedOrNull() != null) {
+        loadedOrNull.beginIfNew(this::present);
+      }
+      return commands.order(new Base.Executed(entry, 0, -1), members, false).encode();
+    } catch (DatabaseBroken e) {
+      onBroken(e);
+      return broken().encode();
     } catch (UnreproducibleException e) {
       broken = true;
       LOG.error("replica {}: {}", self, e.getMessage());
@@ -179,60 +195,35 @@ public final class SqlService
     }
   }
 
-  /**
-   * @param earlier the command, with its outcome if a checkpoint holds one
-   */
-  private SqlReply ordered(Base.Executed earlier) {
-    if (broken) {
-      return broken();
+  private final class Running implements OrderedCommands.Host {
+    @Override
+    public void verify(long position, UUID client) {
+      // Who asks again and again is answered by fewer replicas, or none.
+      if (speculation.isVerified() && verification.hasRoom(client)) {
+        EngineTransaction reader = database.begin("", Engine.Patience.SHORT);
+        verification.begin(position, client, reader, database.tables(), SqlService.this::onBroken);
+      }
     }
-    Base.Entry entry = earlier.entry();
-    Outcomes.Name name = Outcomes.Name.of(state.commands + 1, entry);
-    try {
-      SqlCommand command =
-          decoder.decode(entry.command(), entry.context().instance(), state, members);
-      if (questions.isQuestion(command)) {
-        return questions.answer(command, entry.context().client(), state);
+
+    @Override
+    public SqlReply repair(SqlCommand.Repair repair) {
+      return SqlService.this.repair(repair);
+    }
+
+    @Override
+    public void onExecuted(Base.Executed command) {
+      commandsDone = commands.state().commands;
+      if (loadedOrNull != null) {
+        loadedOrNull.add(command, members);
       }
-      if (database.isVersion3() && !replaying && !members.equals(state.membersOrNull())) {
-        mastership().follow(members);
-        bases.renew(state);
-      }
-      Base before = bases.current();
-      state.commands++;
-      long now = entry.context().timestampMicros();
-      boolean changes =
-          command instanceof SqlCommand.Commit || command instanceof SqlCommand.ExecuteNow;
-      boolean remembered = changes && !replaying && speculation.isVerified();
-      Long expected = remembered ? outcomes.begin(name) : null;
-      Transactions transactions = transactions();
-      open.expire(now);
-      SqlReply reply =
-          outcomes.isSkipped(name) ? skip(command, entry) : execute(transactions, command, entry);
-      long outcome = transactions.outcome();
-      before.add(outcomes.compare(name, earlier, expected, outcome), transactions.rows());
-      if (remembered && expected == null) {
-        outcomes.remember(name, outcome);
-      }
-      bases.renewIfDue(state, now);
-      verification
-          .fingerprints()
-          .onExecuted(state.commands, before.outcomes(), before != bases.current());
-      commandsDone = state.commands;
-      return reply;
-    } catch (RefusedException e) {
-      return failed("08P01", e.getMessage());
-    } catch (DatabaseBroken e) {
-      onBroken(new DatabaseBroken(e, name));
-      return broken();
     }
   }
 
-  private SqlReply skip(SqlCommand command, Base.Entry entry) {
-    if (command instanceof SqlCommand.Commit commit) {
-      open.abandon(new TransactionKey(entry.context().client(), commit.transaction()));
+  private LoadedCheckpoint loadedOrNull() {
+    if (loadedOrNull == null) {
+      loadedOrNull = keeping.get();
     }
-    return failed("57000", "an operator has told the replicas to skip this command");
+    return loadedOrNull;
   }
 
   /** Says something that no replica says whose database works. */
@@ -244,72 +235,13 @@ public final class SqlService
     return SqlReply.Failed.of(sqlState, message);
   }
 
-  private Mastership mastership() {
-    return new Mastership(state, self, replicas);
-  }
-
-  private Transactions transactions() {
-    return new Transactions(speculation, verification, open, bases, state, mastership());
-  }
-
-  private SqlReply execute(Transactions transactions, SqlCommand command, Base.Entry entry) {
-    long now = entry.context().timestampMicros();
-    UUID client = entry.context().client();
-    if (command instanceof SqlCommand.Begin begin) {
-      return transactions.begin(
-          new TransactionKey(client, begin.transaction()), begin.schema(), entry, now);
-    } else if (command instanceof SqlCommand.Commit commit) {
-      return transactions.commit(
-          new TransactionKey(client, commit.transaction()), commit, entry.context());
-    } else if (command instanceof SqlCommand.Rollback rollback) {
-      open.abandon(new TransactionKey(client, rollback.transaction()));
-      return new SqlReply.Done();
-    } else if (command instanceof SqlCommand.ExecuteNow execute) {
-      return transactions.executeNow(execute, new Plan.Circumstances(now, entry.seed()));
-    } else if (command instanceof SqlCommand.Reserve reserve) {
-      return transactions.numbers().reserve(reserve);
-    } else if (command instanceof SqlCommand.Upgrade) {
-      transactions.endAll();
-      new SchemaChanges(database, state).upgrade(now);
-      bases.begin(state);
-      LOG.info("replica {}: the group follows version 2 of the SQL rules from now on", self);
-      return new SqlReply.Done();
-    } else if (command instanceof SqlCommand.UpgradeTo3) {
-      transactions.endAll();
-      new SchemaChanges(database, state).upgradeTo3(members);
-      bases.begin(state);
-      LOG.info("replica {}: the group follows version 3 of the SQL rules from now on", self);
-      return new SqlReply.Done();
-    } else if (command instanceof SqlCommand.Lock lock) {
-      return state.locks.execute(
-          client, lock, now, key -> database.locks().release(key, state.version));
-    } else if (command instanceof SqlCommand.Suspect suspect) {
-      if (suspect.epoch() == state.epoch) {
-        mastership().suspect(client, now);
-      }
-      return new SqlReply.Master(mastership().master(), state.epoch);
-    } else if (command instanceof SqlCommand.Verify) {
-      // Who asks again and again is answered by fewer replicas, or none.
-      if (!replaying && speculation.isVerified() && verification.hasRoom(client)) {
-        EngineTransaction reader = database.begin("", Engine.Patience.SHORT);
-        verification.begin(state.commands, client, reader, database.tables(), this::onBroken);
-      }
-      return new SqlReply.Verifying(state.commands);
-    } else if (command instanceof SqlCommand.Repair repair) {
-      return repair(repair);
-    }
-    throw new IllegalStateException("a command that is not known: " + command);
-  }
-
   @Override
   public byte[] executeUnordered(byte[] query, MessageContext context) {
     if (broken) {
       return broken().encode();
     }
     try {
-      return questions
-          .answer(decoder.decode(query, Long.MAX_VALUE, state, members), context.client(), state)
-          .encode();
+      return commands.ask(query, context.client(), members).encode();
     } catch (RefusedException e) {
       return failed("08P01", e.getMessage()).encode();
     } catch (DatabaseBroken e) {
@@ -321,7 +253,7 @@ public final class SqlService
   // ---- verification -------------------------------------------------------------------------
 
   private SqlReply repair(SqlCommand.Repair repair) {
-    Verification.Judgement judgement = verification.judge(repair, state.membersOrNull());
+    Verification.Judgement judgement = verification.judge(repair, commands.state().membersOrNull());
     if (judgement.diverged() && !diverged) {
       diverged = true;
       LOG.error("replica {}: {}", self, judgement.message());
@@ -341,25 +273,48 @@ public final class SqlService
       return verification.fingerprints().encode();
     }
     return query.length == Long.BYTES
-        ? trials.ask(ByteBuffer.wrap(query).getLong(), this::snapshot).encode()
+        ? trials.ask(ByteBuffer.wrap(query).getLong(), this::present).encode()
         : null;
   }
 
   @Override
   public List<String> warnings() {
-    return verification.fingerprints().differ() ? List.of(SqlReplica.DIFFERS) : List.of();
+    List<String> warnings = new ArrayList<>();
+    if (verification.fingerprints().differ()) {
+      warnings.add(SqlReplica.DIFFERS);
+    }
+    if (trials.hasFailed()) {
+      warnings.add(
+          "its checkpoint does not load, so backups and new replicas would fail; correct the row that its log names");
+    }
+    return warnings;
   }
 
   /** Lets it compare fingerprints with its peers and make trial loads. Call it before the start. */
   void hostOn(ServiceHost host) {
+    keepIn(host::directory, TRIAL_BYTES_MIN);
     host.runInBackground(
         () -> {
-          trials.open(host.directory().resolve("trial"));
+          openTrials();
           // Only version 3 proves that all peers know the question.
           verification
               .fingerprints()
               .watch(host, () -> database.isVersion3() && speculation.isVerified(), () -> members);
         });
+  }
+
+  /**
+   * Gives it a folder. A trial on H2 takes the replica's heap, so only PostgreSQL has regular ones.
+   */
+  void keepIn(Supplier<Path> place, long trialBytesMin) {
+    folder = place;
+    if (database.engine().dialect() == Dialect.POSTGRESQL) {
+      keeping = () -> new LoadedCheckpoint(place.get().resolve("loaded"), trialBytesMin);
+    }
+  }
+
+  void openTrials() {
+    trials.open(folder.get().resolve("trial"));
   }
 
   /** Loads a checkpoint into a service of its own on another engine. Any thread. */
@@ -386,6 +341,8 @@ public final class SqlService
                 silent,
                 outcomes.withoutFile());
         InputStream in = new BufferedInputStream(Files.newInputStream(checkpoint))) {
+      trial.folder = checkpoint::getParent;
+      trial.database.setLocale(database.locale());
       trial.restore(in);
       // Before version 3, the partition of a row may depend on the database.
       if (trial.database.isVersion3()) {
@@ -398,41 +355,46 @@ public final class SqlService
 
   @Override
   public Snapshot snapshot() {
+    if (loadedOrNull != null && loadedOrNull.onCheckpoint()) {
+      trials.ask(
+          ThreadLocalRandom.current().nextLong(),
+          () -> {
+            loadedOrNull.onTrial(commandsDone);
+            return present();
+          },
+          loadedOrNull::onLoaded);
+    }
+    return present();
+  }
+
+  private Snapshot present() {
     if (broken) {
       throw new IllegalStateException("the database does not work, so there is no state");
     }
-    return bases.current().snapshot();
+    try {
+      return commands.snapshot(folder);
+    } catch (DatabaseBroken e) {
+      onBroken(e);
+      throw e;
+    } catch (UnreproducibleException e) {
+      onBroken(new DatabaseBroken("a lease cannot be repeated", e));
+      throw e;
+    }
   }
 
   @Override
   public void restore(InputStream content) throws IOException {
-    DataInputStream in = new DataInputStream(content);
-    transactions().endAll();
-    verification.fingerprints().forget();
     try {
-      Base.Head head = Base.readHead(in);
-      state = ReplicatedState.decode(head, database.engine().dialect());
-      new SchemaChanges(database, state).makeAgain();
-      Dump.load(database.engine(), database.tables(), in);
-    } catch (RefusedException | RefusedSql | SQLException e) {
-      throw new IOException("the state cannot be taken up: " + e.getMessage(), e);
+      if (loadedOrNull() == null) {
+        commands.restore(new DataInputStream(content), members);
+      } else {
+        trials.note(loadedOrNull.restore(content, commands, members));
+      }
     } catch (DatabaseBroken e) {
       onBroken(e);
       throw new IOException(e.getMessage(), e);
     }
-    bases.begin(state);
-    replaying = true;
-    try {
-      Base.doAgain(self, Base.readLog(in, database.isVersion2()), this::ordered);
-    } catch (UnreproducibleException e) {
-      throw new IOException(e.getMessage(), e);
-    } finally {
-      replaying = false;
-    }
-    commandsDone = state.commands;
-    if (in.read() >= 0) {
-      throw new IOException("something follows the state");
-    }
+    commandsDone = commands.state().commands;
     if (broken) {
       throw new IOException("the database failed while the state was taken up");
     }
@@ -455,5 +417,8 @@ public final class SqlService
     speculation.close();
     verification.close();
     outcomes.close();
+    if (loadedOrNull != null) {
+      loadedOrNull.close();
+    }
   }
 }

@@ -3,6 +3,8 @@ package dev.lockstep.sql.server;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SessionScope;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -64,6 +66,9 @@ final class StepRunner {
   private long checksum;
   private boolean changed;
   private boolean unguarded;
+
+  /** The session's, for the present step. */
+  private Map<String, String> settings = Map.of();
 
   StepRunner(
       Database database,
@@ -144,6 +149,13 @@ final class StepRunner {
     SqlStep.Checked checked = given instanceof SqlStep.Checked wrapper ? wrapper : null;
     AnalyzedStep step = AnalyzedStep.of(database, schema, given);
     check(step, checked != null);
+    settings = SessionScope.settingsOf(schema);
+    if (role == TransactionRun.Role.READ_ONLY
+        && checked != null
+        && checked.clockMicros() == SqlStep.Checked.NO_CLOCK
+        && step.has(Trait.TIME)) {
+      throw Refusals.of("25006", "the statement needs the time of its transaction");
+    }
     boolean recorded =
         (step.writes() || step.locks())
             && (step.mode() != Analysis.Mode.DIRECT
@@ -157,9 +169,7 @@ final class StepRunner {
           Math.max(
               circumstances.timestampMicros(),
               checked != null && role == TransactionRun.Role.READ_ONLY ? clock(checked) : 0);
-      transaction
-          .control()
-          .setContext(time, circumstances.seed() ^ (index + 1) * 0x9E3779B97F4A7C15L);
+      transaction.control().setContext(time, seed(circumstances.seed(), index));
     }
     if (role == TransactionRun.Role.READ_ONLY && step.needsVouchers()) {
       transaction.control().planForValues();
@@ -170,7 +180,7 @@ final class StepRunner {
     if (!step.writes() && step.has(Trait.READS_SEQUENCE) && role != TransactionRun.Role.ORDERED) {
       changed |= !step.onlyReads();
       return atSequences(
-          positions(List.of()), () -> new Execution(database, transaction, step).plain());
+          positions(List.of()), () -> new Execution(database, transaction, step, settings).plain());
     }
     SqlStep inner = checked == null ? given : checked.step();
     return direct(
@@ -179,6 +189,11 @@ final class StepRunner {
         ids,
         checked != null,
         recorded);
+  }
+
+  /** The seed of a step. Applied twice with one index, it gives the transaction's again. */
+  static long seed(long ofTransaction, int index) {
+    return ofTransaction ^ (index + 1) * 0x9E3779B97F4A7C15L;
   }
 
   /** Within the years that engines can write. */
@@ -258,7 +273,7 @@ final class StepRunner {
     if (records) {
       transaction.control().startRecording();
     }
-    Execution execution = new Execution(database, transaction, step);
+    Execution execution = new Execution(database, transaction, step, settings);
     StepResult result = execution.numbered(values);
     if (result.failureOrNull() != null) {
       return result;
@@ -350,7 +365,7 @@ final class StepRunner {
     if (step.writes()) {
       control.startRecording();
     }
-    Execution execution = new Execution(database, transaction, step);
+    Execution execution = new Execution(database, transaction, step, settings);
     StepResult result = execution.plain();
     if (result.failureOrNull() != null && result.failureOrNull().isConflict()) {
       return result;
@@ -406,10 +421,12 @@ final class StepRunner {
 
   private static StepResult tooLarge(int bytesMax) {
     return new StepResult.Failed(
-        "54000",
-        "the outcome of this statement may depend on the order of rows, so the rows that it writes are logged, and they exceed "
-            + bytesMax
-            + " bytes; do it in parts, or raise the limit on the size of a transaction");
+        new SqlFailure(
+            "54000",
+            SqlFailure.TOO_LARGE,
+            "the outcome of this statement may depend on the order of rows, so the rows that it writes are logged, and they exceed "
+                + bytesMax
+                + " bytes; do it in parts, or raise the limit on the size of a transaction"));
   }
 
   /** Notes sequences that were set; returns a request if more was drawn than is reserved. */

@@ -55,7 +55,7 @@ final class Transactions {
     return rows;
   }
 
-  private void changed(Effect effect, long now) {
+  void changed(Effect effect, long now) {
     state.version++;
     outcome = Outcomes.committed(effect.checksum());
     rows = Math.max(effect.rows(), effect.locks().size());
@@ -73,7 +73,7 @@ final class Transactions {
     return new SqlReply.Failed(Refusals.noSchema(name).failure());
   }
 
-  SqlReply begin(TransactionKey key, String schema, Base.Entry entry, long now) {
+  SqlReply begin(TransactionKey key, String schema, Plan.Circumstances circumstances, long now) {
     if (bases.isDraining()) {
       return new SqlReply.Deferred();
     }
@@ -88,7 +88,7 @@ final class Transactions {
       return refusal;
     }
     speculation.endRead(key); // nobody could end one whose name is taken
-    Plan.Circumstances circumstances = new Plan.Circumstances(now, entry.seed());
+
     EngineTransaction transaction = database.begin(schema, Engine.Patience.LONG);
     SpeculativeTransaction.Beginning beginning =
         new SpeculativeTransaction.Beginning(
@@ -104,8 +104,10 @@ final class Transactions {
       return new SqlReply.Failed(SpeculativeTransaction.ENDED.failure());
     }
     SpeculativeTransaction.Beginning beginning = ending.transaction().beginning();
+    // Under a lease, the only connection is not free for an analysis yet.
     boolean vouched =
-        !command.written().isEmpty()
+        state.grantOrNull() != null
+            || !command.written().isEmpty()
             || !Weights.areLimited(database, beginning.schema(), command.claims());
     if (vouched
         && !verification.isVouchedFor(
@@ -181,7 +183,10 @@ final class Transactions {
    * Tables change while nobody uses them: all open transactions are rolled back, on all replicas.
    */
   private SqlReply define(SchemaChanges changes, SchemaChanges.Prepared definition, long now) {
-    endAll();
+    boolean isAlone = state.grantOrNull() == null;
+    if (isAlone) {
+      endAll();
+    }
     SqlReply reply = new SqlReply.Result(Immediate.NOTHING_DONE);
     try {
       definition.make();
@@ -201,13 +206,26 @@ final class Transactions {
       reply = new SqlReply.Failed(TransactionRun.stumbled(e));
     }
     changes.settle();
-    bases.begin(state);
+    if (isAlone) {
+      bases.begin(state);
+    }
     return reply;
   }
 
-  void endAll() {
+  /** Those of an open transaction, or else the given ones. */
+  Plan.Circumstances circumstancesOf(TransactionKey key, Plan.Circumstances otherwise) {
+    OpenTransactions.Open earlier = open.get(key);
+    return earlier == null ? otherwise : earlier.transaction().beginning().circumstances();
+  }
+
+  /** Ends those of clients. */
+  void endOpen() {
     open.abandonAll();
     speculation.abandonAll();
+  }
+
+  void endAll() {
+    endOpen();
     bases.retireAndAwait();
     verification.awaitReaders();
   }

@@ -2,6 +2,7 @@ package dev.lockstep.sql.server;
 
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.sql.message.TrialLoad;
+import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.H2Engine;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -42,17 +44,20 @@ final class TrialLoads implements AutoCloseable {
 
   private final int self;
   private final Dialect dialect;
+  private final DatabaseLocale locale;
   private final Loader loader;
   private final ExecutorService thread;
+  private volatile boolean failed;
 
   // Guarded by this.
   private final Map<Long, TrialLoad> trials = new LinkedHashMap<>();
   private @Nullable Path folder;
   private @Nullable Engine scratch;
 
-  TrialLoads(int self, Dialect dialect, Loader loader) {
+  TrialLoads(int self, Dialect dialect, DatabaseLocale locale, Loader loader) {
     this.self = self;
     this.dialect = dialect;
+    this.locale = locale;
     this.loader = loader;
     thread =
         Executors.newSingleThreadExecutor(
@@ -69,7 +74,12 @@ final class TrialLoads implements AutoCloseable {
   }
 
   /** Says how far a trial has come, and begins it if no other one runs. On the service's thread. */
-  synchronized TrialLoad ask(long id, Supplier<Snapshot> state) {
+  TrialLoad ask(long id, Supplier<Snapshot> state) {
+    return ask(id, state, file -> {});
+  }
+
+  /** The same, and hands over the checkpoint's file unless it has failed to load. */
+  synchronized TrialLoad ask(long id, Supplier<Snapshot> state, Consumer<Path> keeper) {
     Path place = folder;
     if (place == null || thread.isShutdown()) {
       return new TrialLoad(TrialLoad.Status.NOT_TRIED, "it is starting or stopping");
@@ -80,16 +90,28 @@ final class TrialLoads implements AutoCloseable {
       if (trials.size() > KEPT) {
         trials.remove(trials.keySet().iterator().next());
       }
-      thread.execute(() -> finish(id, run(snapshot, place)));
+      thread.execute(() -> finish(id, run(snapshot, place, keeper)));
     }
     return trials.getOrDefault(id, RUNNING);
   }
 
   private synchronized void finish(long id, TrialLoad result) {
     trials.put(id, result);
+    if (result.status() != TrialLoad.Status.NOT_TRIED) {
+      note(result.status() == TrialLoad.Status.LOADED);
+    }
   }
 
-  private TrialLoad run(Snapshot snapshot, Path place) {
+  void note(boolean loaded) {
+    failed = !loaded;
+  }
+
+  /** Whether the last checkpoint that was tried or restored does not load. */
+  boolean hasFailed() {
+    return failed;
+  }
+
+  private TrialLoad run(Snapshot snapshot, Path place, Consumer<Path> keeper) {
     try {
       Path checkpoint;
       // Through a file, because schema changes wait until the snapshot is closed.
@@ -100,11 +122,20 @@ final class TrialLoads implements AutoCloseable {
         }
       }
       Path database = place.resolve("database");
-      return load(
-          dialect == Dialect.H2
-              ? H2Engine.inFile(database.resolve("lockstep"))
-              : PostgresServer.start(database, 0).engine(),
-          checkpoint);
+      if (dialect == Dialect.POSTGRESQL && PostgresServer.installed().isEmpty()) {
+        keeper.accept(
+            checkpoint); // none will ever be tried, and the kept commands must not fill the disk
+      }
+      TrialLoad result =
+          load(
+              dialect == Dialect.H2
+                  ? H2Engine.inFile(database.resolve("lockstep"))
+                  : PostgresServer.start(database, 0, locale.name()).engine(),
+              checkpoint);
+      if (result.status() == TrialLoad.Status.LOADED) {
+        keeper.accept(checkpoint);
+      }
+      return result;
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       return new TrialLoad(TrialLoad.Status.NOT_TRIED, String.valueOf(e.getMessage()));
     } finally {
@@ -150,7 +181,9 @@ final class TrialLoads implements AutoCloseable {
         OutputStream out = Files.newOutputStream(again)) {
       snapshot.writeTo(out);
     }
-    if (Files.mismatch(checkpoint, again) >= 0) {
+    long mismatch = Files.mismatch(checkpoint, again);
+    Files.delete(again);
+    if (mismatch >= 0) {
       throw new IOException("the loaded database has other rows than the checkpoint");
     }
   }

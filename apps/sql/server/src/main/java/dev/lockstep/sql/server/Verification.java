@@ -71,6 +71,7 @@ public final class Verification implements AutoCloseable {
   private final Map<UUID, Integer> reading = new HashMap<>();
   private byte[] upgradeSignature;
   private byte[] upgradeTo3Signature;
+  private byte[] upgradeTo4Signature;
   private final Fingerprints fingerprints = new Fingerprints();
 
   /**
@@ -259,6 +260,16 @@ public final class Verification implements AutoCloseable {
   }
 
   /**
+   * Says that this replica can follow version 4, with the locale that it always has. Any thread.
+   */
+  synchronized byte[] signUpgradeTo4(byte[] locale) {
+    if (upgradeTo4Signature == null) {
+      upgradeTo4Signature = signer.sign(SqlVoucher.upgradeTo4(cluster, locale));
+    }
+    return upgradeTo4Signature;
+  }
+
+  /**
    * Whether a command is an upgrade that all members can follow. A new database does not wait for
    * those that are down.
    */
@@ -269,7 +280,12 @@ public final class Verification implements AutoCloseable {
             ? valid(SqlVoucher.upgrade(name), upgrade.signatures(), members)
             : command instanceof SqlCommand.UpgradeTo3 upgrade
                 ? valid(SqlVoucher.upgradeTo3(name), upgrade.signatures(), members)
-                : 0;
+                : command instanceof SqlCommand.UpgradeTo4 upgrade
+                    ? valid(
+                        SqlVoucher.upgradeTo4(name, upgrade.locale()),
+                        upgrade.signatures(),
+                        members)
+                    : 0;
     return valid >= members.size() - (isNew ? members.faults() : 0);
   }
 

@@ -68,7 +68,7 @@ class BreakOutTest {
     forged.define("", sql);
     Base base =
         new Base(
-            new Base.Head(forged.encode(), false, false),
+            new Base.Head(forged.encode(), false, false, false),
             engine.begin("", Engine.Patience.SHORT),
             List.of());
     byte[] state = bytes(base.snapshot());

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Snapshot;
@@ -13,9 +14,11 @@ import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.message.WrittenRows;
 import dev.lockstep.sql.server.determinism.Plan;
+import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.H2Engine;
+import dev.lockstep.sql.server.engine.PostgresServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -75,12 +78,16 @@ final class LoneReplica implements AutoCloseable {
 
   /** The same command at the same position has the same time and seed. */
   SqlReply order(SqlCommand command) throws RefusedException {
+    return order(CLIENT, command);
+  }
+
+  SqlReply order(UUID client, SqlCommand command) throws RefusedException {
     long position = service.commandsDone() + 1;
     MessageContext.BatchContext batch =
         new MessageContext.BatchContext(position, 0, 0, clockMicros + position, position);
     return SqlReply.decode(
         service.executeOrdered(
-            command.encode(), new MessageContext(batch, CLIENT, 1, position, 0)));
+            command.encode(), new MessageContext(batch, client, 1, position, 0)));
   }
 
   /** As a driver of the first version of the rules sends them; returns the last reply. */
@@ -116,7 +123,32 @@ final class LoneReplica implements AutoCloseable {
                 .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
   }
 
-  /** Switches a new database to the current rules. */
+  SqlReply upgradeTo4(int signatures) throws RefusedException {
+    return order(
+        new SqlCommand.UpgradeTo4(
+            DatabaseLocale.C.bytes(),
+            IntStream.range(0, signatures)
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> new byte[1]))));
+  }
+
+  /** A new database on a PostgreSQL of its own, under version 4 of the rules. */
+  static LoneReplica onPostgres(Path folder) throws Exception {
+    assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
+    LoneReplica replica =
+        new LoneReplica(PostgresServer.start(folder, 0).engine(), null, Set.of()).upgraded();
+    assertThat(replica.upgradeTo4(4)).isEqualTo(new SqlReply.Done());
+    return replica;
+  }
+
+  /** The texts of the definitions that a start repeats. */
+  List<String> definitions() {
+    return service.speculation().database().state().definitions().stream()
+        .map(ReplicatedState.Definition::sql)
+        .toList();
+  }
+
+  /** Switches a new database to version 3 of the rules. */
   LoneReplica upgraded() throws RefusedException {
     upgrade(4);
     assertThat(upgradeTo3(4)).isEqualTo(new SqlReply.Done());
@@ -150,6 +182,21 @@ final class LoneReplica implements AutoCloseable {
     trial.rollback();
     return new SqlCommand.Commit(
         transaction, claims, Map.of(0, new byte[1], 1, new byte[1]), written);
+  }
+
+  /** Reads the database without the order. */
+  String read(String sql) throws SQLException {
+    EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
+    try {
+      return Arrays.deepToString(
+          transaction
+              .execute(sql, List.of(), 0, SqlStatement.Keys.NONE)
+              .rowsOrNull()
+              .rows()
+              .toArray());
+    } finally {
+      transaction.rollback();
+    }
   }
 
   /** Changes the database without the order. */

@@ -4,7 +4,6 @@ import dev.lockstep.sql.message.SqlParameter;
 import java.math.BigInteger;
 import java.sql.SQLException;
 import java.sql.Types;
-import java.time.ZoneOffset;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record Argument(@Nullable PgType type, @Nullable Object value) {
   @Nullable String text() throws SQLException {
-    return value == null ? null : Result.text(value, ZoneOffset.UTC);
+    return value == null ? null : Result.text(value);
   }
 
   /**

@@ -45,17 +45,19 @@ final class Backend implements AutoCloseable {
     this.link = link;
     this.settings = settings;
     catalogSession = database.client().openSession();
-    catalog = new Catalog(database, catalogSession, settings);
+
     transactions =
-        new Transactions(
-            database.client().openSession(), settings, catalog, link, database.timeoutMillis());
+        new Transactions(database.client().openSession(), settings, link, database.timeoutMillis());
+    catalog = new Catalog(database, catalogSession, settings, transactions);
     statements =
         new Statements(database, link, settings, transactions, catalog, prepared, processId);
     link.allow(database.messageBytes());
+    link.filterNotices(settings::shows);
   }
 
   /** Serves until the client leaves. An exception is fatal for the connection. */
   void run() throws IOException, SQLException {
+    settings.set(Settings.TIME_ZONE, catalog.zone(), false);
     ready();
     boolean awaitsSync = false;
     for (FrontendMessage message = link.next(); message.type() != 'X'; message = link.next()) {
@@ -127,7 +129,7 @@ final class Backend implements AutoCloseable {
       }
       if (result.columns() != null) {
         Result.describe(link, result.columns(), Formats.TEXT);
-        result.sendRows(link, 0, result.rows().size(), Formats.TEXT, settings.zone());
+        result.sendRows(link, 0, result.rows().size(), Formats.TEXT, catalog);
       }
       link.begin('C').string(result.tag()).send();
     }
@@ -177,11 +179,7 @@ final class Backend implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       int length = message.int32();
       arguments.add(
-          statement.argument(
-              i,
-              length == -1 ? null : message.bytes(length),
-              formats.isBinary(i),
-              settings.zone()));
+          statement.argument(i, length == -1 ? null : message.bytes(length), formats.isBinary(i)));
     }
     Portal portal = new Portal(statement, arguments, Formats.read(message));
     message.end();
@@ -221,6 +219,9 @@ final class Backend implements AutoCloseable {
       description.parameters().forEach(type -> parameters.int32(type.oid()));
       parameters.send();
       describe(statement, description.columns(), Formats.TEXT);
+      return;
+    } else if (transactions.cursors().has(name)) {
+      Result.describe(link, transactions.cursors().columns(name), Formats.TEXT);
       return;
     }
     Portal portal = portal(name);
@@ -267,7 +268,7 @@ final class Backend implements AutoCloseable {
     int from = portal.sent;
     portal.sent =
         most <= 0 ? result.rows().size() : (int) Math.min(result.rows().size(), (long) from + most);
-    result.sendRows(link, from, portal.sent, portal.formats, settings.zone());
+    result.sendRows(link, from, portal.sent, portal.formats, catalog);
     if (portal.sent < result.rows().size()) {
       link.begin('s').send();
     } else {

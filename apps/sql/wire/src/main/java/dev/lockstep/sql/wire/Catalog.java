@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks about the schema, for one connection. It has a session of its own, so each answer is that of
- * f+1 replicas. DDL commits at once, so that session sees all that the connection has defined.
+ * f+1 replicas. A transaction that changes the schema is asked itself, with the same guarantee.
  */
 @NullMarked
 final class Catalog {
-  private static final String OWN_NAME = "lockstep_owns_this_database";
+  static final String OWN_NAME = "lockstep_owns_this_database";
   private static final Pattern OWN_OBJECT =
       Pattern.compile("(?s)(?:CREATE TRIGGER |reg\\w+ )?" + OWN_NAME + "\\b.*");
   private static final int TYPES_MAX = 1000;
@@ -33,11 +32,14 @@ final class Catalog {
   private final Database database;
   private final SqlSession session;
   private final Settings settings;
+  private final Transactions transactions;
 
   /** By the session's schema and the name that the engine's driver gave. */
   private final Map<String, PgType> types = new HashMap<>();
 
-  Catalog(Database database, SqlSession session, Settings settings) throws SQLException {
+  Catalog(Database database, SqlSession session, Settings settings, Transactions transactions)
+      throws SQLException {
+    this.transactions = transactions;
     this.database = database;
     this.session = session;
     this.settings = settings;
@@ -46,7 +48,10 @@ final class Catalog {
   }
 
   private SqlSession ready() throws SQLException {
-    session.setSchema(settings.schema());
+    if (transactions.isExclusive()) {
+      return transactions.ready();
+    }
+    session.setSchema(settings.scope());
     return session;
   }
 
@@ -78,7 +83,7 @@ final class Catalog {
             : "SELECT " + values + " FROM (" + statement.sql() + ") q(" + names + ")";
     List<Object[]> rows = new ArrayList<>();
     for (Object[] row :
-        session
+        ready()
             .execute(new SqlStatement(sql, statement.parameters(), 0, SqlStatement.Keys.NONE))
             .rowsOrNull()
             .rows()) {
@@ -95,14 +100,69 @@ final class Catalog {
     return new SqlRows(columns, rows);
   }
 
-  /** Whether one of these names is that of a user's function that may change rows. */
-  boolean mayWrite(Set<String> functions) throws SQLException {
-    return !functions.isEmpty()
-        && !rows(
-                "SELECT 1 FROM pg_catalog.pg_proc WHERE oid >= 16384 AND provolatile = 'v' AND pronamespace::regnamespace::text <> ? AND proname::text = ANY(?::text[])",
-                OWN_NAME,
-                functions.stream().sorted().toArray())
-            .isEmpty();
+  /** The connection's time zone as the engine spells it. Fails if the engine does not know it. */
+  String zone() throws SQLException {
+    String given = settings.get(Settings.TIME_ZONE);
+    String known = database.zones().get(given);
+    if (known == null) {
+      known =
+          (String)
+              rows("SELECT setting FROM pg_catalog.pg_settings WHERE name = 'TimeZone'").get(0)[0];
+      if (database.zones().size() < TYPES_MAX) {
+        database.zones().put(given, known);
+      }
+    }
+    return known;
+  }
+
+  /** A type with this one's OID, and the name or element that says what its binary format is. */
+  PgType forBinary(PgType type) throws SQLException {
+    if (database.types().byOid().containsKey(type.oid())) {
+      return type;
+    }
+    Object[] row =
+        rows(
+                "SELECT typtype::text, "
+                    + OwnOids.NAMING.formatted("q.part")
+                    + " FROM (SELECT typtype, greatest(typbasetype, typelem) AS part FROM pg_catalog.pg_type WHERE oid = ?::regtype) q",
+                type.sql())
+            .get(0);
+    PgType part = declared(database.oids().of((String) row[1]));
+    PgType like = part == null ? (row[0].equals("e") ? builtIn("text") : type) : forBinary(part);
+    return part != null && row[0].equals("b")
+        ? new PgType(type.oid(), type.name(), -1, like)
+        : new PgType(type.oid(), like.name(), like.length(), like.element());
+  }
+
+  /**
+   * Has the engine convert texts. An array names the type of its elements, whose OID is replaced by
+   * the front's.
+   */
+  List<byte[]> toBinary(PgType type, List<String> texts) throws SQLException {
+    PgType element = forBinary(type).element();
+    String value = "CAST(v AS " + type.sql() + ")";
+    String bytes =
+        element == null
+            ? rows(
+                        "SELECT typsend::text FROM pg_catalog.pg_type WHERE oid = ?::regtype",
+                        type.sql())
+                    .get(0)[0]
+                + "("
+                + value
+                + ")"
+            : "overlay(pg_catalog.array_send("
+                + value
+                + ") PLACING pg_catalog.int4send("
+                + element.oid()
+                + ") FROM 9)";
+    return rows(
+            "SELECT "
+                + bytes
+                + ", n FROM pg_catalog.unnest(?::text[]) WITH ORDINALITY u (v, n) ORDER BY n",
+            (Object) texts.toArray())
+        .stream()
+        .map(row -> (byte[]) row[0])
+        .toList();
   }
 
   List<Result.Column> columns(List<SqlColumn> columns) throws SQLException {
@@ -129,12 +189,12 @@ final class Catalog {
    */
   PgType type(String name) throws SQLException {
     PgType known = database.types().byName().get(name);
-    String key = settings.schema() + " " + name;
+    String key = settings.get(Settings.SEARCH_PATH) + " " + name;
     if (known == null && !types.containsKey(key)) {
       if (types.size() == TYPES_MAX) {
         types.clear();
       }
-      String quoted = name.startsWith("\"") ? name : '"' + name.replace("\"", "\"\"") + '"';
+      String quoted = name.startsWith("\"") ? name : Sql.quoted(name);
       Object named =
           rows(
                   "SELECT "

@@ -3,12 +3,13 @@ package dev.lockstep.sql.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.lockstep.sql.message.SqlParameter;
+import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.sql.Types;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -16,30 +17,45 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code COPY} from or to the client. It becomes a batch of inserts, or a query. */
 @NullMarked
 final class Copy {
-  /** The least that a value adds to a transaction, so that tiny rows cannot fill the heap. */
-  private static final int VALUE_BYTES = 8;
+  private static final long BYTES_MAX = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+  private static final int BATCH_ROWS = 500;
 
-  private record Column(String name, boolean isZoned) {}
+  /** What a value takes in a command beside its text. */
+  private static final int VALUE_BYTES = 16;
+
+  /**
+   * What acts at the end of a statement: a trigger (true), or a constraint among the table's own
+   * rows.
+   */
+  private static final String AT_THE_END =
+      """
+      SELECT DISTINCT NOT tgisinternal FROM pg_catalog.pg_trigger
+      WHERE tgrelid = ?::regclass AND tgname <> ? AND tgenabled <> 'D' AND tgtype & 4 = 4 AND tgtype & 3 <> 3
+        AND (NOT tgisinternal OR tgconstrrelid = tgrelid)""";
+
+  /** The type has no modifier, because a cast would cut a value that is too long. */
+  private record Column(String name, String type) {}
 
   private final Sql sql;
   private final Catalog catalog;
   private final Link link;
-  private final ZoneId zone;
+
   private final int tableEnd;
   private final int direction;
   private final CopyFormat format;
 
-  Copy(Sql sql, Catalog catalog, Link link, ZoneId zone) throws SQLException {
+  Copy(Sql sql, Catalog catalog, Link link) throws SQLException {
     this.sql = sql;
     this.catalog = catalog;
     this.link = link;
-    this.zone = zone;
+
     tableEnd = sql.has(1, "(") ? 1 : sql.has(2, ".") ? 4 : 2;
     direction = sql.has(tableEnd, "(") ? sql.closing(tableEnd) + 1 : tableEnd;
     if (!sql.has(direction, "TO STDOUT") && !(isIn() && tableEnd > 1)) {
@@ -63,9 +79,9 @@ final class Copy {
   private List<Column> columns() throws SQLException {
     Map<String, Column> all = new LinkedHashMap<>();
     String query =
-        "SELECT attname::text, quote_ident(attname), atttypid IN ('timestamptz'::regtype, 'timestamptz[]'::regtype) FROM pg_catalog.pg_attribute WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum";
+        "SELECT attname::text, quote_ident(attname), format_type(CASE WHEN typtypmod >= 0 THEN typbasetype ELSE atttypid END, -1) FROM pg_catalog.pg_attribute JOIN pg_catalog.pg_type t ON t.oid = atttypid WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum";
     for (Object[] row : catalog.rows(query, table())) {
-      all.put((String) row[0], new Column((String) row[1], (Boolean) row[2]));
+      all.put((String) row[0], new Column((String) row[1], (String) row[2]));
     }
     List<Column> named = new ArrayList<>();
     for (int at = tableEnd + 1; at < direction; at += 2) {
@@ -91,7 +107,14 @@ final class Copy {
   /** The query for the rows of a {@code COPY TO}. */
   Sql query() throws SQLException {
     if (tableEnd > 1) {
-      return Sql.split("SELECT " + names(columns()) + " FROM " + table()).get(0);
+      if (!catalog
+          .rows(
+              "SELECT 1 FROM pg_catalog.pg_class WHERE oid = ?::regclass AND relkind <> 'r'",
+              table())
+          .isEmpty()) {
+        return Sql.split("SELECT " + names(columns()) + " FROM " + table()).get(0);
+      }
+      return Sql.split("SELECT " + names(columns()) + " FROM ONLY " + table()).get(0);
     }
     Sql query = sql.part(2, direction - 1);
     if (Verbs.defines(query)
@@ -110,7 +133,7 @@ final class Copy {
     for (@Nullable Object[] row : result.rows()) {
       List<@Nullable String> values = new ArrayList<>();
       for (Object value : row) {
-        values.add(value == null ? null : Result.text(value, zone));
+        values.add(value == null ? null : Result.text(value));
       }
       send(values);
     }
@@ -126,58 +149,113 @@ final class Copy {
     link.begin('d').bytes(format.line(values).getBytes(UTF_8)).send();
   }
 
-  /**
-   * Receives the rows, and returns an insert for each. Throws 54000 for more than so many bytes.
-   */
-  List<SqlStatement> in(int mostBytes) throws IOException, SQLException {
+  /** Receives the rows, and inserts them in steps of about so many bytes. */
+  Result in(Transactions transactions, int stepBytes) throws IOException, SQLException {
     List<Column> columns = columns();
-    String insert =
-        "INSERT INTO "
-            + table()
-            + " ("
-            + names(columns)
-            + ") OVERRIDING SYSTEM VALUE VALUES ("
-            + String.join(", ", Collections.nCopies(columns.size(), "?"))
-            + ")";
+    List<Object> atTheEnd =
+        catalog.rows(AT_THE_END, table(), Catalog.OWN_NAME).stream().map(row -> row[0]).toList();
     announce('G', columns.size());
     link.flush();
-    String data = receive(mostBytes);
-    List<SqlStatement> inserts = new ArrayList<>();
-    int at = format.hasHeader() ? format.row(data, 0, new ArrayList<>()) : 0;
-    while (at < data.length()
-        && !(data.startsWith("\\.", at) && CopyFormat.isLineEnd(data, at + 2))) {
-      List<@Nullable String> values = new ArrayList<>();
-      at = format.row(data, at, values);
-      if (values.size() != columns.size()) {
+    String data = receive();
+    transactions.beginImplicit();
+    long inserted = 0;
+    int read = 0;
+    for (int at = format.hasHeader() ? format.row(data, 0, new ArrayList<>()) : 0;
+        hasRow(data, at); ) {
+      List<List<@Nullable String>> rows = new ArrayList<>();
+      for (long bytes = 0;
+          hasRow(data, at)
+              && bytes < stepBytes
+              && (rows.size() < BATCH_ROWS || !atTheEnd.isEmpty());
+          read++) {
+        List<@Nullable String> values = new ArrayList<>();
+        at = format.row(data, at, values);
+        if (values.size() != columns.size()) {
+          throw Errors.of(
+              "22P04",
+              "COPY takes %d columns, but row %d has %d"
+                  .formatted(columns.size(), read + 1, values.size()));
+        }
+        bytes +=
+            values.stream()
+                .mapToLong(each -> VALUE_BYTES + (each == null ? 0L : each.getBytes(UTF_8).length))
+                .sum();
+        rows.add(values);
+      }
+      if (hasRow(data, at) && atTheEnd.contains(true)) {
         throw Errors.of(
-            "22P04",
-            "COPY takes "
-                + columns.size()
-                + " columns, but row "
-                + (inserts.size() + 1)
-                + " has "
-                + values.size());
+            "54000",
+            "the table's triggers must see a COPY as one statement, and these rows are too large for one; load them in parts");
       }
-      requireSize((long) inserts.size() * columns.size() * VALUE_BYTES, mostBytes);
-      List<SqlParameter> parameters = new ArrayList<>();
-      for (int i = 0; i < values.size(); i++) {
-        String value = values.get(i);
-        parameters.add(
-            new SqlParameter(
-                value != null && columns.get(i).isZoned ? Zones.zoned(value, zone) : value,
-                Types.OTHER));
-      }
-      inserts.add(new SqlStatement(insert, parameters, 0, SqlStatement.Keys.NONE));
+      inserted +=
+          atTheEnd.isEmpty()
+              ? insertEach(transactions, columns, rows, read - rows.size())
+              : transactions.execute(insertOfAll(columns, rows)).updateCount();
     }
-    return inserts;
+    return Result.of("COPY " + inserted);
   }
 
-  private String receive(int mostBytes) throws IOException, SQLException {
+  private static boolean hasRow(String data, int at) {
+    return at < data.length()
+        && !(data.startsWith("\\.", at) && CopyFormat.isLineEnd(data, at + 2));
+  }
+
+  private String insertInto(List<Column> columns) {
+    return "INSERT INTO " + table() + " (" + names(columns) + ") OVERRIDING SYSTEM VALUE ";
+  }
+
+  /** Single inserts need no recording, and an error can name its row. */
+  private long insertEach(
+      Transactions transactions,
+      List<Column> columns,
+      List<List<@Nullable String>> rows,
+      int before)
+      throws SQLException {
+    String insert =
+        insertInto(columns)
+            + "VALUES ("
+            + String.join(", ", Collections.nCopies(columns.size(), "?"))
+            + ")";
+    List<SqlStatement> inserts = new ArrayList<>();
+    for (List<@Nullable String> row : rows) {
+      inserts.add(
+          new SqlStatement(
+              insert,
+              row.stream().map(value -> new SqlParameter(value, Types.OTHER)).toList(),
+              0,
+              SqlStatement.Keys.NONE));
+    }
+    try {
+      return transactions.ready().executeBatch(inserts).stream()
+          .mapToLong(SqlResult::updateCount)
+          .sum();
+    } catch (BatchUpdateException e) {
+      throw Errors.state(e).matches("2[23].*")
+          ? Errors.of(
+              Errors.state(e),
+              e.getMessage() + "\n  Where: COPY, row " + (before + e.getUpdateCounts().length + 1))
+          : e;
+    }
+  }
+
+  private SqlStatement insertOfAll(List<Column> columns, List<List<@Nullable String>> rows) {
+    String values =
+        columns.stream()
+            .map(each -> "CAST(pg_catalog.unnest(?::text[]) AS " + each.type + ")")
+            .collect(Collectors.joining(", "));
+    return SqlStatement.of(
+        insertInto(columns) + "SELECT " + values,
+        IntStream.range(0, columns.size())
+            .mapToObj(i -> rows.stream().map(row -> row.get(i)).toArray())
+            .toArray());
+  }
+
+  private String receive() throws IOException, SQLException {
     ByteArrayOutputStream data = new ByteArrayOutputStream();
     for (FrontendMessage message = link.next(); message.type() != 'c'; message = link.next()) {
       switch (message.type()) {
         case 'd' -> {
-          requireSize((long) data.size() + message.body().remaining(), mostBytes);
+          requireSize((long) data.size() + message.body().remaining());
           data.writeBytes(message.body().array());
         }
         case 'f' -> throw Errors.of("57014", "COPY from stdin failed: " + message.string());
@@ -191,9 +269,13 @@ final class Copy {
     return FrontendMessage.text(data.toByteArray());
   }
 
-  private static void requireSize(long bytes, int most) throws SQLException {
-    if (bytes > most) {
-      throw Errors.of("54000", "the rows have more than " + most + " bytes");
+  private static void requireSize(long bytes) throws SQLException {
+    if (bytes > BYTES_MAX) {
+      throw Errors.of(
+          "54000",
+          "COPY is one transaction, and its rows have more than "
+              + BYTES_MAX
+              + " bytes; load them in parts, or with 'lockstep sql import'");
     }
   }
 }

@@ -2,18 +2,26 @@ package dev.lockstep.sql.wire;
 
 import dev.lockstep.sql.client.SqlClient;
 import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all connections share.
  *
  * @param facts the settings that the engine determines, by name
+ * @param catalogues the relations of {@code pg_catalog}, which the engine searches first
+ * @param zones the engine's spelling of each time zone that it has accepted
  */
 @NullMarked
 record Database(
@@ -21,9 +29,15 @@ record Database(
     Map<String, String> facts,
     TypeTable types,
     OwnOids oids,
+    Set<String> catalogues,
+    Map<String, String> zones,
     int transactionBytes,
     int timeoutMillis) {
-  static Database of(SqlClient client, WireServer.Options options) throws SQLException {
+  static Database of(
+      SqlClient client, WireServer.Options options, WireServer.@Nullable Isolation given)
+      throws SQLException {
+    client.rulesVersion(); // switches a new group, which decides its defaults
+
     Map<String, Object> properties = client.databaseProperties();
     if (!"PostgreSQL".equals(properties.get("getDatabaseProductName"))) {
       throw Errors.unsupported(
@@ -39,15 +53,29 @@ record Database(
         Integer.parseInt(parts.group(1)) * 10_000
             + Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "0"));
     try (SqlSession session = client.openSession()) {
-      String user =
-          String.valueOf(
-              session
-                  .execute(SqlStatement.of("SELECT CURRENT_USER"))
-                  .rowsOrNull()
-                  .rows()
-                  .get(0)[0]);
+      String user = String.valueOf(rows(session, "SELECT CURRENT_USER").get(0)[0]);
+      boolean readCommitted =
+          given == null
+              ? properties.containsKey(SqlReply.PropertiesAre.POSTGRES_DEFAULTS)
+              : given == WireServer.Isolation.READ_COMMITTED;
+      Object[] locale =
+          rows(
+                  session,
+                  "SELECT datcollate::text, datctype::text FROM pg_catalog.pg_database WHERE datname = current_database()")
+              .get(0);
+      Set<String> catalogues =
+          rows(session, "SELECT relname::text FROM pg_catalog.pg_class WHERE relnamespace = 11")
+              .stream()
+              .map(row -> (String) row[0])
+              .collect(Collectors.toSet());
       Map<String, String> facts =
           Map.of(
+              Settings.DEFAULT_ISOLATION,
+              readCommitted ? "read committed" : Settings.SNAPSHOT,
+              "lc_collate",
+              (String) locale[0],
+              "lc_ctype",
+              (String) locale[1],
               "server_version",
               version,
               "server_version_num",
@@ -59,6 +87,8 @@ record Database(
           facts,
           TypeTable.load(session),
           new OwnOids(),
+          catalogues,
+          new ConcurrentHashMap<>(Map.of("UTC", "UTC")),
           options.transactionBytes(),
           (int) options.timeout().toMillis());
     }
@@ -69,5 +99,9 @@ record Database(
     return (int)
         Math.min(
             2L * transactionBytes + Link.STARTUP_BYTES_MAX, Runtime.getRuntime().maxMemory() / 32);
+  }
+
+  private static List<Object[]> rows(SqlSession session, String query) throws SQLException {
+    return session.execute(SqlStatement.of(query)).rowsOrNull().rows();
   }
 }

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /** The messages of one connection. What is sent waits in a buffer until {@link #flush}. */
@@ -26,6 +27,7 @@ final class Link {
   private final DataOutputStream out;
   private final List<FrontendMessage> ahead = new ArrayList<>();
   private int mostBytes = STARTUP_BYTES_MAX;
+  private Predicate<String> shown = severity -> true;
 
   Link(Socket socket) throws IOException {
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
@@ -96,8 +98,15 @@ final class Link {
     message.int8(0).send();
   }
 
+  /** From now on only notices of the severities that pass are sent. */
+  void filterNotices(Predicate<String> severities) {
+    shown = severities;
+  }
+
   void notice(String severity, String state, String text) throws IOException {
-    report('N', Errors.notice(severity, state, text));
+    if (shown.test(severity)) {
+      report('N', Errors.notice(severity, state, text));
+    }
   }
 
   /** A message for the client, while it is written. */

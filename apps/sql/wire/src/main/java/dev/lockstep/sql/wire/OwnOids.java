@@ -1,8 +1,10 @@
 package dev.lockstep.sql.wire;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -48,6 +50,15 @@ final class OwnOids {
 
   /** An expression for each replica's own OID, if the text is an OID of this front that has one. */
   synchronized Optional<String> expression(String digits) {
+    if (digits.matches("\\{[0-9,]+\\}")) {
+      List<String> all = List.of(digits.substring(1, digits.length() - 1).split(",", -1));
+      return all.stream().noneMatch(each -> expression(each).isPresent())
+          ? Optional.empty()
+          : Optional.of(
+              all.stream()
+                  .map(each -> expression(each).orElse(each))
+                  .collect(Collectors.joining(", ", "(ARRAY[", "]::oid[])")));
+    }
     String named = digits.matches("1[0-9]{9}") ? names.get(Integer.parseInt(digits)) : null;
     if (named == null || !named.startsWith("reg")) {
       return Optional.empty();

@@ -4,15 +4,12 @@ import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
 import java.sql.SQLException;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -21,21 +18,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Prepared {
   static final String RESULT_CHANGED = "cached plan must not change result type";
-
-  /** Lists whose members take the type that the context demands, unlike a function's arguments. */
-  private static final Set<String> LISTS =
-      Set.of(
-          "VALUES",
-          "IN",
-          "ROW",
-          "COALESCE",
-          "NULLIF",
-          "GREATEST",
-          "LEAST",
-          "TSTZRANGE",
-          "WHERE",
-          "AND",
-          "OR");
 
   final Sql sql;
   final int bytes;
@@ -149,65 +131,16 @@ final class Prepared {
   }
 
   /** A parameter from a Bind message. */
-  Argument argument(int parameter, byte @Nullable [] sent, boolean isBinary, ZoneId zone)
-      throws SQLException {
+  Argument argument(int parameter, byte @Nullable [] sent, boolean isBinary) throws SQLException {
     PgType type = isBinary && sent != null ? typeOf(parameter) : sharedType(parameter);
     if (sent == null) {
       return new Argument(type, null);
     }
     Object value =
-        isBinary ? BinaryValues.decode(typeOf(parameter), sent) : FrontendMessage.text(sent);
-    if (value instanceof byte[]) {
-      return new Argument(type, value);
-    }
-    String text = Result.text(value, ZoneOffset.UTC);
-    return zone.equals(ZoneOffset.UTC)
-        ? new Argument(type, text)
-        : inZone(parameter, type, text, zone);
-  }
-
-  /** Does the conversion between a local and a zoned time that the engine would do in UTC. */
-  private Argument inZone(int parameter, @Nullable PgType type, String text, ZoneId zone)
-      throws SQLException {
-    boolean isZoned = type != null && type.is("timestamptz");
-    if (Zones.hasLocalElements(text) && typeOf(parameter).is("_timestamptz")) {
-      return new Argument(type, Zones.zoned(text, zone));
-    } else if (Zones.isLocal(text)) {
-      boolean isZonedThere =
-          isZoned
-              || (type == null
-                  ? expected(parameter).filter(each -> each.is("timestamptz")).isPresent()
-                  : (type.is("timestamp") || type.is("date"))
-                      && isConvertedTo(parameter, "timestamptz"));
-      if (isZonedThere) {
-        return new Argument(catalog.builtIn("timestamptz"), Zones.zoned(text, zone));
-      }
-    } else if (isZoned
-        && Zones.local(text, zone).isPresent()
-        && (isConvertedTo(parameter, "timestamp") || isConvertedTo(parameter, "date"))) {
-      return new Argument(catalog.builtIn("timestamp"), Zones.local(text, zone).orElseThrow());
-    }
-    return new Argument(type, text);
-  }
-
-  private boolean isConvertedTo(int parameter, String type) throws SQLException {
-    return uses.getOrDefault(parameter, List.of()).stream().noneMatch(this::selectsFunction)
-        && expected(parameter).filter(each -> each.is(type)).isPresent();
-  }
-
-  /** There the declared type chooses among functions, and the engine's guess says nothing. */
-  private boolean selectsFunction(int use) {
-    int open = use;
-    for (int depth = 0; open >= 0 && depth >= 0; ) {
-      open--;
-      depth += sql.word(open).equals(")") ? 1 : sql.word(open).equals("(") ? -1 : 0;
-    }
-    boolean isWholeArgument =
-        sql.word(use - 1).matches("[(,]") && sql.word(use + 1).matches("[),]");
-    return sql.has(use + 1, "AT")
-        || (isWholeArgument
-            && sql.is(open - 1, Sql.Kind.WORD)
-            && !LISTS.contains(sql.word(open - 1)));
+        isBinary
+            ? BinaryValues.decode(catalog.forBinary(typeOf(parameter)), sent)
+            : FrontendMessage.text(sent);
+    return new Argument(type, value instanceof byte[] ? value : Result.text(value));
   }
 
   /**

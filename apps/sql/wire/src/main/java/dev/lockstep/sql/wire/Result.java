@@ -6,9 +6,14 @@ import dev.lockstep.sql.jdbc.PostgresText;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.LocalTime;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,21 +54,28 @@ record Result(String tag, @Nullable List<Result.Column> columns, List<@Nullable 
     message.send();
   }
 
-  void sendRows(Link link, int from, int to, Formats formats, ZoneId zone)
+  void sendRows(Link link, int from, int to, Formats formats, Catalog catalog)
       throws IOException, SQLException {
     List<Column> all = Objects.requireNonNullElse(columns, List.of());
-    for (@Nullable Object[] row : rows.subList(from, to)) {
+    Map<Integer, Iterator<byte[]>> binary = new HashMap<>();
+    for (int i = 0; i < all.size(); i++) {
       formats.require(all.size());
+      if (formats.isBinary(i)) {
+        List<Object> values = new ArrayList<>();
+        for (@Nullable Object[] row : rows.subList(from, to)) {
+          Optional.ofNullable(row[i]).ifPresent(values::add);
+        }
+        binary.put(i, BinaryResults.of(all.get(i).type, values, catalog).iterator());
+      }
+    }
+    for (@Nullable Object[] row : rows.subList(from, to)) {
       Link.Outgoing message = link.begin('D').int16(all.size());
       for (int i = 0; i < all.size(); i++) {
         Object value = row[i];
         if (value == null) {
           message.int32(-1);
         } else {
-          byte[] bytes =
-              formats.isBinary(i)
-                  ? BinaryValues.encode(all.get(i).type, value)
-                  : text(value, zone).getBytes(UTF_8);
+          byte[] bytes = binary.containsKey(i) ? binary.get(i).next() : text(value).getBytes(UTF_8);
           message.int32(bytes.length).bytes(bytes);
         }
       }
@@ -71,8 +83,8 @@ record Result(String tag, @Nullable List<Result.Column> columns, List<@Nullable 
     }
   }
 
-  static String text(Object value, ZoneId zone) throws SQLException {
+  static String text(Object value) throws SQLException {
     // The engine's driver has no other value for the end of the day.
-    return value.equals(LocalTime.MAX) ? "24:00:00" : PostgresText.of(value, zone);
+    return value.equals(LocalTime.MAX) ? "24:00:00" : PostgresText.of(value, ZoneOffset.UTC);
   }
 }

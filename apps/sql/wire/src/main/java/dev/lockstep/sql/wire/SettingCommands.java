@@ -1,12 +1,11 @@
 package dev.lockstep.sql.wire;
 
-import java.io.IOException;
 import java.sql.SQLException;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,25 +17,28 @@ import org.jspecify.annotations.Nullable;
 final class SettingCommands {
   private final Settings settings;
   private final Transactions transactions;
-  private final Link link;
+  private final Catalog catalog;
   private final PgType text;
   private final int processId;
 
-  SettingCommands(
-      Settings settings, Transactions transactions, Link link, PgType text, int processId) {
+  SettingCommands(Settings settings, Transactions transactions, Catalog catalog, int processId) {
     this.settings = settings;
     this.transactions = transactions;
-    this.link = link;
-    this.text = text;
+    this.catalog = catalog;
+    text = catalog.builtIn("text");
     this.processId = processId;
   }
 
-  Result set(Sql sql) throws IOException, SQLException {
+  Result set(Sql sql) throws SQLException {
     if (sql.has(1, "TRANSACTION")) {
-      Transactions.accessMode(sql, 2).ifPresent(transactions::setReadOnly);
+      transactions.setModes(sql, 2);
       return Result.of("SET");
     } else if (sql.has(1, "SESSION CHARACTERISTICS AS TRANSACTION")) {
       Optional<Boolean> readOnly = Transactions.accessMode(sql, 5);
+      Optional<String> level = Transactions.level(sql);
+      if (level.isPresent()) {
+        settings.set(Settings.DEFAULT_ISOLATION, level.get(), false);
+      }
       if (readOnly.isPresent()) {
         settings.set("default_transaction_read_only", readOnly.get().toString(), false);
       }
@@ -44,7 +46,15 @@ final class SettingCommands {
     }
     int at = sql.has(1, "LOCAL") || sql.has(1, "SESSION") ? 2 : 1;
     String name = name(sql, at);
+    if (sql.has(at, "TIME ZONE INTERVAL")) {
+      sql.requireEnd(at + (sql.has(at + 4, "HOUR TO MINUTE") ? 7 : 4));
+      change(name, "INTERVAL " + Sql.literal(sql.value(at + 3)), sql.has(1, "LOCAL"));
+      return Result.of("SET");
+    }
     at += sql.has(at, "TIME ZONE") ? 2 : 1;
+    while (sql.has(at, ".")) {
+      at += 2;
+    }
     at += sql.has(at, "TO") || sql.has(at, "=") ? 1 : 0;
     boolean isDefault =
         sql.has(at, "DEFAULT") || (name.equals(Settings.TIME_ZONE) && sql.has(at, "LOCAL"));
@@ -62,29 +72,34 @@ final class SettingCommands {
     return Result.of("SET");
   }
 
-  private void change(String name, @Nullable String value, boolean isLocal)
-      throws IOException, SQLException {
-    settings.set(name, value, isLocal);
-    if (name.equalsIgnoreCase(Settings.TIME_ZONE) && !settings.zone().equals(ZoneOffset.UTC)) {
-      link.notice(
-          "NOTICE",
-          "00000",
-          "the time zone applies to parameters and results; literals, casts and functions use UTC");
-    } else if (name.equalsIgnoreCase(Settings.SEARCH_PATH)
-        && Settings.schemas(settings.get(name)).stream().distinct().count() > 1) {
-      link.notice("WARNING", "01000", "only the first schema of search_path is searched");
+  private void change(String name, @Nullable String value, boolean isLocal) throws SQLException {
+    if (name.equalsIgnoreCase(Settings.ISOLATION) && value != null) {
+      transactions.setLevel(value);
+      return;
+    }
+    Settings.State before = settings.state();
+    try {
+      settings.set(name, value, isLocal);
+      if (name.equalsIgnoreCase(Settings.TIME_ZONE)) {
+        settings.set(name, catalog.zone(), isLocal);
+      }
+    } catch (SQLException e) {
+      settings.restore(before);
+      throw e;
     }
   }
 
   private static String name(Sql sql, int at) throws SQLException {
-    if (sql.has(at, "TRANSACTION ISOLATION LEVEL")) {
+    if (sql.has(at + 1, ".") || sql.has(at - 1, ".")) {
+      return sql.value(at) + (sql.has(at + 1, ".") ? "." + name(sql, at + 2) : "");
+    } else if (sql.has(at, "TRANSACTION ISOLATION LEVEL")) {
       return "transaction_isolation";
     }
     return switch (sql.word(at)) {
       case "TIME" -> Settings.TIME_ZONE;
       case "SCHEMA" -> Settings.SEARCH_PATH;
       case "NAMES" -> "client_encoding";
-      default -> sql.has(at + 1, ".") ? sql.value(at) + "." + sql.value(at + 2) : sql.value(at);
+      default -> sql.value(at);
     };
   }
 
@@ -113,7 +128,7 @@ final class SettingCommands {
     return sql.has(0, "SELECT") && sql.has(name, "SET_CONFIG (") && sql.startOfName(name) == 1;
   }
 
-  Result setConfig(Sql sql, List<Argument> arguments) throws IOException, SQLException {
+  Result setConfig(Sql sql, List<Argument> arguments) throws SQLException {
     List<@Nullable String> values = new ArrayList<>();
     for (int at = sql.size() - 6; at < sql.size(); at += 2) {
       values.add(
@@ -142,13 +157,20 @@ final class SettingCommands {
    * in their places.
    */
   Sql withValues(Sql given) throws SQLException {
-    Sql sql = given;
+    Sql sql = given.contains("CURRENT_SETTING ( S . NAME )") ? withOwnList(given) : given;
     for (int at = sql.size() - 1; at >= 0; at--) {
       String value;
       if (sql.has(at, "PG_BACKEND_PID ( )")) {
         value = Integer.toString(processId);
+      } else if (sql.has(at, "PG_IS_IN_RECOVERY ( )")) {
+        value = "false";
+      } else if (sql.has(at, "SET_CONFIG (")
+          && sql.is(at + 2, Sql.Kind.STRING)
+          && sql.value(at + 2).equals("jit")) {
+        value = "'off'::text";
       } else if (sql.has(at, "CURRENT_SETTING (")
           && sql.is(at + 2, Sql.Kind.STRING)
+          && !sql.value(at + 2).contains(".")
           && (sql.has(at + 3, ")") || sql.has(at + 3, ", TRUE )"))) {
         String name = sql.value(at + 2);
         value =
@@ -165,6 +187,29 @@ final class SettingCommands {
           sql.replacing(
               start, sql.closing(at + 1) + 1, "(SELECT " + value + " AS " + sql.value(at) + ")");
       at = start;
+    }
+    return sql;
+  }
+
+  /** The query of psql's list of settings, on those of this connection. */
+  private Sql withOwnList(Sql given) throws SQLException {
+    StringJoiner rows = new StringJoiner(", ");
+    for (String name : settings.state().current().keySet()) {
+      rows.add("(" + Sql.literal(name) + ", " + Sql.literal(get(name)) + ")");
+    }
+    Sql sql = given;
+    for (int at = sql.size() - 1; at >= 0; at--) {
+      if (sql.has(at, "PG_CATALOG . CURRENT_SETTING ( S . NAME )")) {
+        sql = sql.replacing(at, at + 8, "s.setting");
+      } else if (sql.has(at, "PG_CATALOG . PG_SETTINGS S")) {
+        sql =
+            sql.replacing(
+                at,
+                at + 3,
+                "(SELECT p.name, v.setting, vartype, context, boot_val, 'session' AS source FROM pg_catalog.pg_settings p JOIN (VALUES "
+                    + rows
+                    + ") v (name, setting) ON lower(v.name) = lower(p.name))");
+      }
     }
     return sql;
   }

@@ -1,34 +1,44 @@
 package dev.lockstep.sql.wire;
 
+import dev.lockstep.sql.client.SqlClient;
+import dev.lockstep.sql.message.SessionScope;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one connection. Replicas have fixed ones, so any that would change a result is
+ * The settings of one connection. One that changes results travels with each statement, or is
  * refused.
  */
 @NullMarked
 final class Settings {
   static final String SEARCH_PATH = "search_path";
   static final String TIME_ZONE = "TimeZone";
-  static final String ISOLATION = "repeatable read";
+  static final String ISOLATION = "transaction_isolation";
+  static final String DEFAULT_ISOLATION = "default_transaction_isolation";
+  static final String SNAPSHOT = "repeatable read";
   private static final String ANY = "(?s).{0,1000}";
   private static final String TRUE = "on|true|yes|1";
   private static final String FALSE = "off|false|no|0";
   private static final String LEVELS = "read (un)?committed|repeatable read";
+  private static final String DURATION = "[0-9]{1,9} ?(ms|s|min|h)?";
+
+  /** Those that only guide the planner, which is each replica's own affair. */
+  private static final Pattern TUNING =
+      Pattern.compile(
+          "enable_[a-z_]{1,30}|(maintenance_)?work_mem|(random|seq)_page_cost|max_parallel_workers_per_gather");
+
+  private static final int SETTINGS_MAX = 200;
   private static final Set<String> REPORTED =
       Set.of(
           "server_version",
@@ -58,28 +68,30 @@ final class Settings {
           new Rule("application_name", "", ANY, false),
           new Rule(SEARCH_PATH, "\"$user\", public", ANY, false),
           new Rule(TIME_ZONE, "UTC", ANY, false),
-          new Rule("client_encoding", "UTF8", "utf-?8|unicode|sql_ascii", true),
+          new Rule("client_encoding", "UTF8", "'?(utf[-_]?8|unicode|sql_ascii)'?", true),
           new Rule(
               "client_min_messages", "notice", "debug[1-5]?|log|info|notice|warning|error", false),
-          new Rule("statement_timeout", "0", "[0-9]{1,9} ?(ms|s|min|h)?", false),
+          new Rule("statement_timeout", "0", DURATION, false),
           new Rule("default_transaction_read_only", "off", TRUE + "|" + FALSE, false),
           new Rule("extra_float_digits", "1", "[123]", false),
           new Rule("check_function_bodies", "on", TRUE + "|" + FALSE, true),
           new Rule("synchronous_commit", "on", ANY, true),
           new Rule("row_security", "on", TRUE + "|" + FALSE, true),
           new Rule("jit", "off", TRUE + "|" + FALSE, true),
-          new Rule("DateStyle", "ISO, MDY", "iso(, *mdy)?", true),
-          new Rule("IntervalStyle", "postgres", "postgres", true),
+          new Rule(
+              "DateStyle", "ISO, MDY", "iso|(iso, *)?(mdy|dmy|ymd)|(mdy|dmy|ymd), *iso", false),
+          new Rule("IntervalStyle", "postgres", "postgres(_verbose)?|sql_standard|iso_8601", false),
           new Rule("standard_conforming_strings", "on", TRUE, true),
           new Rule("bytea_output", "hex", "hex", true),
           new Rule("xmloption", "content", "content", true),
           new Rule("default_tablespace", "", "", true),
           new Rule("default_table_access_method", "heap", "heap", true),
-          new Rule("lock_timeout", "0", "0", true),
+          new Rule("lock_timeout", "0", DURATION, true),
           new Rule("transaction_timeout", "0", "0", true),
-          new Rule("idle_in_transaction_session_timeout", "0", "0", true),
-          new Rule("transaction_isolation", ISOLATION, LEVELS, true),
-          new Rule("default_transaction_isolation", ISOLATION, LEVELS, true),
+          new Rule("idle_in_transaction_session_timeout", "0", DURATION, true),
+          new Rule(ISOLATION, "", LEVELS, false),
+          new Rule(DEFAULT_ISOLATION, SNAPSHOT, LEVELS, false),
+          new Rule("default_transaction_deferrable", "off", TRUE + "|" + FALSE, true),
           new Rule("role", "none", "none", true));
 
   private static final Map<String, String> CONSTANTS =
@@ -95,30 +107,33 @@ final class Settings {
           "max_identifier_length",
           "63",
           "max_index_keys",
-          "32",
-          "lc_collate",
-          "C",
-          "lc_ctype",
-          "C");
+          "32");
 
   /**
    * The values at one moment, which a rollback returns to.
    *
    * @param lasting without those of {@code SET LOCAL}
    */
-  record State(Map<String, String> current, Map<String, String> lasting, ZoneId zone) {}
+  record State(Map<String, String> current, Map<String, String> lasting) {}
 
   private final Map<String, String> initial;
   private final Map<String, String> reported = new HashMap<>();
+  private final SqlClient client;
   private State state;
 
   /** Applies the parameters of the startup message. Its user and database mean nothing. */
   Settings(Database database, Map<String, String> startup) throws SQLException {
     Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     values.putAll(CONSTANTS);
-    values.putAll(database.facts());
+
     RULES.forEach(rule -> values.put(rule.name, rule.initial));
-    state = new State(values, values, ZoneOffset.UTC);
+    values.putAll(database.facts());
+    client = database.client();
+    state = new State(values, values);
+    if (startup.getOrDefault("application_name", "").matches("pg_dump(all)?")) {
+      throw Errors.unsupported(
+          "pg_dump joins by OIDs, which differ between replicas; use 'lockstep sql export'");
+    }
     for (Map.Entry<String, String> each : startup.entrySet()) {
       if (each.getKey().equals("options")) {
         setOptions(each.getValue());
@@ -141,11 +156,20 @@ final class Settings {
   }
 
   Optional<String> find(String name) {
-    return Optional.ofNullable(state.current.get(name));
+    String value = state.current.get(name);
+    return name.equalsIgnoreCase(ISOLATION) && "".equals(value)
+        ? find(DEFAULT_ISOLATION)
+        : Optional.ofNullable(value);
   }
 
   String get(String name) throws SQLException {
     return find(name).orElseThrow(() -> unknown(name));
+  }
+
+  /** Whether the client wants messages of a severity, which is NOTICE or WARNING. */
+  boolean shows(String severity) {
+    String least = find("client_min_messages").orElse("").toUpperCase(Locale.ROOT);
+    return !least.equals("ERROR") && !(least.equals("WARNING") && severity.equals("NOTICE"));
   }
 
   /** The name as PostgreSQL spells it. */
@@ -159,9 +183,11 @@ final class Settings {
         RULES.stream()
             .filter(each -> each.name.equalsIgnoreCase(name))
             .findFirst()
+            .or(() -> unlisted(name.toLowerCase(Locale.ROOT)))
             .orElseThrow(() -> unknown(name));
-    String value = given == null ? Objects.requireNonNull(initial.get(name)) : given;
-    if (!value.toLowerCase(Locale.ROOT).matches(rule.accepted)
+    String value = given == null ? initial.getOrDefault(name, "") : given;
+    if (given != null
+        && !value.toLowerCase(Locale.ROOT).matches(rule.accepted)
         && !(rule.name.equals("role") && value.equals(get("session_authorization")))) {
       throw Errors.unsupported(
           "\""
@@ -170,24 +196,40 @@ final class Settings {
               + value
               + "\""
               + (rule.isFixed ? "; it is \"" + rule.initial + "\" on all replicas" : ""));
-    } else if (rule.name.equals(SEARCH_PATH)) {
-      schemas(value);
-    } else if (rule.name.equals("default_transaction_read_only")) {
-      value = value.toLowerCase(Locale.ROOT).matches(TRUE) ? "on" : "off";
-    } else if (rule.name.equals(TIME_ZONE)) {
-      value =
-          ZoneId.getAvailableZoneIds().stream()
-              .filter(value::equalsIgnoreCase)
-              .findFirst()
-              .orElse(value);
     }
     if (!rule.isFixed) {
+      String canonical = canonical(rule.name, value);
+      Map<String, String> changed = with(state.current, name, canonical);
+      scope(changed);
       state =
           new State(
-              with(state.current, name, value),
-              isLocal ? state.lasting : with(state.lasting, name, value),
-              rule.name.equals(TIME_ZONE) ? Zones.parse(value) : state.zone);
+              changed,
+              isLocal || rule.name.equals(ISOLATION)
+                  ? state.lasting
+                  : with(state.lasting, name, canonical));
     }
+  }
+
+  private Optional<Rule> unlisted(String name) {
+    boolean isOwn =
+        SessionScope.isApplications(name)
+            && (state.current.size() < SETTINGS_MAX || state.current.containsKey(name));
+    return isOwn || TUNING.matcher(name).matches()
+        ? Optional.of(new Rule(name, "", "(?s).*", !isOwn))
+        : Optional.empty();
+  }
+
+  private String canonical(String name, String value) throws SQLException {
+    String lower = value.toLowerCase(Locale.ROOT);
+    return switch (name) {
+      case "default_transaction_read_only" -> lower.matches(TRUE) ? "on" : "off";
+      case "DateStyle" ->
+          lower.equals("iso")
+              ? get(name)
+              : "ISO, " + lower.replaceAll("iso|[, ]", "").toUpperCase(Locale.ROOT);
+      case "IntervalStyle", ISOLATION, DEFAULT_ISOLATION -> lower;
+      default -> value;
+    };
   }
 
   private static Map<String, String> with(Map<String, String> values, String name, String value) {
@@ -198,23 +240,32 @@ final class Settings {
   }
 
   private static SQLException unknown(String name) {
-    return Errors.unsupported(
-        "the setting \"" + name + "\" is not supported by a replicated database");
+    return name.contains(".")
+        ? Errors.of("42704", "unrecognized configuration parameter \"" + name + "\"")
+        : Errors.unsupported(
+            "the setting \"" + name + "\" is not supported by a replicated database");
   }
 
-  void resetAll() throws SQLException {
-    take(initial);
+  void resetAll() {
+    Map<String, String> values = withEmptied(initial);
+    state = new State(with(values, ISOLATION, state.current.getOrDefault(ISOLATION, "")), values);
   }
 
   /** Ends the effect of {@code SET LOCAL}. */
-  void commit() throws SQLException {
+  void commit() {
     if (!state.current.equals(state.lasting)) {
-      take(state.lasting);
+      Map<String, String> values = withEmptied(state.lasting);
+      state = new State(values, values);
     }
   }
 
-  private void take(Map<String, String> values) throws SQLException {
-    state = new State(values, values, Zones.parse(Objects.requireNonNull(values.get(TIME_ZONE))));
+  /** As in PostgreSQL, an application's setting stays known once it has been set. */
+  private Map<String, String> withEmptied(Map<String, String> values) {
+    Map<String, String> all = values;
+    for (String name : state.current.keySet()) {
+      all = all.containsKey(name) ? all : with(all, name, "");
+    }
+    return all;
   }
 
   State state() {
@@ -222,15 +273,11 @@ final class Settings {
   }
 
   void restore(State earlier) {
-    state = earlier;
-  }
-
-  ZoneId zone() {
-    return state.zone;
+    state = new State(withEmptied(earlier.current), withEmptied(earlier.lasting));
   }
 
   /** The schemas that a search path names, without those that are implied. */
-  static List<String> schemas(String path) throws SQLException {
+  private static List<String> schemas(String path) throws SQLException {
     List<String> names = new ArrayList<>();
     for (Sql list : Sql.split(path.replace("\"$user\"", "$user").replace("$user", "\"\""))) {
       for (int i = 0; i < list.size(); i++) {
@@ -238,15 +285,38 @@ final class Settings {
       }
     }
     names.removeAll(List.of(",", "", "pg_catalog", "pg_temp"));
-    return names;
+    return names.stream().distinct().toList();
   }
 
-  /** The one schema in which the group looks for names; null for the default. */
-  @Nullable String schema() throws SQLException {
-    return schemas(get(SEARCH_PATH)).stream()
-        .findFirst()
-        .filter(name -> !name.equals("public"))
-        .orElse(null);
+  /** What the group's sessions take as their schema. */
+  String scope() throws SQLException {
+    return scope(state.current);
+  }
+
+  private String scope(Map<String, String> values) throws SQLException {
+    List<String> path = schemas(values.getOrDefault(SEARCH_PATH, ""));
+    Map<String, String> travelling = new HashMap<>();
+    values.forEach(
+        (spelled, value) -> {
+          String name = spelled.toLowerCase(Locale.ROOT);
+          if (name.contains(".") || !value.equals(SessionScope.FIXED.getOrDefault(name, value))) {
+            travelling.put(name, value);
+          }
+        });
+    if (client.rulesVersion() < 4) {
+      if (path.size() > 1
+          || SessionScope.hasZone(travelling)
+          || !Set.of("timezone").containsAll(travelling.keySet())) {
+        throw Errors.unsupported(
+            "a time zone and other settings need version 4 of the SQL rules; upgrade and start all replicas");
+      }
+      return path.isEmpty() ? "public" : path.get(0);
+    }
+    try {
+      return new SessionScope(path, travelling, true).text();
+    } catch (IllegalArgumentException e) {
+      throw new SQLException(e.getMessage(), "0A000", e);
+    }
   }
 
   /** The lower of {@code statement_timeout} and the front's own limit. */

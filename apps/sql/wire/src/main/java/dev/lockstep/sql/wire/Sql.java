@@ -227,6 +227,16 @@ record Sql(List<Sql.Token> tokens) {
     return has(index - 2, "PG_CATALOG .") ? index - 2 : index;
   }
 
+  /** The index of the next such word outside parentheses. */
+  int outside(int from, String word) throws SQLException {
+    for (int at = from; at < size(); at = has(at, "(") ? closing(at) + 1 : at + 1) {
+      if (has(at, word)) {
+        return at;
+      }
+    }
+    throw syntaxError(size());
+  }
+
   void requireEnd(int index) throws SQLException {
     if (index < size()) {
       throw syntaxError(index);
@@ -239,6 +249,10 @@ record Sql(List<Sql.Token> tokens) {
         index < size()
             ? "syntax error at or near \"" + tokens.get(index).text + "\""
             : "syntax error at end of input");
+  }
+
+  static String quoted(String name) {
+    return '"' + name.replace("\"", "\"\"") + '"';
   }
 
   Sql part(int from, int to) {

@@ -5,7 +5,6 @@ import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
 import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
-import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +32,13 @@ final class Statements {
           "VACUUM",
           "ANALYZE",
           "ANALYSE",
-          "COPY");
+          "COPY",
+          "DECLARE",
+          "MOVE",
+          "CLOSE",
+          "UNLISTEN",
+          "DO",
+          "REFRESH");
 
   /** The columns are null for a statement without rows. */
   record Description(List<PgType> parameters, @Nullable List<Result.Column> columns) {}
@@ -60,8 +65,7 @@ final class Statements {
     this.transactions = transactions;
     this.catalog = catalog;
     this.prepared = prepared;
-    settingCommands =
-        new SettingCommands(settings, transactions, link, catalog.builtIn("text"), processId);
+    settingCommands = new SettingCommands(settings, transactions, catalog, processId);
   }
 
   Result execute(Sql sql, List<Argument> arguments) throws IOException, SQLException {
@@ -72,13 +76,25 @@ final class Statements {
       case "ROLLBACK", "ABORT" -> transactions.finish(sql, false);
       case "SAVEPOINT" -> transactions.savepoint(sql);
       case "RELEASE" -> transactions.release(sql);
-      case "SET" -> settingCommands.set(sql);
+      case "SET" -> sql.has(1, "CONSTRAINTS") ? setConstraints(sql) : settingCommands.set(sql);
+      case "DECLARE" ->
+          transactions
+              .cursors()
+              .declare(sql, transactions.isOpen(), query -> inGroup(query, arguments));
+      case "FETCH", "MOVE" -> transactions.cursors().fetch(sql);
+      case "CLOSE" -> transactions.cursors().close(sql);
+      case "UNLISTEN" -> Result.of("UNLISTEN");
+      case "DO" -> new DoBlock(transactions, this::withoutArguments).run(sql);
+      case "CREATE", "ALTER", "DROP", "COMMENT", "REFRESH" -> {
+        Result substitute = new Substitutes(transactions, link, this::withoutArguments).run(sql);
+        yield substitute == null ? inGroup(sql, arguments) : substitute;
+      }
       case "RESET" -> settingCommands.reset(sql);
       case "SHOW" -> settingCommands.show(sql);
       case "DEALLOCATE" -> deallocate(sql);
       case "DISCARD" -> discard(sql);
       case "VACUUM", "ANALYZE", "ANALYSE" -> skip(sql.has(0, "VACUUM") ? "VACUUM" : "ANALYZE");
-      case "COPY" -> copy(new Copy(sql, catalog, link, settings.zone()));
+      case "COPY" -> copy(new Copy(sql, catalog, link));
       default ->
           SettingCommands.isSetConfig(sql)
               ? settingCommands.setConfig(sql, arguments)
@@ -86,11 +102,25 @@ final class Statements {
     };
   }
 
+  private Result withoutArguments(Sql sql) throws IOException, SQLException {
+    if (new Prepared(sql, List.of(), catalog).parameterCount() > 0) {
+      throw Errors.of("42P02", "this statement takes no parameters");
+    }
+    return execute(sql, List.of());
+  }
+
+  private Result setConstraints(Sql sql) throws SQLException {
+    if (!transactions.isReadOnly()) {
+      transactions.execute(SqlStatement.of(sql.text()));
+    }
+    return Result.of("SET CONSTRAINTS");
+  }
+
   private Result inGroup(Sql sql, List<Argument> arguments) throws SQLException {
     SqlResult result =
-        CatalogQueries.isOne(sql)
+        CatalogQueries.isOne(sql, database.catalogues())
             ? SqlResult.ofRows(catalog.query(bind(sql, arguments, true)))
-            : transactions.execute(sql, bind(sql, arguments, false));
+            : transactions.execute(bind(sql, arguments, false));
     SqlRows rows = result.rowsOrNull();
     if (rows == null) {
       return Result.of(Verbs.tag(sql) + (Verbs.defines(sql) ? "" : " " + result.updateCount()));
@@ -117,6 +147,8 @@ final class Statements {
     List<Result.Column> columns = null;
     if (sql.has(0, "SHOW")) {
       columns = settingCommands.show(sql).columns();
+    } else if (sql.has(0, "FETCH")) {
+      columns = transactions.cursors().columns(sql.value(sql.size() - 1));
     } else if (SettingCommands.isSetConfig(sql)) {
       columns = settingCommands.setConfigResult("").columns();
     } else if (Verbs.isAdvisory(sql)) {
@@ -128,7 +160,9 @@ final class Statements {
                   -1));
     } else if (sql.size() > 0 && !WITHOUT_ROWS.contains(sql.word(0)) && !Verbs.defines(sql)) {
       described =
-          catalog.describe(bind(sql, statement.withoutValues(), CatalogQueries.isOne(sql)).sql());
+          catalog.describe(
+              bind(sql, statement.withoutValues(), CatalogQueries.isOne(sql, database.catalogues()))
+                  .sql());
       columns =
           described.columnsOrNull() == null ? null : catalog.columns(described.columnsOrNull());
     }
@@ -136,26 +170,9 @@ final class Statements {
   }
 
   private Result copy(Copy copy) throws IOException, SQLException {
-    if (!copy.isIn()) {
-      return copy.out(inGroup(copy.query(), List.of()));
-    }
-    try {
-      List<SqlStatement> inserts =
-          copy.in(Math.min(database.transactionBytes(), database.messageBytes()));
-      transactions.executeBatch(inserts);
-      return Result.of("COPY " + inserts.size());
-    } catch (SQLException e) {
-      if (e instanceof BatchUpdateException batch && Errors.state(e).matches("2[23].*")) {
-        throw Errors.of(
-            Errors.state(e),
-            e.getMessage() + "\n  Where: COPY, row " + (batch.getUpdateCounts().length + 1));
-      }
-      throw Errors.state(e).equals("54000")
-          ? Errors.of(
-              "54000",
-              "COPY is one transaction, and these rows are too large for one; load them in parts, or with 'lockstep sql import'")
-          : e;
-    }
+    return copy.isIn()
+        ? copy.in(transactions, database.transactionBytes() / 2)
+        : copy.out(inGroup(copy.query(), List.of()));
   }
 
   private Result skip(String command) throws IOException {
@@ -182,6 +199,7 @@ final class Statements {
       }
       prepared.clear();
       settings.resetAll();
+      transactions.cursors().closeAfter(0);
       transactions.renewSession();
     } else if (!sql.word(1).matches("PLANS|SEQUENCES|TEMP|TEMPORARY")) {
       throw sql.syntaxError(1);

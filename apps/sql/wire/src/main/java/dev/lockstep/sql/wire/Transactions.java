@@ -6,12 +6,12 @@ import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class Transactions implements AutoCloseable {
   private static final int SAVEPOINTS_MAX = 10_000;
-  private static final int SHOWN_DEFINITIONS = 10;
 
   private enum Block {
     NONE,
@@ -36,32 +35,27 @@ final class Transactions implements AutoCloseable {
    * What a rollback returns to. The first mark is the start of the block, and the others are
    * savepoints.
    */
-  private record Mark(
-      String name,
-      String sessionName,
-      Settings.State settings,
-      boolean hasWritten,
-      int definitions) {}
+  private record Mark(String name, String sessionName, Settings.State settings, long cursors) {}
 
   private final Settings settings;
-  private final Catalog catalog;
+  private final Cursors cursors = new Cursors();
   private final Link link;
   private final int timeoutMillis;
   private final List<Mark> marks = new ArrayList<>();
-  private final List<String> definitions = new ArrayList<>();
-  private final Set<String> called = new HashSet<>();
+
   private volatile SqlSession session;
   private Block block = Block.NONE;
   private @Nullable Boolean readOnly;
   private @Nullable String schema;
-  private boolean hasWritten;
+
   private long savepoints;
 
-  Transactions(
-      SqlSession session, Settings settings, Catalog catalog, Link link, int timeoutMillis) {
+  Transactions(SqlSession session, Settings settings, Link link, int timeoutMillis)
+      throws SQLException {
+    session.useTransactionalDdl();
     this.session = session;
     this.settings = settings;
-    this.catalog = catalog;
+
     this.link = link;
     this.timeoutMillis = timeoutMillis;
   }
@@ -79,8 +73,34 @@ final class Transactions implements AutoCloseable {
     return readOnly != null ? readOnly : settings.get("default_transaction_read_only").equals("on");
   }
 
-  void setReadOnly(boolean on) {
-    readOnly = on;
+  Cursors cursors() {
+    return cursors;
+  }
+
+  /** Applies the modes of {@code BEGIN} or {@code SET TRANSACTION}. */
+  void setModes(Sql sql, int from) throws SQLException {
+    Optional<Boolean> mode = accessMode(sql, from);
+    Optional<String> level = level(sql);
+    if (mode.isPresent() && mode.get() != isReadOnly() && session.isInTransaction()) {
+      throw Errors.of("25001", "transaction read-write mode must be set before any query");
+    }
+    mode.ifPresent(on -> readOnly = on);
+    if (level.isPresent()) {
+      setLevel(level.get());
+    }
+  }
+
+  void setLevel(String level) throws SQLException {
+    if (session.isInTransaction() && !level.equalsIgnoreCase(settings.get(Settings.ISOLATION))) {
+      throw Errors.of("25001", "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+    }
+    settings.set(Settings.ISOLATION, level, true);
+  }
+
+  static Optional<String> level(Sql sql) {
+    return Stream.of("REPEATABLE READ", "READ COMMITTED", "READ UNCOMMITTED")
+        .filter(each -> sql.contains("LEVEL " + each))
+        .findFirst();
   }
 
   /**
@@ -121,17 +141,17 @@ final class Transactions implements AutoCloseable {
   }
 
   private Mark mark(String name) {
-    return new Mark(name, "s" + savepoints++, settings.state(), hasWritten, definitions.size());
+    return new Mark(name, "s" + savepoints++, settings.state(), cursors.declared());
   }
 
   /** At the end of a query message, and at Sync. */
-  void endImplicit() throws IOException, SQLException {
+  void endImplicit() throws SQLException {
     if (block == Block.IMPLICIT || block == Block.NONE) {
       end(true);
     }
   }
 
-  void onError() throws IOException, SQLException {
+  void onError() throws SQLException {
     if (block == Block.IMPLICIT) {
       end(false);
     } else if (block == Block.EXPLICIT) {
@@ -140,13 +160,13 @@ final class Transactions implements AutoCloseable {
   }
 
   Result begin(Sql sql) throws IOException, SQLException {
-    Optional<Boolean> mode = accessMode(sql, 1);
+
     if (block == Block.EXPLICIT) {
       link.notice("WARNING", "25001", "there is already a transaction in progress");
     }
     beginImplicit();
+    setModes(sql, 1);
     block = Block.EXPLICIT;
-    mode.ifPresent(this::setReadOnly);
     return Result.of(sql.has(0, "START") ? "START TRANSACTION" : "BEGIN");
   }
 
@@ -165,16 +185,18 @@ final class Transactions implements AutoCloseable {
     }
     boolean commits = wantsCommit && block != Block.FAILED;
     Boolean mode = readOnly;
+    String level = settings.get(Settings.ISOLATION);
     end(commits);
     if (chains) {
       beginImplicit();
       block = Block.EXPLICIT;
       readOnly = mode;
+      setLevel(level);
     }
     return Result.of(commits ? "COMMIT" : "ROLLBACK");
   }
 
-  private void end(boolean commits) throws IOException, SQLException {
+  private void end(boolean commits) throws SQLException {
     boolean isCommitted = false;
     try {
       if (commits && block != Block.NONE) {
@@ -191,27 +213,37 @@ final class Transactions implements AutoCloseable {
       }
       block = Block.NONE;
       readOnly = null;
-      hasWritten = false;
       marks.clear();
-      definitions.clear();
-      called.clear();
+      cursors.endTransaction();
     }
   }
 
-  private void returnTo(Mark mark) throws IOException {
+  private void returnTo(Mark mark) {
     settings.restore(mark.settings);
-    hasWritten = mark.hasWritten;
-    List<String> kept = definitions.subList(mark.definitions, definitions.size());
-    if (!kept.isEmpty()) {
-      link.notice(
-          "WARNING",
-          "01000",
-          "the rollback does not undo DDL, so this stays: "
-              + kept.stream().limit(SHOWN_DEFINITIONS).collect(Collectors.joining("; "))
-              + (kept.size() > SHOWN_DEFINITIONS
-                  ? "; and " + (kept.size() - SHOWN_DEFINITIONS) + " more"
-                  : ""));
+    cursors.closeAfter(mark.cursors);
+  }
+
+  interface Work {
+    void run() throws IOException, SQLException;
+  }
+
+  /**
+   * Does work in the open transaction. It is undone without an error if it fails in an expected
+   * way.
+   */
+  void attempt(Work work, Predicate<String> expectedState) throws IOException, SQLException {
+    String name = mark("").sessionName;
+    ready().setSavepoint(name);
+
+    try {
+      work.run();
+    } catch (SQLException e) {
+      if (!expectedState.test(Errors.state(e))) {
+        throw e;
+      }
+      session.rollbackTo(name);
     }
+    session.releaseSavepoint(name);
   }
 
   Result savepoint(Sql sql) throws SQLException {
@@ -233,7 +265,7 @@ final class Transactions implements AutoCloseable {
     return Result.of("RELEASE");
   }
 
-  private Result rollBackTo(int index) throws IOException, SQLException {
+  private Result rollBackTo(int index) throws SQLException {
     if (!session.isInTransaction()) {
       throw Errors.of(
           "40001",
@@ -265,14 +297,15 @@ final class Transactions implements AutoCloseable {
   }
 
   /** The session, set up for the next statement. */
-  private SqlSession ready() throws SQLException {
+  SqlSession ready() throws SQLException {
     if (!session.isInTransaction()) {
       session.setAutoCommit(block == Block.NONE);
       session.setReadOnly(isReadOnly());
+      session.setReadCommitted(!settings.get(Settings.ISOLATION).equals(Settings.SNAPSHOT));
     }
     // The session's timeout is for the statement, and must not cut the commit short.
     session.setTimeoutMillis(timeoutMillis);
-    String wanted = settings.schema();
+    String wanted = settings.scope();
     if (!Objects.equals(wanted, schema)) {
       session.setSchema(wanted);
       schema = wanted;
@@ -280,14 +313,11 @@ final class Transactions implements AutoCloseable {
     return session;
   }
 
-  SqlResult execute(Sql sql, SqlStatement statement) throws SQLException {
-    if (Verbs.defines(sql)) {
-      return define(sql, statement);
-    } else if (block != Block.NONE && Verbs.writes(sql)) {
-      willWrite();
-    } else if (block != Block.NONE && !hasWritten) {
-      called.addAll(Verbs.calls(sql));
-    }
+  boolean isExclusive() {
+    return session.isExclusive();
+  }
+
+  SqlResult execute(SqlStatement statement) throws SQLException {
     ready().setTimeoutMillis(settings.timeoutMillis(timeoutMillis));
     try {
       return session.execute(statement);
@@ -296,51 +326,11 @@ final class Transactions implements AutoCloseable {
     }
   }
 
-  /** Runs changes as part of one transaction. */
-  void executeBatch(List<SqlStatement> statements) throws SQLException {
-    beginImplicit();
-    willWrite();
-    ready().executeBatch(statements);
-  }
-
-  private void willWrite() throws SQLException {
-    if (isReadOnly()) {
-      throw Errors.of("25006", "cannot write in a read-only transaction");
-    }
-    hasWritten = true;
-  }
-
-  /** The group commits the open transaction before DDL, so that must not have done anything. */
-  private SqlResult define(Sql sql, SqlStatement statement) throws SQLException {
-    if (hasWritten || catalog.mayWrite(called)) {
-      throw Errors.of(
-          "25001",
-          Verbs.tag(sql)
-              + " cannot follow a write in the same transaction, because it would commit that write; commit first, or put the DDL first");
-    }
-    willWrite();
-    hasWritten = false;
-    called.clear();
-    try {
-      SqlResult result = ready().execute(statement);
-      String text = sql.part(0, Math.min(sql.size(), 8)).text().split("\\(")[0].strip();
-      if (block != Block.NONE) {
-        definitions.add(text);
-      }
-      return result;
-    } finally {
-      if (!session.isClosed() && !session.isInTransaction()) {
-        for (Mark mark : marks.subList(Math.min(1, marks.size()), marks.size())) {
-          ready().setSavepoint(mark.sessionName);
-        }
-      }
-    }
-  }
-
   /** Gives up the advisory locks, by taking a new session. */
   void renewSession() throws SQLException {
     SqlSession old = session;
     session = old.client().openSession();
+    session.useTransactionalDdl();
     schema = null;
     old.close();
   }

@@ -1,7 +1,6 @@
 package dev.lockstep.sql.wire;
 
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -33,17 +32,6 @@ final class Verbs {
             "KEY SHARE",
             "SETVAL (")
         .anyMatch(sql::contains);
-  }
-
-  /** The names before opening parentheses, which include those of all functions that it calls. */
-  static Set<String> calls(Sql sql) throws SQLException {
-    Set<String> names = new HashSet<>();
-    for (int i = 0; i < sql.size(); i++) {
-      if ((sql.is(i, Sql.Kind.WORD) || sql.is(i, Sql.Kind.NAME)) && sql.word(i + 1).equals("(")) {
-        names.add(sql.value(i));
-      }
-    }
-    return names;
   }
 
   /** Whether it is a call of an advisory lock function, which the session handles itself. */

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,7 +75,22 @@ public final class WireServer implements AutoCloseable {
    * @throws SQLException if the group does not answer, or does not run PostgreSQL
    */
   public WireServer(SqlClient client, Options options) throws IOException, SQLException {
-    database = Database.of(client, options);
+    this(client, options, null);
+  }
+
+  /** The level of transactions that name none. */
+  public enum Isolation {
+    READ_COMMITTED,
+    REPEATABLE_READ
+  }
+
+  /**
+   * The same with a default level. Null gives PostgreSQL's, or REPEATABLE READ in a database from
+   * an earlier release.
+   */
+  public WireServer(SqlClient client, Options options, @Nullable Isolation isolation)
+      throws IOException, SQLException {
+    database = Database.of(client, options, isolation);
     scram = new Scram(options.password());
     try {
       listener =

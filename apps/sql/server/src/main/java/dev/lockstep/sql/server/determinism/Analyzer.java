@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlStatement;
@@ -117,10 +118,15 @@ public final class Analyzer {
    */
   public Analysis analyze(String inSchema, SqlStatement statement) throws RefusedSql {
     Analysis analysis = byText(inSchema, statement);
+    if (names.affectsRows(inSchema)) {
+      return analysis.unproved();
+    }
     Shape shape = analysis.shape();
     // With another number of values it fails before it reaches the engine.
     boolean runs = statement.parameters().size() == analysis.plain().given();
-    return shape == null || !runs || proofs.isProved(inSchema, shape, statement.parameters())
+    return shape == null
+            || !runs
+            || proofs.isProved(SessionScope.namesOf(inSchema), shape, statement.parameters())
         ? analysis
         : analysis.unproved();
   }
@@ -152,10 +158,10 @@ public final class Analyzer {
 
   /** The same with any values. */
   public Analysis analyze(String inSchema, String sql) throws RefusedSql {
-    Key key = new Key(inSchema, sql);
+    Key key = new Key(SessionScope.namesOf(inSchema), sql);
     Analysis known = cache.get(key);
     if (known == null) {
-      known = make(inSchema, checked(sql, dialect));
+      known = make(key.schema, checked(sql, dialect));
       if (cachedCharacters.addAndGet(3L * sql.length()) > CACHED_CHARACTERS_MAX
           || cache.size() >= CACHED_MAX) {
         cache.clear();
@@ -208,8 +214,15 @@ public final class Analyzer {
           "0A000",
           "SKIP LOCKED is not possible in a replicated database, where each replica has other rows locked; leave it out, and run the transaction again after a conflict");
     }
-    StatementPolicy.Kind kind = Planner.kind(given.list());
-    if (kind == StatementPolicy.Kind.DEFINE) {
+    boolean setsConstraints =
+        names.isVersion4()
+            && given.is(0, "SET")
+            && given.is(1, "CONSTRAINTS")
+            && given.is(given.size() - 1, "IMMEDIATE", "DEFERRED")
+            && (given.isName(2) && !given.is(2, "TO", "FROM"));
+    StatementPolicy.Kind kind =
+        setsConstraints ? StatementPolicy.Kind.CHANGE : Planner.kind(given.list());
+    if (kind == StatementPolicy.Kind.DEFINE || setsConstraints) {
       Plan plan = new Plan(kind, given.sql(), List.of(), Plan.Order.NONE, List.of(), true, false);
       return new Analysis(
           plan,
@@ -237,7 +250,14 @@ public final class Analyzer {
                   ? write.withOrderedSource(inSchema, source)
                   : write.withSeedPerRow(new Scan(tokens, names, inSchema).randomCalls));
     }
-    Limits.Result limits = Limits.complete(tokens, inSchema, dialect, source);
+    if (write == null
+        && names.isVersion4()
+        && scan.traits.contains(Trait.CHANCE)
+        && names.readsRows(tokens)) {
+      traits.add(Trait.ORDERED);
+      tokens = RandomQueries.withSeedPerRow(tokens, inSchema, names, source);
+    }
+    Limits.Result limits = Limits.complete(tokens, inSchema, names, source);
     if (limits.open()) {
       traits.add(Trait.ORDERED);
     }
@@ -263,13 +283,14 @@ public final class Analyzer {
     if (effects.refusal != null) {
       throw new RefusedSql("0A000", effects.refusal);
     }
-    if (scan.unordered != null && !effects.traits.contains(Trait.CATALOG)) {
+    if (scan.unordered != null && !names.isVersion4() && !effects.traits.contains(Trait.CATALOG)) {
       throw new RefusedSql(
           "0A000",
           scan.unordered
               + " takes values in another order on each replica: say ORDER BY within its parentheses");
     }
     if (scan.traits.contains(Trait.CHANCE)
+        && !names.isVersion4()
         && !effects.traits.contains(Trait.WRITES)
         && names.readsRows(tokens)) {
       throw new RefusedSql(
@@ -358,7 +379,7 @@ public final class Analyzer {
     }
     Checksums checksums =
         dialect == Dialect.POSTGRESQL && numbered != null && write != null && !write.hasQuery()
-            ? new Checksums(numbered.sql(), write, locking)
+            ? new Checksums(numbered.sql(), write, locking, names.isVersion4())
             : null;
     String checksum =
         checksums == null || write == null || write.returnsRows()

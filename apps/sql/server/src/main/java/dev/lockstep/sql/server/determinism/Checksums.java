@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server.determinism;
 
 import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.LockTargets;
 import dev.lockstep.sql.server.engine.RowLock;
 import dev.lockstep.sql.server.engine.TableInfo;
@@ -19,7 +20,7 @@ public final class Checksums {
   private final List<String> keys;
   private final String hidden;
 
-  Checksums(String sql, SingleWrite write, Locking locking) {
+  Checksums(String sql, SingleWrite write, Locking locking, boolean bounded) {
     this.sql = sql;
     returnsRows = write.returnsRows();
     keys = IntStream.range(0, locking.columns().size()).mapToObj(i -> "key" + i).toList();
@@ -29,7 +30,11 @@ public final class Checksums {
     }
     List<String> stored = write.table.stored().stream().map(TableInfo.Column::name).toList();
     hidden =
-        columns + "pg_catalog.hashtextextended(" + LockTargets.text("", stored) + ", 0) AS hash";
+        columns
+            + "pg_catalog.hashtextextended("
+            + (bounded ? EngineControl.OWN_SCHEMA + ".bounded(" : "(")
+            + LockTargets.text("", stored)
+            + "), 0) AS hash";
   }
 
   /** The change that returns only these columns, in one row for each that it writes. */

@@ -333,7 +333,7 @@ public final class DefinitionRules {
       return tokens.sql();
     }
     Tokens filling = Tokens.of(tokens.text(query, data));
-    Limits.Result limits = Limits.complete(filling, inSchema, names.dialect(), source);
+    Limits.Result limits = Limits.complete(filling, inSchema, names, source);
     Set<Trait> traits = code.of(new Scan(filling, names, inSchema)).traits;
     traits.removeAll(List.of(Trait.TIME, Trait.TIME_TEXT));
     if (limits.open()

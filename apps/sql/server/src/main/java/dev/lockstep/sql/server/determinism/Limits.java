@@ -28,6 +28,7 @@ final class Limits {
   private final Tokens tokens;
   private final String schema;
   private final Dialect dialect;
+  private final Names names;
   private final Analyzer.Source source;
   private final List<Tokens.Edit> edits = new ArrayList<>();
   private boolean outerTotal;
@@ -41,10 +42,11 @@ final class Limits {
    */
   record Result(String sql, boolean total, boolean open) {}
 
-  private Limits(Tokens tokens, String schema, Dialect dialect, Analyzer.Source source) {
+  private Limits(Tokens tokens, String schema, Names names, Analyzer.Source source) {
     this.tokens = tokens;
     this.schema = schema;
-    this.dialect = dialect;
+    this.names = names;
+    dialect = names.dialect();
     this.source = source;
   }
 
@@ -58,9 +60,9 @@ final class Limits {
         || (tokens.is(at, "TOP") && (tokens.isConstant(at + 1) || tokens.is(at + 1, "(")));
   }
 
-  static Result complete(Tokens tokens, String schema, Dialect dialect, Analyzer.Source source)
+  static Result complete(Tokens tokens, String schema, Names names, Analyzer.Source source)
       throws RefusedSql {
-    Limits limits = new Limits(tokens, schema, dialect, source);
+    Limits limits = new Limits(tokens, schema, names, source);
     Set<Integer> seen = new HashSet<>();
     for (int i = 0; i < tokens.size(); i++) {
       if (isLimit(tokens, i) && seen.add(limits.start(i))) {
@@ -93,7 +95,9 @@ final class Limits {
     end =
         tokens.is(start, "INSERT") ? tokens.find(select, end, depth, "RETURNING", "CONFLICT") : end;
     end = tokens.is(end, "CONFLICT") ? end - 1 : end;
-    if (select >= end || tokens.find(select, end, depth, "TIES") < end) {
+    if (select >= end
+        || tokens.find(select, end, depth, "TIES") < end
+        || (names.isVersion4() && !scansOnlyTables(select, end))) {
       open = true;
       return;
     }
@@ -161,6 +165,39 @@ final class Limits {
     return from < end
         && Inserts.target(tokens.list(), from + 1, dialect, schema, source).tableOrNull() != null
         && tokens.find(select, end, depth, COMBINATIONS) == end;
+  }
+
+  /**
+   * Whether no part of a query gives its rows an order that a program can rely on. Subqueries,
+   * views, windows and functions that return rows do, and the engine keeps it among rows that are
+   * otherwise equal.
+   */
+  private boolean scansOnlyTables(int select, int end) throws RefusedSql {
+    int depth = tokens.get(select).depth();
+    int from = tokens.find(select, end, depth, "FROM");
+    int where =
+        tokens.find(from, end, depth, "WHERE", "GROUP", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR");
+    for (int at = from; at < where; at = tokens.find(at + 1, where, depth, "JOIN", ",")) {
+      if (Inserts.target(tokens.list(), at + 1, dialect, schema, source).tableOrNull() == null
+          || isCommonTable(at + 1)) {
+        return false;
+      }
+    }
+    Tokens list = Tokens.of(tokens.text(select, from));
+    Scan scan = new Scan(list, names, schema);
+    return !list.has("OVER")
+        && !scan.traits.contains(Trait.ROWS)
+        && scan.routines.isEmpty()
+        && tokens.find(select, end, depth, COMBINATIONS) == end;
+  }
+
+  private boolean isCommonTable(int name) {
+    return IntStream.range(0, name)
+        .anyMatch(
+            at ->
+                tokens.is(at - 1, "WITH", "RECURSIVE", ",")
+                    && tokens.is(at + 1, "AS", "(")
+                    && tokens.get(at).text().equalsIgnoreCase(tokens.get(name).text()));
   }
 
   private List<Boolean> sortableColumns() {

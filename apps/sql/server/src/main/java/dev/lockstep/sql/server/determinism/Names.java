@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
@@ -79,6 +80,15 @@ final class Names {
 
   boolean isVersion3() {
     return version3;
+  }
+
+  /** See {@link EngineControl#isVersion4}. */
+  boolean isVersion4() {
+    return control.isVersion4();
+  }
+
+  boolean affectsRows(String scope) {
+    return SessionScope.isOne(scope) && control.affectsRows(SessionScope.settingsOf(scope));
   }
 
   boolean isColumn(String name) {

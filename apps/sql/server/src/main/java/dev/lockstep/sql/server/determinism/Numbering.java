@@ -61,7 +61,7 @@ final class Numbering implements Planner.Tables {
               column.computed(),
               column.nullable()));
     }
-    return new TableInfo(schema, name, columns, table.primaryKey());
+    return new TableInfo(table.schema(), name, columns, table.primaryKey());
   }
 
   @Override

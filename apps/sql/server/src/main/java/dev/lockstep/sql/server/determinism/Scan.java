@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.determinism;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
@@ -253,6 +254,9 @@ final class Scan {
         replace(
             first, at, FunctionPolicy.Action.UUID, ""); // as dumps name the extension's function
       }
+    } else if (names.isVersion4() && upper.equals("CURRENT_SETTING") && namesOwnSetting(at + 2)) {
+      edits.add(tokens.replace(first, at, EngineControl.OWN_SCHEMA + ".current_setting"));
+      changingValues.add(at);
     } else if (upper.equals("NEXTVAL")) {
       nextval(first, at);
     } else if (postgres && upper.equals("SETVAL")) {
@@ -264,6 +268,12 @@ final class Scan {
     } else {
       builtIn(at, upper, policy);
     }
+  }
+
+  private boolean namesOwnSetting(int at) {
+    return tokens.is(at, Token.Kind.STRING)
+        && SessionScope.isApplications(
+            tokens.get(at).text().replace("'", "").toLowerCase(Locale.ROOT));
   }
 
   private boolean isReplaced(FunctionPolicy.Action action, int at) {

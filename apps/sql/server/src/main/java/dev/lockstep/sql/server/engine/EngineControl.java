@@ -104,4 +104,40 @@ public interface EngineControl {
 
   /** A text of the catalogue as it would read without Lockstep's functions. */
   String withoutOwnFunctions(String text);
+
+  /** Adds what version 4 of the rules needs, which changes only PostgreSQL. A refresh follows. */
+  default void installVersion4() throws SQLException {}
+
+  /** Whether it is PostgreSQL under version 4 of the rules. Only then are the next four called. */
+  default boolean isVersion4() {
+    return false;
+  }
+
+  /** Begins the transaction of a lease. No other one is open. */
+  default OuterTransaction beginOuter() throws SQLException {
+    throw new SQLException("only PostgreSQL changes its schema in transactions", "0A000");
+  }
+
+  /**
+   * The objects of the schema, by names that are the same on all replicas. The text of each changes
+   * with its definition, and means nothing to another replica.
+   */
+  default Map<String, String> objects() throws SQLException {
+    return Map.of();
+  }
+
+  /** Whether a qualified name is that of a view. */
+  default boolean isView(String name) {
+    return false;
+  }
+
+  /** Whether these settings can change the text of a stored value, or what a constraint says. */
+  default boolean affectsRows(Map<String, String> settings) {
+    return false;
+  }
+
+  /** May be called before {@link #install}. */
+  default DatabaseLocale locale() throws SQLException {
+    return DatabaseLocale.C;
+  }
 }

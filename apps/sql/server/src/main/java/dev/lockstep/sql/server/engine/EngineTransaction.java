@@ -40,6 +40,12 @@ public interface EngineTransaction {
    */
   void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException;
 
+  /** Executes a change whose result is the replica's own, so that its values are never text. */
+  default SqlResult executeForChecksum(String sql, List<SqlParameter> parameters)
+      throws SQLException {
+    return execute(sql, parameters, 0, SqlStatement.Keys.NONE);
+  }
+
   /** Takes rows. */
   interface RowConsumer {
     void accept(Object[] row) throws SQLException;

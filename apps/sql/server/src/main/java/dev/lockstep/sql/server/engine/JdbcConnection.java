@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlParameter;
@@ -41,7 +42,15 @@ final class JdbcConnection {
   private String schema = "";
   private volatile Statement running;
 
+  /** The savepoint that stands for its transaction within an {@link OuterTransaction}. */
+  private final String savepointOrNull;
+
   JdbcConnection(JdbcEngine engine, Connection jdbc) {
+    this(engine, jdbc, null);
+  }
+
+  JdbcConnection(JdbcEngine engine, Connection jdbc, String savepointOrNull) {
+    this.savepointOrNull = savepointOrNull;
     this.engine = engine;
     this.jdbc = jdbc;
   }
@@ -56,10 +65,15 @@ final class JdbcConnection {
 
   /** Names without a schema are sought there from now on. Within a transaction or before one. */
   void useSchema(String wanted) throws SQLException {
-    String effective = wanted.isEmpty() ? engine.dialect().defaultSchema() : wanted;
+    String effective =
+        wanted.isEmpty() ? engine.dialect().defaultSchema() : SessionScope.namesOf(wanted);
     if (!effective.equals(schema)) {
       closeStatements();
-      jdbc.setSchema(effective);
+      if (SessionScope.isOne(effective)) {
+        runUncancelled("SET search_path = " + PostgresSettings.path(effective));
+      } else {
+        jdbc.setSchema(effective);
+      }
       schema = effective;
     }
   }
@@ -106,6 +120,17 @@ final class JdbcConnection {
 
   SqlResult execute(String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
       throws SQLException {
+    return execute(sql, parameters, maxRows, keys, false);
+  }
+
+  /** The same with the values of a {@link SessionScope}, if they are wanted as text. */
+  SqlResult execute(
+      String sql,
+      List<SqlParameter> parameters,
+      int maxRows,
+      SqlStatement.Keys keys,
+      boolean asText)
+      throws SQLException {
     Prepared known = prepare(sql, keys);
     PreparedStatement statement = known.statement;
     try {
@@ -120,7 +145,7 @@ final class JdbcConnection {
             columns = JdbcRows.columns(results.getMetaData());
             prepared.put(new Key(sql, keys), new Prepared(statement, columns));
           }
-          return SqlResult.ofRows(read(results, columns));
+          return SqlResult.ofRows(read(results, columns, asText));
         }
       }
       long count = Math.max(0, statement.getLargeUpdateCount());
@@ -128,7 +153,7 @@ final class JdbcConnection {
       if (keys.wanted()) {
         try (ResultSet results = statement.getGeneratedKeys()) {
           List<SqlColumn> columns = JdbcRows.columns(results.getMetaData());
-          generated = columns.isEmpty() ? null : read(results, columns);
+          generated = columns.isEmpty() ? null : read(results, columns, asText);
         }
       }
       return new SqlResult(null, count, generated);
@@ -177,11 +202,16 @@ final class JdbcConnection {
     return result;
   }
 
-  private SqlRows read(ResultSet results, List<SqlColumn> columns) throws SQLException {
+  private SqlRows read(ResultSet results, List<SqlColumn> columns, boolean asText)
+      throws SQLException {
     if (columns.isEmpty() && engine.followsVersion2()) {
       throw new SQLException("the result has no columns; select at least one value", "0A000");
     }
-    return JdbcRows.read(results, columns, engine.followsVersion2());
+    return JdbcRows.read(
+        results,
+        asText || isNested() ? engine.withCurrentTypes(results, columns) : columns,
+        engine.followsVersion2(),
+        asText);
   }
 
   /** Takes a column of the current row. */
@@ -249,7 +279,7 @@ final class JdbcConnection {
           && each.getParameterCount() == arguments.size()) {
         try (ResultSet results =
             (ResultSet) each.invoke(jdbc.getMetaData(), arguments(each, arguments))) {
-          return read(results, JdbcRows.columns(results.getMetaData()));
+          return read(results, JdbcRows.columns(results.getMetaData()), false);
         } catch (InvocationTargetException e) {
           throw e.getCause() instanceof SQLException cause
               ? cause
@@ -290,10 +320,32 @@ final class JdbcConnection {
     }
   }
 
+  boolean isNested() {
+    return savepointOrNull != null;
+  }
+
+  private void runUncancelled(String sql) throws SQLException {
+    try (Statement statement = jdbc.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  void commit() throws SQLException {
+    if (isNested()) {
+      runUncancelled("RELEASE " + savepointOrNull + "; SAVEPOINT " + savepointOrNull);
+    } else {
+      jdbc.commit();
+    }
+  }
+
   /** Rolls back; whether the connection is still of use. */
   boolean rollbackQuietly() {
     try {
-      jdbc.rollback();
+      if (isNested()) {
+        runUncancelled("ROLLBACK TO " + savepointOrNull);
+      } else {
+        jdbc.rollback();
+      }
       return true;
     } catch (SQLException e) {
       LOG.debug("a connection that cannot roll back is dropped", e);
@@ -316,7 +368,12 @@ final class JdbcConnection {
 
   void discard() {
     try {
-      jdbc.close();
+      if (isNested()) {
+        closeStatements();
+        runUncancelled("RELEASE " + savepointOrNull);
+      } else {
+        jdbc.close();
+      }
     } catch (SQLException e) {
       LOG.debug("a connection cannot be closed", e);
     }

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SqlColumn;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -11,6 +12,7 @@ import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -57,6 +59,11 @@ abstract class JdbcEngine implements Engine {
     return table.select(dialect());
   }
 
+  /** The columns of a result, with names of types that do not depend on the connection's past. */
+  List<SqlColumn> withCurrentTypes(ResultSet results, List<SqlColumn> columns) throws SQLException {
+    return columns;
+  }
+
   /** Takes a connection for a while. */
   final JdbcConnection take() throws SQLException {
     synchronized (this) {
@@ -80,7 +87,11 @@ abstract class JdbcEngine implements Engine {
   final void giveBack(JdbcConnection connection, boolean reusable) {
     synchronized (this) {
       inUse.remove(connection);
-      if (!outdated.remove(connection) && reusable && !closed && idle.size() < IDLE_MAX) {
+      if (!outdated.remove(connection)
+          && reusable
+          && !connection.isNested()
+          && !closed
+          && idle.size() < IDLE_MAX) {
         idle.push(connection);
         return;
       }

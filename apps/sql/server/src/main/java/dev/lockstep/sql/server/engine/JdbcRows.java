@@ -17,12 +17,17 @@ import java.time.OffsetTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 
 /** Results of JDBC as values that are the same on every replica. */
 final class JdbcRows {
   /** Results larger than this are refused: they are held whole, several times. */
   static final long RESULT_BYTES_MAX = 32L << 20;
+
+  /** The types whose values stay objects where the others are text. */
+  private static final Set<String> EXACT =
+      Set.of("bool", "bytea", "oid", "int2", "int4", "int8", "smallserial", "serial", "bigserial");
 
   private JdbcRows() {}
 
@@ -69,12 +74,12 @@ final class JdbcRows {
    * @param offsets whether H2's timestamps keep their offset. Logged results of version 1 of the
    *     SQL rules were hashed in UTC
    */
-  static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean offsets)
+  static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean offsets, boolean asText)
       throws SQLException {
     List<Object[]> rows = new ArrayList<>();
     long bytes = 0;
     while (results.next()) {
-      Object[] row = row(results, columns, offsets);
+      Object[] row = row(results, columns, offsets, asText);
       bytes += ResultHash.encoded(row).length;
       if (bytes > RESULT_BYTES_MAX) {
         throw new SQLException(
@@ -88,11 +93,16 @@ final class JdbcRows {
     return new SqlRows(columns, rows);
   }
 
-  private static Object[] row(ResultSet results, List<SqlColumn> columns, boolean offsets)
+  private static Object[] row(
+      ResultSet results, List<SqlColumn> columns, boolean offsets, boolean asText)
       throws SQLException {
     Object[] row = new Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
-      row[i] = value(results, i + 1, columns.get(i).jdbcType(), columns.get(i).typeName(), offsets);
+      row[i] =
+          asText && !EXACT.contains(columns.get(i).typeName())
+              ? results.getString(i + 1)
+              : value(
+                  results, i + 1, columns.get(i).jdbcType(), columns.get(i).typeName(), offsets);
     }
     return row;
   }

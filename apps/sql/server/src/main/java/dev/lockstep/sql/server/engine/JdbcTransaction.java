@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
@@ -15,7 +16,7 @@ abstract class JdbcTransaction implements EngineTransaction {
   private String firstSchema = "";
   private String schema = "";
   private boolean schemaChanged;
-  private boolean ended;
+  private volatile boolean ended;
   private TransactionControl control;
 
   JdbcTransaction(JdbcEngine engine, JdbcConnection connection) {
@@ -31,7 +32,7 @@ abstract class JdbcTransaction implements EngineTransaction {
   public SqlResult execute(
       String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
       throws SQLException {
-    return connection.execute(sql, parameters, maxRows, keys);
+    return connection.execute(sql, parameters, maxRows, keys, SessionScope.wantsText(schema));
   }
 
   @Override
@@ -107,7 +108,7 @@ abstract class JdbcTransaction implements EngineTransaction {
     }
     boolean committed = false;
     try {
-      connection.jdbc().commit();
+      connection.commit();
       committed = true;
     } finally {
       if (committed) {
@@ -135,6 +136,8 @@ abstract class JdbcTransaction implements EngineTransaction {
 
   @Override
   public void cancel() {
-    connection.cancel();
+    if (!ended) {
+      connection.cancel();
+    }
   }
 }

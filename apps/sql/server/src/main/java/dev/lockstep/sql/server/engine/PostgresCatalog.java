@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.postgresql.PGStatement;
 
 /** Reads PostgreSQL's catalogue, and finds what in it a replicated database cannot have. */
 @NullMarked
@@ -23,7 +25,7 @@ final class PostgresCatalog {
   /** The application's relations, with the name that {@link DatabaseSchema#name} gives them. */
   static final String RELATIONS =
       """
-      WITH r AS (
+      WITH r AS NOT MATERIALIZED (
         SELECT c.oid, c.relname, c.relkind, c.relforcerowsecurity,
             '"' || replace(n.nspname, '"', '""') || '"."' || replace(c.relname, '"', '""') || '"' AS name
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE"""
@@ -145,7 +147,9 @@ final class PostgresCatalog {
           UNION ALL
           SELECT 'function ' || p.proname || ' may set search_path, but no other setting'
           FROM pg_proc p, unnest(p.proconfig) setting
-          WHERE p.oid >= 16384 AND setting NOT LIKE 'search\\_path=%'""";
+          WHERE p.oid >= 16384 AND setting NOT LIKE 'search\\_path=%'
+            AND p.pronamespace::regnamespace::text <> '@'"""
+              .replace("@", EngineControl.OWN_SCHEMA);
 
   private static final String WITHOUT_COLUMNS =
       RELATIONS
@@ -167,10 +171,15 @@ final class PostgresCatalog {
   }
 
   static void each(Connection connection, String query, RowReader reader) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(query);
-        ResultSet row = statement.executeQuery()) {
-      while (row.next()) {
-        reader.read(row);
+    try (PreparedStatement statement = connection.prepareStatement(query)) {
+      // Their types never change, so even a connection without caches may keep their plans.
+      if (statement instanceof PGStatement own) {
+        own.setPrepareThreshold(1);
+      }
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          reader.read(row);
+        }
       }
     }
   }
@@ -251,12 +260,15 @@ final class PostgresCatalog {
   }
 
   /** A renamed label of an enum can make stored rows violate a condition on its text. */
-  static void recheckRows(Connection connection) throws SQLException {
+  static void recheckRows(Connection connection, Predicate<String> tables) throws SQLException {
     each(
         connection,
         RELATIONS
             + "SELECT r.name, k.conname, pg_get_expr(k.conbin, k.conrelid) FROM pg_constraint k JOIN r ON r.oid = k.conrelid WHERE k.contype = 'c' ORDER BY 1, 2",
         check -> {
+          if (!tables.test(check.getString(1))) {
+            return;
+          }
           try (Statement statement = connection.createStatement();
               ResultSet broken =
                   statement.executeQuery(

@@ -145,6 +145,10 @@ final class PostgresConstraints {
     return false;
   }
 
+  boolean areDeferrable() {
+    return references.stream().anyMatch(DatabaseSchema.Reference::deferrable);
+  }
+
   boolean deferredHold(JdbcConnection connection) throws SQLException {
     for (DatabaseSchema.Reference reference : references) {
       if (!reference.deferrable()) {

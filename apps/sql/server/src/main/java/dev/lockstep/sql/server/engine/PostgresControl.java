@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SessionScope;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -133,6 +134,9 @@ final class PostgresControl implements EngineControl {
   private volatile @Nullable PostgresHazards hazards;
   private volatile @Nullable PostgresStoredTypes storedTypes;
   private volatile boolean version3;
+  private volatile boolean version4;
+  private volatile @Nullable PostgresLoadability loadability;
+  private volatile PostgresNames names = PostgresNames.NONE;
 
   PostgresControl(PostgresEngine engine) {
     this.engine = engine;
@@ -154,6 +158,7 @@ final class PostgresControl implements EngineControl {
   /** The database is emptied. */
   void forget() {
     version3 = false;
+    version4 = false;
     layout = Layout.EMPTY;
     close();
   }
@@ -173,6 +178,18 @@ final class PostgresControl implements EngineControl {
 
   /** The connection stays open, because planning a catalogue query costs more than running it. */
   synchronized <T> T transactionInDefaultSchema(Work<T> work) throws SQLException {
+    PostgresOuterTransaction outer = outer();
+    if (outer != null) {
+      JdbcConnection nested = outer.nested();
+      try {
+        T result = work.on(nested);
+        nested.commit();
+        return result;
+      } finally {
+        nested.rollbackQuietly();
+        nested.discard();
+      }
+    }
     JdbcConnection connection = kept == null ? new JdbcConnection(engine, engine.connect()) : kept;
     kept = connection;
     try {
@@ -227,6 +244,57 @@ final class PostgresControl implements EngineControl {
   }
 
   @Override
+  public void installVersion4() throws SQLException {
+    close(); // with the temporary objects that earlier rules accepted
+    provedFunctions =
+        transaction(
+            connection -> {
+              connection.run(PostgresLoadability.INSTALL + "; " + PostgresSettings.INSTALL);
+              return PostgresTrees.functions(connection.jdbc());
+            });
+    version4 = true;
+  }
+
+  @Override
+  public boolean isVersion4() {
+    return version4;
+  }
+
+  @Override
+  public OuterTransaction beginOuter() throws SQLException {
+    return engine.beginOuter();
+  }
+
+  @Nullable PostgresOuterTransaction outer() {
+    return engine.outerOrNull();
+  }
+
+  @Override
+  public Map<String, String> objects() throws SQLException {
+    return transaction(connection -> PostgresObjects.read(connection.jdbc()));
+  }
+
+  PostgresNames names() {
+    return names;
+  }
+
+  @Override
+  public boolean isView(String name) {
+    return names.views().contains(name);
+  }
+
+  @Override
+  public boolean affectsRows(Map<String, String> settings) {
+    return SessionScope.hasZone(settings)
+        || (names.hasIntervals() && settings.containsKey("intervalstyle"));
+  }
+
+  @Override
+  public DatabaseLocale locale() throws SQLException {
+    return transaction(connection -> DatabaseLocale.ofPostgres(connection.jdbc()));
+  }
+
+  @Override
   public Map<String, String> placedByOid() {
     return layout.placedByOid();
   }
@@ -237,6 +305,7 @@ final class PostgresControl implements EngineControl {
         connection -> {
           enter(connection, change);
           refuseTimeTexts(connection, Objects.requireNonNull(change.probe()));
+          leave(connection, change);
           return change;
         });
   }
@@ -246,7 +315,16 @@ final class PostgresControl implements EngineControl {
         change.schema().isEmpty() ? Dialect.POSTGRESQL.defaultSchema() : change.schema();
     PostgresCatalog.position(connection.jdbc(), change.positions());
     connection.run(PostgresTransactionControl.context(change.timeMicros(), change.seed()));
-    connection.run("SET LOCAL search_path = " + Dialect.quoted(schema));
+    connection.run("SET LOCAL search_path = " + PostgresSettings.path(schema));
+    if (SessionScope.isOne(schema)) {
+      PostgresSettings.apply(connection, SessionScope.settingsOf(schema));
+    }
+  }
+
+  private static void leave(JdbcConnection connection, Change change) throws SQLException {
+    if (SessionScope.isOne(change.schema())) {
+      PostgresSettings.apply(connection, Map.of());
+    }
   }
 
   @Override
@@ -263,8 +341,13 @@ final class PostgresControl implements EngineControl {
     engine.noteDeferral(change.sql());
     transaction(
         connection -> {
+          PostgresOuterTransaction outer = outer();
+          if (outer != null) {
+            outer.checkApplied();
+          }
           enter(connection, change);
           executeWithBodies(connection, change.sql());
+          leave(connection, change);
           if (checked) {
             connection.run("SET LOCAL search_path = pg_catalog");
             PostgresCatalog.check(connection.jdbc(), inherited);
@@ -273,10 +356,13 @@ final class PostgresControl implements EngineControl {
                   .refuseNewSince(hazards(), change.sql());
             }
             if (RENAMES_LABEL.matcher(change.sql()).find()) {
-              PostgresCatalog.recheckRows(connection.jdbc());
+              PostgresCatalog.recheckRows(connection.jdbc(), any -> true);
             }
             if (version3) {
               Objects.requireNonNull(storedTypes).recheckChanged(connection.jdbc());
+            }
+            if (version4) {
+              Objects.requireNonNull(loadability).recheckChanged(connection);
             }
           }
           return change;
@@ -318,6 +404,12 @@ final class PostgresControl implements EngineControl {
   public DatabaseSchema refresh(List<TableInfo> tables) throws SQLException {
     return transaction(
         connection -> {
+          if (version4) {
+            PostgresLoadability now = new PostgresLoadability(connection.jdbc());
+            now.adjustTriggers(connection);
+            loadability = now;
+            names = PostgresNames.read(connection.jdbc());
+          }
           for (Map.Entry<String, Boolean> each :
               PostgresCatalog.unrecorded(connection.jdbc()).entrySet()) {
             connection.run(

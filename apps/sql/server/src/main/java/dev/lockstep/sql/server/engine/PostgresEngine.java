@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SqlColumn;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.postgresql.Driver;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutor;
@@ -38,6 +40,10 @@ public final class PostgresEngine extends JdbcEngine {
   private final Properties properties = new Properties();
   private final PostgresControl control = new PostgresControl(this);
   private volatile boolean defers;
+  private volatile PostgresOuterTransaction outerOrNull;
+
+  /** By qualified name, the tables with keys that lack their included columns. */
+  private volatile Map<String, TableInfo> sortable = Map.of();
 
   /**
    * @param url {@code jdbc:postgresql:...}
@@ -73,9 +79,41 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // nothing else lists the types
   Connection connect() throws SQLException {
-    Connection connection = new Driver().connect(url, properties);
+    return connect(properties);
+  }
+
+  /** For a connection that outlasts definitions. */
+  Connection connectWithoutCaches() throws SQLException {
+    Properties without = new Properties();
+    without.putAll(properties);
+    without.put("prepareThreshold", "0");
+    without.put("databaseMetadataCacheFields", "0");
+    return connect(without);
+  }
+
+  OuterTransaction beginOuter() throws SQLException {
+    outerOrNull = new PostgresOuterTransaction(this);
+    return outerOrNull;
+  }
+
+  PostgresOuterTransaction outerOrNull() {
+    return outerOrNull;
+  }
+
+  void endOuter() {
+    outerOrNull = null;
+    dropIdle();
+  }
+
+  @Override
+  List<SqlColumn> withCurrentTypes(ResultSet results, List<SqlColumn> columns) throws SQLException {
+    return control.names().ofResult(results, columns);
+  }
+
+  @SuppressWarnings("deprecation") // nothing else lists the types
+  private Connection connect(Properties with) throws SQLException {
+    Connection connection = new Driver().connect(url, with);
     if (connection == null) {
       throw new SQLException(
           url + " is no address of a PostgreSQL database; it begins with jdbc:postgresql:",
@@ -143,7 +181,8 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public EngineTransaction begin(String schema, Patience patience) throws SQLException {
-    PostgresTransaction transaction = new PostgresTransaction(this, take());
+    PostgresTransaction transaction =
+        new PostgresTransaction(this, outerOrNull == null ? take() : outerOrNull.nested());
     try {
       transaction.start(schema, patience);
       return transaction;
@@ -160,7 +199,7 @@ public final class PostgresEngine extends JdbcEngine {
   }
 
   void noteDeferral(String definition) {
-    defers |= definition.toUpperCase(Locale.ROOT).contains("DEFERRED");
+    defers |= definition.toUpperCase(Locale.ROOT).contains("DEFERR");
   }
 
   @Override
@@ -176,7 +215,7 @@ public final class PostgresEngine extends JdbcEngine {
   /** Rows whose partition depends on an OID count as rows of the table above it. */
   @Override
   String select(TableInfo table) {
-    String own = super.select(table);
+    String own = super.select(sortable.getOrDefault(table.qualified(), table));
     Map<String, String> placed = control.isVersion3() ? control.placedByOid() : Map.of();
     String from = " FROM ONLY " + table.qualified();
     if (placed.containsKey(table.qualified())) {
@@ -259,19 +298,26 @@ public final class PostgresEngine extends JdbcEngine {
       FROM pg_index i JOIN pg_class c ON c.oid = i.indrelid
           JOIN pg_namespace n ON n.oid = c.relnamespace
           JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY(i.indkey)
-      WHERE i.indisprimary AND"""
+      WHERE i.indisprimary AND (/* all */ array_position(i.indkey::int2[], a.attnum) < i.indnkeyatts) AND"""
           + OURS
           + "ORDER BY n.nspname COLLATE \"C\", c.relname COLLATE \"C\","
           + " array_position(i.indkey::int2[], a.attnum)";
 
   @Override
   public List<TableInfo> tables() throws SQLException {
+    List<TableInfo> tables = tables(KEYS);
+    sortable = tables.stream().collect(Collectors.toMap(TableInfo::qualified, each -> each));
+    // Earlier rules took included columns for a part of the key, and their logs depend on that.
+    return control.isVersion4() ? tables : tables(KEYS.replace("/* all */", "true OR"));
+  }
+
+  private List<TableInfo> tables(String keys) throws SQLException {
     return control.transactionInDefaultSchema(
         connection ->
             Catalog.tables(
                 connection.jdbc(),
                 COLUMNS,
-                KEYS,
+                keys,
                 row -> {
                   String identity = row.getString(6);
                   boolean computed = !row.getString(7).isEmpty();
@@ -342,25 +388,15 @@ public final class PostgresEngine extends JdbcEngine {
 
   @Override
   public Loader loader() throws SQLException {
-    Connection connection = connect();
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("SET session_replication_role = replica");
-    }
-    return new JdbcLoader(connection) {
-      @Override
-      String marker(TableInfo.Column column) {
-        return "CAST(? AS " + column.typeName() + ")";
-      }
-
-      @Override
-      TableInfo destination(TableInfo table) {
-        return control.layout().destination(table);
-      }
-    };
+    return new PostgresLoader(connect(), control.layout(), serverOrNull);
   }
 
   @Override
   public void close() {
+    PostgresOuterTransaction outer = outerOrNull;
+    if (outer != null) {
+      outer.rollback();
+    }
     control.close();
     super.close();
     if (serverOrNull != null) {

@@ -113,6 +113,12 @@ public final class PostgresServer implements AutoCloseable {
    * @throws IOException with a sentence
    */
   public static PostgresServer start(Path folder, int wantedPort) throws IOException {
+    return start(folder, wantedPort, DatabaseLocale.C.name());
+  }
+
+  /** The same with a locale of this machine for sorting text and changing its case. */
+  public static PostgresServer start(Path folder, int wantedPort, String locale)
+      throws IOException {
     int port = wantedPort == 0 ? freePort() : wantedPort;
     Path bin =
         installed()
@@ -129,7 +135,7 @@ public final class PostgresServer implements AutoCloseable {
         new PostgresServer(bin, place(folder), port, HexFormat.of().formatHex(secret));
     server.removeOld();
     try {
-      server.initialise();
+      server.initialise(locale);
       server.run("pg_ctl", "-D", server.data(), "-w", "-l", server.log(), "start");
       server.createDatabase();
       return server;
@@ -220,7 +226,7 @@ public final class PostgresServer implements AutoCloseable {
         });
   }
 
-  private void initialise() throws IOException {
+  private void initialise(String locale) throws IOException {
     Files.createDirectories(folder.toAbsolutePath().getParent());
     Files.createDirectory(
         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -248,6 +254,9 @@ public final class PostgresServer implements AutoCloseable {
         "--pwfile=" + secret,
         "--encoding=UTF8",
         "--locale=C",
+        "--lc-ctype=" + locale,
+        // The same order, but faster.
+        "--lc-collate=" + (locale.startsWith("C.") ? "C" : locale),
         "--no-sync");
     // Nothing of it outlives a start, so nothing needs to be forced to the disk.
     String settings =
@@ -320,9 +329,23 @@ public final class PostgresServer implements AutoCloseable {
               ? "GRANT SET ON PARAMETER session_replication_role TO " + USER
               : "ALTER USER " + USER + " SUPERUSER");
       statement.execute(REVOKE_VOLATILE);
+
       statement.execute("CREATE DATABASE " + DATABASE + " OWNER " + USER);
     } catch (SQLException e) {
       throw new IOException("the new PostgreSQL server does not work: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Whether XML is checked when it is read from text, in any type that contains it. Earlier rules
+   * committed XML that PostgreSQL computes but does not read, and their checkpoints must load.
+   */
+  void checkXml(boolean checks) throws SQLException {
+    try (Connection connection = new Driver().connect(address(), new Properties());
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          "UPDATE pg_catalog.pg_type SET typinput = 'pg_catalog.%s'::regproc WHERE oid = 'pg_catalog.xml'::regtype"
+              .formatted(checks ? "xml_in" : "textin"));
     }
   }
 

@@ -56,7 +56,7 @@ final class PostgresTransaction extends JdbcTransaction {
   void start(String schema, Patience patience) throws SQLException {
     startIn(schema);
     // Settings are undone with the transaction in which they were made.
-    connection().jdbc().commit();
+    connection().commit();
     connection().runPrepared(patience == Patience.LONG ? PATIENT + SNAPSHOT : IMPATIENT + SNAPSHOT);
   }
 
@@ -64,7 +64,16 @@ final class PostgresTransaction extends JdbcTransaction {
   public SqlResult execute(
       String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
       throws SQLException {
-    Work<SqlResult> work = () -> super.execute(sql, parameters, maxRows, keys);
+    return remembered(() -> super.execute(sql, parameters, maxRows, keys));
+  }
+
+  @Override
+  public SqlResult executeForChecksum(String sql, List<SqlParameter> parameters)
+      throws SQLException {
+    return remembered(() -> connection().execute(sql, parameters, 0, SqlStatement.Keys.NONE));
+  }
+
+  private SqlResult remembered(Work<SqlResult> work) throws SQLException {
     SqlResult result = work.run();
     remember(work);
     return result;
@@ -192,7 +201,7 @@ final class PostgresTransaction extends JdbcTransaction {
 
   @Override
   public void checkDeferred() throws SQLException {
-    if (engine.defers()) {
+    if (engine.defers() && !connection().isNested()) {
       connection().runPrepared(IMPATIENT + "; SET CONSTRAINTS ALL IMMEDIATE");
     }
   }

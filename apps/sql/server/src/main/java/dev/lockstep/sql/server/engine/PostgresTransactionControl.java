@@ -210,6 +210,11 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
 
   @Override
   public boolean satisfiesDeferred(RowChanges changes) throws SQLException {
+    PostgresOuterTransaction outer = control.outer();
+    if (outer != null) {
+      outer.defer(constraints(changes));
+      return true;
+    }
     return constraints(changes).deferredHold(connection);
   }
 
@@ -246,5 +251,10 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   @Override
   @Nullable Object read(ResultSet row, int column) throws SQLException {
     return row.getString(column);
+  }
+
+  @Override
+  public void useSettings(Map<String, String> settings) throws SQLException {
+    PostgresSettings.apply(connection, settings);
   }
 }

@@ -72,4 +72,12 @@ public interface TransactionControl {
 
   /** At the end of the transaction: whether applied changes satisfy the deferrable constraints. */
   boolean satisfiesDeferred(RowChanges changes) throws SQLException;
+
+  /**
+   * Applies a session's settings, or with none the fixed ones. Only under version 4 of the SQL
+   * rules.
+   */
+  default void useSettings(Map<String, String> settings) throws SQLException {
+    throw new UnsupportedOperationException("only PostgreSQL has settings");
+  }
 }

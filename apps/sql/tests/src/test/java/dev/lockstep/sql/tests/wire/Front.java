@@ -67,10 +67,13 @@ final class Front implements AutoCloseable {
   private Server plain;
 
   Front(Path folder, int replicas) throws IOException, SQLException {
+    this(folder, LocalSqlCluster.builder().size(replicas, (replicas - 1) / 3));
+  }
+
+  Front(Path folder, LocalSqlCluster.Builder group) throws IOException, SQLException {
     assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
     this.folder = folder;
-    cluster =
-        LocalSqlCluster.builder().size(replicas, (replicas - 1) / 3).engine(this::engine).start();
+    cluster = group.engine(this::engine).start();
     server =
         new WireServer(
             cluster.client(),

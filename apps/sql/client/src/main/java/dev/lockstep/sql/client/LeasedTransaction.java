@@ -1,0 +1,276 @@
+package dev.lockstep.sql.client;
+
+import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.message.DrawnId;
+import dev.lockstep.sql.message.Ordering;
+import dev.lockstep.sql.message.ResultHash;
+import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlCommand.Lease;
+import dev.lockstep.sql.message.SqlFailure;
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlResult;
+import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepResult;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A transaction that has the whole database, by a {@link Lease}. It gives that up while it is idle
+ * and others wait, because its own program may be among them: Flyway writes its history through a
+ * second connection. It then takes the lease again and repeats its steps, which must give the same
+ * results. One thread at a time, but for {@link #rollback}.
+ */
+@NullMarked
+final class LeasedTransaction {
+  private static final Logger LOG = LoggerFactory.getLogger(LeasedTransaction.class);
+  private static final long KEEP_MILLIS = 250;
+
+  /** During a long statement no answer comes, and it says only so often that it is alive. */
+  private static final int UNANSWERED_TICKS = 16;
+
+  /** It doubles each time, so that a slow program comes to its end. */
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int LOSSES_MAX = 2;
+  static final StepResult DONE = new StepResult.Done(SqlResult.ofCount(0), Ordering.NONE);
+
+  /** A step with its schema, encoded to save memory, and the hash of what the application saw. */
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Done(byte[] command, byte[] shown) {}
+
+  private interface Work {
+    StepResult run(long deadline) throws SQLException;
+  }
+
+  private final Route route;
+  private final SingleSteps steps;
+  private final long id;
+  private final List<Done> history = new ArrayList<>();
+  private final List<String> savepoints = new ArrayList<>();
+  private final ReentrantLock inUse = new ReentrantLock();
+  private final Future<?> keeping;
+  private volatile boolean isHeld;
+  private volatile boolean isWanted;
+  private long usedNanos;
+  private long idleNanosMax = IDLE_NANOS;
+  private int losses;
+  private @Nullable SqlFailure failure;
+  private boolean isMendable;
+
+  // The timer's thread.
+  private CompletableFuture<?> lastKeep = CompletableFuture.completedFuture(null);
+  private int ticks;
+
+  /**
+   * Takes the lease with its first step. With the number of an open transaction, it has that one's
+   * time and seed.
+   */
+  LeasedTransaction(Route route, SingleSteps steps, long id) {
+    this.route = route;
+    this.steps = steps;
+    this.id = id;
+    keeping =
+        route
+            .client()
+            .timer()
+            .scheduleWithFixedDelay(this::keep, KEEP_MILLIS, KEEP_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Adds a step that the application has seen already. */
+  void remember(String schema, SqlStep step, byte[] shown) {
+    history.add(new Done(new SqlCommand.ExecuteNow(schema, step).encode(), shown));
+  }
+
+  StepResult perform(String schema, SqlStep step, long deadline) throws SQLException {
+    if (!(isMendable
+        && step instanceof SqlStep.Savepoint back
+        && back.action() == SqlStep.Savepoint.Action.ROLL_BACK_TO)) {
+      requireNoFailure();
+    }
+    StepResult result = holding(until -> run(schema, step, history.size(), until), deadline);
+    remember(schema, step, ResultHash.of(result));
+    failure = result.failureOrNull();
+    isMendable = true;
+    return result;
+  }
+
+  /** Asks about the schema as this transaction has it. */
+  StepResult ask(String schema, SqlStep question, long deadline) throws SQLException {
+    if (!isMendable) {
+      requireNoFailure();
+    }
+    return holding(until -> steps.read(route.leased(id, 0), schema, question, 0, until), deadline);
+  }
+
+  private void requireNoFailure() throws SQLException {
+    if (failure != null) {
+      throw SqlErrors.exception(
+          "25P02", "the transaction has failed and must be rolled back: " + failure.message());
+    }
+  }
+
+  /** Each step that is repeated has as much time as the work itself. */
+  private StepResult holding(Work work, long deadline) throws SQLException {
+    long nanos = deadline - System.nanoTime();
+    inUse.lock();
+    try {
+      while (true) {
+        try {
+          if (!isHeld) {
+            take(nanos);
+          }
+          return work.run(System.nanoTime() + nanos);
+        } catch (SQLException e) {
+          if (e.getErrorCode() != SqlFailure.LEASE_LOST
+              || ++losses > LOSSES_MAX
+              || keeping.isCancelled()) {
+            failure = SqlErrors.failure(e);
+            isMendable = false;
+            rollback();
+            throw e;
+          }
+          isHeld = false;
+        }
+      }
+    } finally {
+      usedNanos = System.nanoTime();
+      inUse.unlock();
+    }
+  }
+
+  private void take(long nanos) throws SQLException {
+    call(Lease.Action.TAKE, 0, System.nanoTime() + nanos);
+    isWanted = false;
+    isHeld = true;
+    savepoints.clear();
+    for (int i = 0; i < history.size(); i++) {
+      SqlCommand.ExecuteNow earlier = decode(history.get(i).command);
+      if (!Arrays.equals(
+          history.get(i).shown,
+          ResultHash.of(run(earlier.schema(), earlier.step(), i, System.nanoTime() + nanos)))) {
+        throw SqlErrors.exception(
+            "40001",
+            "the transaction had to be repeated with the database to itself, and a statement gave another result; run it again");
+      }
+    }
+  }
+
+  private static SqlCommand.ExecuteNow decode(byte[] command) throws SQLException {
+    try {
+      return (SqlCommand.ExecuteNow) SqlCommand.decode(command);
+    } catch (RefusedException e) {
+      throw SqlErrors.exception("54000", e.getMessage());
+    }
+  }
+
+  private StepResult call(Lease.Action action, int index, long deadline) throws SQLException {
+    SqlReply reply = route.group().call(new Lease(action, id, index), deadline);
+    if (!(reply instanceof SqlReply.Done)) {
+      throw Group.unexpected(reply);
+    }
+    return DONE;
+  }
+
+  /** Throws only what no savepoint can mend. */
+  private StepResult run(String schema, SqlStep step, int index, long deadline)
+      throws SQLException {
+    Route leased = route.leased(id, index);
+    try {
+      if (step instanceof SqlStep.Savepoint savepoint) {
+        return savepoint(savepoint, deadline);
+      } else if (step instanceof SqlStep.Checked checked) {
+        // From before the lease. It keeps the values that it has drawn.
+        List<DrawnId> ids =
+            checked.step() instanceof SqlStep.Execute one
+                ? one.ids()
+                : ((SqlStep.Batch) checked.step()).ids();
+        return ids.isEmpty() && checked.ranges().isEmpty()
+            ? steps.perform(leased, schema, checked.step(), deadline)
+            : steps.tried(leased, schema, checked, deadline);
+      }
+      return step instanceof SqlStep.UseSchema
+          ? DONE
+          : steps.perform(leased, schema, step, deadline);
+    } catch (SQLException e) {
+      if (String.valueOf(e.getSQLState()).matches("(08|40|5[347]).*")) {
+        throw e;
+      }
+      return new StepResult.Failed(SqlErrors.failure(e));
+    }
+  }
+
+  private StepResult savepoint(SqlStep.Savepoint step, long deadline) throws SQLException {
+    if (step.action() == SqlStep.Savepoint.Action.SET) {
+      savepoints.add(step.name());
+      return call(Lease.Action.SAVEPOINT, 0, deadline);
+    }
+    boolean releases = step.action() == SqlStep.Savepoint.Action.RELEASE;
+    int index = savepoints.lastIndexOf(step.name()) + 1;
+    call(releases ? Lease.Action.RELEASE : Lease.Action.ROLL_BACK_TO, index, deadline);
+    savepoints.subList(releases ? index - 1 : index, savepoints.size()).clear();
+    return DONE;
+  }
+
+  private void keep() {
+    try {
+      if (isHeld && isWanted && inUse.tryLock()) {
+        try {
+          yieldIfIdle();
+        } finally {
+          inUse.unlock();
+        }
+      }
+      if (isHeld && (lastKeep.isDone() || ++ticks % UNANSWERED_TICKS == 0)) {
+        lastKeep =
+            route
+                .group()
+                .order(new Lease(Lease.Action.KEEP, id, 0))
+                .thenAccept(
+                    reply -> isWanted = Arrays.equals(reply, new SqlReply.Deferred().encode()));
+      }
+    } catch (SQLException | RuntimeException e) {
+      LOG.debug("the lease cannot be kept now", e);
+    }
+  }
+
+  private void yieldIfIdle() throws SQLException {
+    if (System.nanoTime() - usedNanos > idleNanosMax) {
+      idleNanosMax *= 2;
+      giveUp(Lease.Action.YIELD);
+    }
+  }
+
+  /** Does not wait: what comes after it is ordered after it. */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private void giveUp(Lease.Action how) throws SQLException {
+    isHeld = false;
+    route.group().order(new Lease(how, id, 0));
+  }
+
+  void commit(long deadline) throws SQLException {
+    if (failure != null) {
+      rollback();
+      throw SqlErrors.exception(
+          failure.sqlState().startsWith("40") ? failure.sqlState() : "25P02",
+          "the transaction was rolled back, because it had failed: " + failure.message());
+    }
+    holding(until -> call(Lease.Action.COMMIT, 0, until), deadline);
+    keeping.cancel(false);
+    route.ids().forget();
+  }
+
+  void rollback() throws SQLException {
+    keeping.cancel(false);
+    giveUp(Lease.Action.ROLL_BACK);
+  }
+}

@@ -1,0 +1,25 @@
+package dev.lockstep.sql.client;
+
+import dev.lockstep.sql.message.SqlStep;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The way of a transaction to the group: the one that a client's sessions share, or that of a
+ * lease.
+ */
+@NullMarked
+record Route(ReplicatedSqlClient client, Group group, IdBlocks ids, Crowds crowds) {
+  /** A lease waits for nobody, and keeps no reserved values, which its rollback would free. */
+  Route leased(long transaction, int index) {
+    Group leased = group.leased(transaction, index);
+    return new Route(client, leased, new IdBlocks(leased, 1), new Crowds());
+  }
+
+  /** A statement or a batch in the form of version 2 of the rules; any other step as it is. */
+  SqlStep checked(SqlStep step, long clockMicros) {
+    return step instanceof SqlStep.Execute || step instanceof SqlStep.Batch
+        ? new SqlStep.Checked(step, clockMicros, group.commandBytesMax(), List.of())
+        : step;
+  }
+}

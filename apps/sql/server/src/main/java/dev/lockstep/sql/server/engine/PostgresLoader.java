@@ -1,0 +1,153 @@
+package dev.lockstep.sql.server.engine;
+
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.PGCopyOutputStream;
+
+/** Takes rows in by COPY, and builds the plain indexes afterwards. */
+@NullMarked
+final class PostgresLoader extends JdbcLoader {
+
+  /** Those on which nothing depends, and which their definition describes wholly. */
+  private static final String PLAIN_INDEXES =
+      """
+      SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid) FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+      WHERE indexrelid >= 16384 AND relkind = 'i' AND indexprs IS NULL AND indpred IS NULL AND obj_description(c.oid, 'pg_class') IS NULL
+        AND NOT (indisunique OR indisexclusion OR indisclustered OR relispartition)
+      ORDER BY indexrelid""";
+
+  private final Connection connection;
+  private final PostgresControl.Layout layout;
+  private final Map<String, String> indexes = new LinkedHashMap<>();
+  private final @Nullable PostgresServer ownServer;
+  private String table = "";
+  private @Nullable Writer copy;
+
+  PostgresLoader(
+      Connection connection, PostgresControl.Layout layout, @Nullable PostgresServer ownServer)
+      throws SQLException {
+    super(connection);
+    this.connection = connection;
+    this.layout = layout;
+    this.ownServer = ownServer;
+    if (ownServer != null) {
+      ownServer.checkXml(false);
+    }
+    PostgresCatalog.each(
+        connection, PLAIN_INDEXES, row -> indexes.put(row.getString(1), row.getString(2)));
+    run(indexes.keySet());
+    run(List.of("SET session_replication_role = replica"));
+  }
+
+  private void run(Collection<String> statements) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      for (String sql : statements) {
+        statement.execute(sql);
+      }
+    }
+  }
+
+  @Override
+  String marker(TableInfo.Column column) {
+    return "CAST(? AS " + column.typeName() + ")";
+  }
+
+  @Override
+  TableInfo destination(TableInfo of) {
+    return layout.destination(of);
+  }
+
+  @Override
+  public void add(TableInfo to, Object[] row) throws SQLException {
+    if (!to.qualified().equals(table)) {
+      begin(to);
+    }
+    if (copy == null) {
+      super.add(to, row);
+      return;
+    }
+    try {
+      for (int i = 0; i < row.length; i++) {
+        copy.write(field(row[i]));
+        copy.write(i + 1 < row.length ? '\t' : '\n');
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private static String field(@Nullable Object value) {
+    if (value instanceof byte[] bytes) {
+      return "\\\\x" + HexFormat.of().formatHex(bytes);
+    }
+    return value == null
+        ? "\\N"
+        : value
+            .toString()
+            .replace("\\", "\\\\")
+            .replace("\n", "\\n")
+            .replace("\r", "\\r")
+            .replace("\t", "\\t");
+  }
+
+  private void begin(TableInfo next) throws SQLException {
+    endCopy();
+    table = next.qualified();
+    TableInfo into = destination(next);
+    if (!into.stored().isEmpty()) {
+      String sql =
+          "COPY %s (%s) FROM STDIN"
+              .formatted(
+                  into.qualified(),
+                  LockTargets.list(
+                      "", into.stored().stream().map(TableInfo.Column::name).toList()));
+      copy =
+          new BufferedWriter(
+              new OutputStreamWriter(
+                  new PGCopyOutputStream(connection.unwrap(PGConnection.class), sql),
+                  StandardCharsets.UTF_8));
+    }
+  }
+
+  private void endCopy() throws SQLException {
+    try {
+      if (copy != null) {
+        copy.close();
+        copy = null;
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private static SQLException failure(IOException e) {
+    return e.getCause() instanceof SQLException cause
+        ? cause
+        : new SQLException(e.getMessage(), "08006", e);
+  }
+
+  @Override
+  public void finish() throws SQLException {
+    endCopy();
+    super.finish();
+    run(indexes.values());
+    connection.commit();
+    if (ownServer != null) {
+      ownServer.checkXml(true);
+    }
+  }
+}
