@@ -91,6 +91,12 @@ public final class Applications {
     return named == GroupExtension.NONE ? markedIn(directory.path()).orElse(named) : named;
   }
 
+  /** The same for one of the group's replicas. */
+  public static GroupExtension extensionOfReplica(ReplicaDirectory replica) throws IOException {
+    GroupExtension named = extension(replica.cluster());
+    return named == GroupExtension.NONE ? markedIn(replica.path()).orElse(named) : named;
+  }
+
   /** What applications add to the core commands for this group. */
   public static GroupExtension extension(ClusterConfig cluster) throws IOException {
     try {

@@ -4,6 +4,7 @@ import dev.lockstep.cli.Applications;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.ledger.ProvenViews;
@@ -56,31 +57,32 @@ public record Backup(
 
   /** Works on the service's part of a checkpoint. */
   interface SnapshotUse {
-    void accept(GroupExtension extension, InputStream snapshot) throws IOException;
+    void accept(InputStream snapshot) throws IOException;
   }
 
   /**
    * Copies the service's files that belong to the state in a backup, from one folder to another.
    */
-  static void copyServiceFiles(Path backup, ClusterConfig cluster, Path from, Path to)
+  static void copyServiceFiles(Path backup, ReplicaDirectory replica, Path from, Path to)
       throws IOException {
+    GroupExtension extension = Applications.extensionOfReplica(replica);
     Path source = from.resolve(SERVICE);
     Path target = to.resolve(SERVICE);
     if (!withSnapshot(
-        backup, cluster, (extension, in) -> extension.copyFiles(in, source, target))) {
-      Applications.extension(cluster).copyFilesWithoutCheckpoint(source, target);
+        backup, replica.cluster(), extension, in -> extension.copyFiles(in, source, target))) {
+      extension.copyFilesWithoutCheckpoint(source, target);
     }
   }
 
   /** Returns false, having done nothing, without a checkpoint or an extension. */
-  private static boolean withSnapshot(Path backup, ClusterConfig cluster, SnapshotUse use)
+  private static boolean withSnapshot(
+      Path backup, ClusterConfig cluster, GroupExtension extension, SnapshotUse use)
       throws IOException {
-    GroupExtension extension = Applications.extension(cluster);
     if (extension != GroupExtension.NONE) {
       try (CheckpointReader newest =
           CheckpointStore.readNewest(backup.resolve(STATE), cluster.clusterDigest())) {
         if (newest != null) {
-          use.accept(extension, RollingContent.ownSnapshot(newest.content()));
+          use.accept(RollingContent.ownSnapshot(newest.content()));
           return true;
         }
       }
@@ -118,7 +120,8 @@ public record Backup(
     } else if (instance == 0) {
       throw new IOException(path + " holds no checkpoint and no decision");
     }
-    withSnapshot(path, cluster, (extension, in) -> extension.checkFiles(in, path.resolve(SERVICE)));
+    GroupExtension extension = Applications.extension(cluster);
+    withSnapshot(path, cluster, extension, in -> extension.checkFiles(in, path.resolve(SERVICE)));
     return new Backup(path, cluster, views, instance, checkpoint, manifest);
   }
 

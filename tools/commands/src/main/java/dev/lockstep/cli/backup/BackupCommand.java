@@ -97,7 +97,7 @@ public final class BackupCommand implements Callable<Integer> {
       }
       provenance = Provenance.of(work, views);
       provenance = provenance.isVouched() ? provenance : Provenance.nobody(request.reason());
-      Backup.copyServiceFiles(work, cluster, data, work);
+      Backup.copyServiceFiles(work, replica, data, work);
       DivergenceMarks.write(work.resolve(Backup.STATE), found);
       BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
       out.commit(made.lastDecision());

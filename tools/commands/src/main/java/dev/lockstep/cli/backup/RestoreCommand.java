@@ -357,7 +357,7 @@ public final class RestoreCommand implements Callable<Integer> {
               + data
               + " away, and restore another backup");
     }
-    Backup.copyServiceFiles(backup, replica.cluster(), backup, data);
+    Backup.copyServiceFiles(backup, replica, backup, data);
     BackupCommand.print(out, made, "Restored replica " + id);
   }
 

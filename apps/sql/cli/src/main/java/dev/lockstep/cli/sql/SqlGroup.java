@@ -9,7 +9,9 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.sql.client.SqlClusterFile;
+import dev.lockstep.sql.server.SkippedCommands;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,16 @@ final class SqlGroup implements GroupExtension, NodeProcesses {
 
   static ReplicaProcesses.Command run(ReplicaDirectory replica) {
     return ReplicaProcesses.Command.of("sql", "replica", replica.path().toString());
+  }
+
+  @Override
+  public void copyFiles(InputStream snapshot, Path from, Path to) throws IOException {
+    copyFilesWithoutCheckpoint(from, to);
+  }
+
+  @Override
+  public void copyFilesWithoutCheckpoint(Path from, Path to) throws IOException {
+    SkippedCommands.write(to, SkippedCommands.read(from));
   }
 
   @Override

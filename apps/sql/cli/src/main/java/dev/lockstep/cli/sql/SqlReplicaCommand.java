@@ -66,7 +66,9 @@ public final class SqlReplicaCommand implements Callable<Integer> {
     }
     Optional<DatabaseFile> given = DatabaseFile.readIfThere(directory);
     String locale = opened.cluster().parameters().getOrDefault(SqlInitCommand.LOCALE, "C");
-    Set<String> skipped = SkippedCommands.read(directory);
+    Set<String> skipped =
+        SkippedCommands.readFor(
+            directory, opened.settings().data().orElseThrow().resolve("service"));
     Supervisor supervisor =
         new Supervisor(
             opened.settings().data().orElseThrow(), // what was read from files has one

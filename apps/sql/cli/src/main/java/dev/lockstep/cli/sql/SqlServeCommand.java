@@ -14,15 +14,18 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The {@code lockstep sql serve} command. */
 @Command(
@@ -63,6 +66,27 @@ final class SqlServeCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Read the password from this file, and write none into the client's folder.")
   private @Nullable Path givenPassword;
+
+  @Option(
+      names = "--isolation",
+      paramLabel = "read-committed|repeatable-read",
+      converter = IsolationName.class,
+      description =
+          "The level of transactions that name none (default: read-committed, but repeatable-read for a database made before version 4 of the SQL rules).")
+  private WireServer.@Nullable Isolation isolation;
+
+  static final class IsolationName implements ITypeConverter<WireServer.Isolation> {
+    @Override
+    public WireServer.Isolation convert(String text) {
+      return switch (text.toLowerCase(Locale.ROOT)) {
+        case "read-committed" -> WireServer.Isolation.READ_COMMITTED;
+        case "repeatable-read" -> WireServer.Isolation.REPEATABLE_READ;
+        default ->
+            throw new TypeConversionException(
+                "'" + text + "' is neither read-committed nor repeatable-read");
+      };
+    }
+  }
 
   @Spec private CommandSpec spec;
 
@@ -107,7 +131,8 @@ final class SqlServeCommand implements Callable<Integer> {
                   port,
                   password,
                   folder.cluster().limits().requestBytes(),
-                  Duration.ofSeconds(timeout)))) {
+                  Duration.ofSeconds(timeout)),
+              isolation)) {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
             "The front listens on 127.0.0.1:%d. Its password is in %s. Try:%n",

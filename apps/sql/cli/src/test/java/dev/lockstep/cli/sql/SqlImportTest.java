@@ -110,6 +110,24 @@ class SqlImportTest {
   }
 
   @Test
+  void aScriptOfH2ThatIsCutOffChangesNothing() throws IOException {
+    String head =
+        """
+        -- H2 2.5.252;\s
+        CREATE MEMORY TABLE "PUBLIC"."CUT"("ID" INTEGER);
+        -- 3 +/- SELECT COUNT(*) FROM PUBLIC.CUT;  \s
+        INSERT INTO "PUBLIC"."CUT" VALUES
+        (1),
+        (2)""";
+
+    assertThat(load(head).err()).contains("ends within a statement", "Nothing was imported");
+    assertThat(load(head + ";\n").err())
+        .contains("line 3: ", "1 of the rows", "Nothing was imported");
+    assertThat(load(head + ";\nINSERT INTO \"PUBLIC\".\"CUT\" VALUES(3);\n").out())
+        .contains("Imported 3 rows");
+  }
+
+  @Test
   void anEmptyFileIsNotADump() throws IOException {
     Commands.Output output = load("");
     assertThat(output.code()).isEqualTo(2);

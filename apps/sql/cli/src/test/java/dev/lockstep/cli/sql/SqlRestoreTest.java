@@ -3,6 +3,7 @@ package dev.lockstep.cli.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.sql.server.SkippedCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,11 @@ class SqlRestoreTest {
           "-e",
           "create table t (id int generated always as identity, v int); insert into t (v) values (1); insert into t (v) select max(v) + 1 from t");
       run("sql", "verify", shop);
+      String skipped = "999999-0badf00d";
+      run("sql", "skip", shop, skipped);
+      processes.kill(0);
+      processes.start(0);
+      processes.awaitHealth(() -> false);
       run("backup", processes.replica(0).toString(), backup);
       run("sql", "shell", shop, "-e", "delete from t");
       for (int id = 0; id < 4; id++) {
@@ -45,6 +51,10 @@ class SqlRestoreTest {
       }
 
       run("restore", backup, shop, "--forget-later-decisions");
+      Files.delete(processes.replica(1).resolve(SkippedCommands.FILE));
+      Commands.Output refused = Commands.run("sql", "replica", processes.replica(1).toString());
+      assertThat(refused.err()).contains("lockstep sql skip DIR " + skipped);
+      run("sql", "skip", shop, skipped);
       processes.startAll();
       processes.awaitHealth(() -> false);
 

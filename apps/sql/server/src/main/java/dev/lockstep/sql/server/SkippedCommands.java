@@ -49,6 +49,31 @@ public final class SkippedCommands {
   public static void add(Path replicaFolder, String name) throws IOException {
     Set<String> names = read(replicaFolder);
     names.add(name);
-    DurableFile.write(replicaFolder.resolve(FILE), String.join("\n", names) + "\n");
+    write(replicaFolder, names);
+  }
+
+  /** Makes the file in a folder, unless there are no commands. */
+  public static void write(Path folder, Set<String> names) throws IOException {
+    if (!names.isEmpty()) {
+      DurableFile.write(
+          Files.createDirectories(folder).resolve(FILE),
+          String.join("\n", new TreeSet<>(names)) + "\n");
+    }
+  }
+
+  /**
+   * Those of a replica, if they include all that were skipped when its data was written. A backup
+   * has that second list on one replica's word, so only the operator adds to the first.
+   */
+  public static Set<String> readFor(Path replicaFolder, Path serviceFolder) throws IOException {
+    Set<String> names = read(replicaFolder);
+    for (String name : read(serviceFolder)) {
+      if (!names.contains(name)) {
+        throw new IOException(
+            "this replica's data was written with command %s skipped. Run 'lockstep sql skip DIR %1$s' on every machine, or remove it from %s if it must be executed"
+                .formatted(name, serviceFolder.resolve(FILE)));
+      }
+    }
+    return names;
   }
 }

@@ -14,6 +14,7 @@ import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.server.engine.Engine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -64,6 +65,7 @@ public final class SqlReplica implements AutoCloseable {
   }
 
   private final Engine engine;
+  private final Set<String> skipped;
   private final SqlService service;
   private final ServiceReplica replica;
   private final SqlEndpoint endpoint;
@@ -76,6 +78,7 @@ public final class SqlReplica implements AutoCloseable {
     ClusterConfig cluster = builder.cluster;
     int id = builder.settings.id();
     engine = builder.engine;
+    skipped = builder.skipped;
     ReplicaSigner signer = new ReplicaSigner(builder.credentials);
     ClusterVerifier verifier = cluster.verifier();
     Verification verification =
@@ -153,6 +156,13 @@ public final class SqlReplica implements AutoCloseable {
   }
 
   private SqlService hosted(ServiceHost host) {
+    if (!skipped.isEmpty()) {
+      try {
+        SkippedCommands.write(host.directory(), skipped); // where backups find them
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
     service.hostOn(host);
     host.runInBackground(this::followViews);
     return service;

@@ -134,11 +134,16 @@ final class CatalogQueries {
     return tables;
   }
 
+  private static boolean groupsByOid(Sql sql) {
+    return IntStream.range(0, sql.size())
+        .anyMatch(at -> sql.has(at, "GROUP BY") && sql.part(at, sql.size()).contains("OID"));
+  }
+
   /** A subquery has no key to group by and no system columns, so such queries stay as they are. */
   private static Sql withoutOwnObjects(Sql given) throws SQLException {
     Sql sql = given;
     List<Integer> tables =
-        given.contains("GROUP BY") || given.contains("TABLEOID") || given.contains("XMIN")
+        groupsByOid(given) || given.contains("TABLEOID") || given.contains("XMIN")
             ? List.of()
             : tables(given);
     for (int i = tables.size() - 1; i >= 0; i--) {

@@ -82,7 +82,10 @@ final class Transactions implements AutoCloseable {
     Optional<Boolean> mode = accessMode(sql, from);
     Optional<String> level = level(sql);
     if (mode.isPresent() && mode.get() != isReadOnly() && session.isInTransaction()) {
-      throw Errors.of("25001", "transaction read-write mode must be set before any query");
+      throw mode.get()
+          ? Errors.unsupported(
+              "a transaction cannot become read-only after its first query; say READ ONLY at its start")
+          : Errors.of("25001", "transaction read-write mode must be set before any query");
     }
     mode.ifPresent(on -> readOnly = on);
     if (level.isPresent()) {

@@ -38,6 +38,7 @@ final class ScriptParser {
   private final StatementSplitter splitter;
   private final @Nullable ScriptInput input;
   private final Handler handler;
+  private final H2Script h2 = new H2Script();
   private @Nullable CopyBlock copy;
   private @Nullable String awaitedEnd;
   private long dumpLine;
@@ -54,6 +55,7 @@ final class ScriptParser {
   }
 
   void add(String text, long line) throws ScriptException, SQLException {
+    h2.add(text, line);
     if (copy != null && CopyBlock.isEnd(text)) {
       copy = null;
       handler.onCopyEnd();
@@ -110,6 +112,7 @@ final class ScriptParser {
   /** Ends the script. */
   void end() throws ScriptException, SQLException {
     List<StatementSplitter.Statement> last = splitter.end();
+    h2.requireWhole(!last.isEmpty());
     if (awaitedEnd != null && copy == null) {
       throw new ScriptException(
           dumpLine,

@@ -1,6 +1,7 @@
 package dev.lockstep.cli.sql.script;
 
 import dev.lockstep.cli.sql.script.StatementSplitter.Statement;
+import dev.lockstep.sql.client.SqlSession;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -349,6 +350,12 @@ public final class ScriptRunner {
       if (connection.getAutoCommit()) {
         errorsBeforeTransaction = report.errors();
         transactionLine = line;
+      }
+      if (target.replicated() && target.postgres()) {
+        SqlSession session = connection.unwrap(SqlSession.class);
+        if (session.client().rulesVersion() >= 4) {
+          session.useTransactionalDdl();
+        }
       }
       connection.setAutoCommit(false);
       report.setInTransaction(true);
