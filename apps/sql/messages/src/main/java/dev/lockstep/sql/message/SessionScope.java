@@ -107,6 +107,16 @@ public record SessionScope(List<String> path, Map<String, String> settings, bool
     return path.size() == 1 ? path.get(0) : text(path, Map.of());
   }
 
+  /**
+   * A comment that differs wherever these settings give a literal another meaning; empty for the
+   * fixed ones. The engine reads literals once, when a text is prepared.
+   */
+  public static String comment(Map<String, String> settings) {
+    Map<String, String> changed = new TreeMap<>(settings);
+    changed.keySet().retainAll(FIXED.keySet());
+    return changed.isEmpty() ? "" : " /* " + changed + " */";
+  }
+
   /** Whether times have another offset than in UTC. */
   public static boolean hasZone(Map<String, String> settings) {
     return !UTC.matcher(settings.getOrDefault("timezone", "UTC")).matches();

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.sql.message.Ordering;
+import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlRows;
@@ -12,6 +13,7 @@ import dev.lockstep.sql.server.determinism.Locking;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
+import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.RowLock;
@@ -44,6 +46,7 @@ final class Execution {
   private final EngineTransaction transaction;
   private final AnalyzedStep step;
   private final Map<String, String> settings;
+  private final String comment;
   private final Set<RowLock> locks = new HashSet<>();
   private long checksum;
 
@@ -53,6 +56,7 @@ final class Execution {
       AnalyzedStep step,
       Map<String, String> settings) {
     this.settings = settings;
+    comment = SessionScope.comment(settings);
     this.database = database;
     this.transaction = transaction;
     this.step = step;
@@ -90,6 +94,9 @@ final class Execution {
   private void enter() throws SQLException {
     if (!settings.isEmpty()) {
       transaction.control().useSettings(settings);
+    }
+    if (database.isPostgresUnderVersion4() && step.has(Trait.CODE)) {
+      transaction.control().planFunctionsFor(comment);
     }
   }
 
@@ -173,7 +180,8 @@ final class Execution {
       values.add(plan.bind(each.parameters(), ids.get(i), UNUSED, 0));
     }
     List<Object[]> returned = new ArrayList<>();
-    long[] counts = transaction.sumTogetherOrNull(first.checksumSql(), values, returned::add);
+    long[] counts =
+        transaction.sumTogetherOrNull(first.checksumSql() + comment, values, returned::add);
     if (counts == null) {
       return null;
     }
@@ -203,7 +211,7 @@ final class Execution {
     }
     SqlResult result =
         transaction.executeForChecksum(
-            analysis.checksumSql(), plan.bind(statement.parameters(), ids, UNUSED, 0));
+            analysis.checksumSql() + comment, plan.bind(statement.parameters(), ids, UNUSED, 0));
     if (!result.isQuery()) {
       return counted(result.updateCount());
     }
@@ -221,7 +229,7 @@ final class Execution {
     Locking locking = step.analyses().get(index).locking();
     SqlResult result =
         transaction.execute(
-            sql, plan.bind(statement.parameters(), ids, UNUSED, 0), 0, statement.keys());
+            sql + comment, plan.bind(statement.parameters(), ids, UNUSED, 0), 0, statement.keys());
     SqlRows rows = result.isQuery() ? result.rowsOrNull() : result.keysOrNull();
     rows.rows().forEach(row -> checksum += ((Number) row[row.length - 1]).longValue());
     SqlRows own = withoutHidden(rows, locking, 1);
@@ -276,7 +284,7 @@ final class Execution {
     String query = locking.query();
     SqlResult result =
         transaction.execute(
-            query == null ? plan.sql() : query,
+            (query == null ? plan.sql() : query) + comment,
             plan.bind(statement.parameters(), ids, UNUSED, 0),
             query == null ? statement.maxRows() : 0,
             statement.keys());

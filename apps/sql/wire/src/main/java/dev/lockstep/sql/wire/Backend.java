@@ -118,7 +118,8 @@ final class Backend implements AutoCloseable {
       link.begin('I').send();
     }
     for (int i = 0; i < all.size(); i++) {
-      if (new Prepared(all.get(i), List.of(), catalog).parameterCount() > 0) {
+      if (!all.get(i).has(0, "PREPARE")
+          && new Prepared(all.get(i), List.of(), catalog).parameterCount() > 0) {
         throw Errors.of("42P02", "a simple query has no parameters");
       } else if (all.size() > 1) {
         transactions.beginImplicit();

@@ -83,6 +83,11 @@ final class Statements {
               .declare(sql, transactions.isOpen(), query -> inGroup(query, arguments));
       case "FETCH", "MOVE" -> transactions.cursors().fetch(sql);
       case "CLOSE" -> transactions.cursors().close(sql);
+      case "PREPARE" ->
+          throw Errors.unsupported(
+              sql.has(1, "TRANSACTION")
+                  ? "two-phase commit is not possible in a replicated database"
+                  : "PREPARE is not supported; let the driver prepare the statement");
       case "UNLISTEN" -> Result.of("UNLISTEN");
       case "DO" -> new DoBlock(transactions, this::withoutArguments).run(sql);
       case "CREATE", "ALTER", "DROP", "COMMENT", "REFRESH" -> {

@@ -40,6 +40,7 @@ final class JdbcConnection {
   private final Connection jdbc;
   private final Map<Key, Prepared> prepared = new LinkedHashMap<>(16, 0.75f, true);
   private String schema = "";
+  private String plannedFor = "";
   private volatile Statement running;
 
   /** The savepoint that stands for its transaction within an {@link OuterTransaction}. */
@@ -317,6 +318,14 @@ final class JdbcConnection {
       } catch (SQLException e) {
         LOG.debug("a statement that ended by itself could not be cancelled", e);
       }
+    }
+  }
+
+  /** A nested one does not know for which settings those before it have planned. */
+  void discardPlansUnlessFor(String settings) throws SQLException {
+    if (isNested() || !settings.equals(plannedFor)) {
+      runUncancelled("DISCARD PLANS");
+      plannedFor = settings;
     }
   }
 

@@ -257,4 +257,9 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   public void useSettings(Map<String, String> settings) throws SQLException {
     PostgresSettings.apply(connection, settings);
   }
+
+  @Override
+  public void planFunctionsFor(String settings) throws SQLException {
+    connection.discardPlansUnlessFor(settings);
+  }
 }

@@ -80,4 +80,11 @@ public interface TransactionControl {
   default void useSettings(Map<String, String> settings) throws SQLException {
     throw new UnsupportedOperationException("only PostgreSQL has settings");
   }
+
+  /**
+   * Makes functions read their literals again if they last ran under other settings.
+   *
+   * @param settings as {@link dev.lockstep.sql.message.SessionScope#comment} gives them
+   */
+  default void planFunctionsFor(String settings) throws SQLException {}
 }

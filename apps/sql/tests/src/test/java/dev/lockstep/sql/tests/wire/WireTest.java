@@ -14,6 +14,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,26 +48,75 @@ class WireTest {
   }
 
   @Test
-  void ddlNeverCommitsAWriteAndARollbackSaysWhatStays() throws Exception {
+  void definitionsAndWritesCommitAndRollBackTogether() throws Exception {
     assertThat(
             psql(
                 """
-        CREATE TABLE a (id int PRIMARY KEY);
-        CREATE FUNCTION add_one() RETURNS int LANGUAGE sql AS 'INSERT INTO a VALUES (5) RETURNING id';
-        BEGIN; INSERT INTO a VALUES (1); CREATE TABLE b (id int); COMMIT;
-        BEGIN; SELECT add_one(); CREATE TABLE b (id int); COMMIT;
-        BEGIN; SAVEPOINT s; CREATE TABLE c (id int); INSERT INTO a VALUES (2); ROLLBACK TO s; COMMIT;
-        BEGIN; DROP TABLE c; ROLLBACK;
-        SELECT 'rows', count(*), to_regclass('b') FROM a;
-        """))
+                CREATE TABLE a (id int PRIMARY KEY);
+                BEGIN; INSERT INTO a VALUES (1); ALTER TABLE a ADD n int; UPDATE a SET n = 5; COMMIT;
+                BEGIN; SAVEPOINT s; CREATE TABLE b (id int); INSERT INTO a VALUES (2); ROLLBACK TO s; COMMIT;
+                BEGIN; TRUNCATE a; INSERT INTO a VALUES ('x'); COMMIT;
+                BEGIN; DROP TABLE a; ROLLBACK;
+                SELECT 'rows', count(*), sum(n), to_regclass('b') FROM a;
+                """))
+        .contains("rows|1|5|\n");
+  }
+
+  /** Sessions share the replica's connections, and so its prepared statements. */
+  @Test
+  void literalsFollowTheSettingsOfEachStatement() throws Exception {
+    String both =
+        "SELECT extract(epoch FROM timestamptz '1970-01-01 09:00')::int, nine(), date '01/02/2003';\n";
+
+    assertThat(
+            psql("CREATE FUNCTION nine() RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN extract(epoch FROM timestamptz '1970-01-01 09:00'); END $$;\n"
+                    + ("SET TIME ZONE 'UTC';\n" + both).repeat(3)
+                    + ("SET TIME ZONE 'Asia/Tokyo'; SET DateStyle = 'ISO, DMY';\n" + both).repeat(3)
+                    + ("SET TIME ZONE 'UTC'; RESET DateStyle;\n" + both).repeat(3))
+                .lines()
+                .filter(line -> line.contains("|")))
+        .containsExactlyElementsOf(
+            Stream.of("32400|32400|2003-01-02", "0|0|2003-02-01", "32400|32400|2003-01-02")
+                .flatMap(line -> Stream.of(line, line, line))
+                .toList());
+  }
+
+  @Test
+  void theEngineDecidesWhatProgramsRelyOn() throws Exception {
+    assertThat(
+            psql(
+                """
+                CREATE SCHEMA other;
+                CREATE TABLE person (id serial PRIMARY KEY, phones text[]);
+                CREATE TABLE pg_search_documents (id int);
+                SET search_path = other, public;
+                INSERT INTO person (phones) VALUES ('[0:1]={work,home}');
+                SELECT 'first', unnest(phones), phones FROM person WHERE id = 1 LIMIT 1;
+                BEGIN; INSERT INTO pg_search_documents VALUES (1); SELECT 'own', count(*) FROM pg_search_documents; COMMIT;
+                SELECT 'triggers', count(*) FROM pg_trigger WHERE tgrelid = 'person'::regclass;
+                BEGIN; DECLARE c CURSOR FOR SELECT 'row', n FROM generate_series(1, 3) n; MOVE 1 c; FETCH 1 c; COMMIT;
+                DO $$ BEGIN DELETE FROM person; END $$;
+                SELECT 'left', count(*) FROM person;
+                """))
         .containsSubsequence(
-            "25001: CREATE TABLE cannot follow",
-            "ROLLBACK",
-            "25001: CREATE TABLE cannot follow",
-            "stays: CREATE TABLE c",
-            "COMMIT",
-            "stays: DROP TABLE c",
-            "rows|0|\n");
+            "first|work|[0:1]={work,home}", "own|1", "triggers|0", "row|2", "left|0");
+  }
+
+  @Test
+  void atReadCommittedAnotherCommitIsNoConflict() throws Exception {
+    try (Connection one = group.front.connect();
+        Connection other = group.front.connect()) {
+      other.createStatement().execute("CREATE TABLE tag (name text PRIMARY KEY, uses int)");
+      other.createStatement().execute("INSERT INTO tag VALUES ('a', 0)");
+      one.setAutoCommit(false);
+
+      assertThat(Front.value(one, "SELECT uses FROM tag")).isEqualTo("0");
+      other.createStatement().execute("UPDATE tag SET uses = uses + 1");
+      one.createStatement().execute("UPDATE tag SET uses = uses + 1");
+      one.commit();
+
+      assertThat(Front.value(other, "SELECT uses FROM tag")).isEqualTo("2");
+    }
   }
 
   @Test
@@ -76,7 +126,7 @@ class WireTest {
             psql(
                 """
         SET DateStyle = 'German';
-        SET enable_seqscan = off;
+        SET xmlbinary = hex;
         BEGIN ISOLATION LEVEL SERIALIZABLE;
         VACUUM;
         SET statement_timeout = '200ms';
@@ -97,16 +147,15 @@ class WireTest {
         """))
         .containsSubsequence(
             "0A000: \"DateStyle\"",
-            "0A000: the setting \"enable_seqscan\"",
+            "0A000: the setting \"xmlbinary\"",
             "0A000: transactions work on snapshots",
             "VACUUM does nothing",
             "held|0|t\nf\n",
-            "54000",
-            "lockstep sql import",
+            "COPY 2000",
             "0A000: COPY supports",
             "COPY, row 2",
             "Check the spelling",
-            "rows|0");
+            "rows|2000");
   }
 
   @Test
