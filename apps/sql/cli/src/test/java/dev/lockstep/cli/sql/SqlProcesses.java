@@ -23,6 +23,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Four replicas of a replicated database as processes, to do harm to. */
 final class SqlProcesses implements AutoCloseable {
@@ -165,6 +167,15 @@ final class SqlProcesses implements AutoCloseable {
         last = e;
       }
     }
+  }
+
+  /** The replica that leads, as the first one reports it. */
+  int leader() {
+    Matcher leader =
+        Pattern.compile("\"leader\" ?: ?(\\d+)")
+            .matcher(Commands.run("sql", "status", directory.toString(), "--json").out());
+    assertThat(leader.find()).isTrue();
+    return Integer.parseInt(leader.group(1));
   }
 
   /** Does harm. */

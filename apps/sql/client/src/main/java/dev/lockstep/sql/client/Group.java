@@ -1,12 +1,15 @@
 package dev.lockstep.sql.client;
 
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.client.Caller;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.config.ClientSettings;
 import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 final class Group {
   private static final long DEFERRED_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long DEFERRED_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final long PROXY_NANOS =
+      TimeUnit.MICROSECONDS.toNanos(ClientSettings.defaults().timing().callTimeoutMicros());
 
   /** Under a lease, a command is ordered in parts. */
   private static final int LEASED_BYTES_MAX = 64 << 20;
@@ -57,9 +63,19 @@ final class Group {
 
   /** An ordered command, without waiting. */
   CompletableFuture<byte[]> order(SqlCommand command) throws SQLException {
+    return order(command, proxy);
+  }
+
+  /** The same for one that may take until a deadline, if that is later than the proxy's own. */
+  CompletableFuture<byte[]> order(SqlCommand command, long deadline) throws SQLException {
+    long nanos = deadline - System.nanoTime();
+    return order(command, nanos > PROXY_NANOS ? proxy.withTimeout(Duration.ofNanos(nanos)) : proxy);
+  }
+
+  private CompletableFuture<byte[]> order(SqlCommand command, Caller caller) throws SQLException {
     byte[] bytes = command.encode();
     if (isLeased()) {
-      return orderParts(bytes, 0);
+      return orderParts(bytes, 0, caller);
     } else if (bytes.length > commandBytesMax) {
       throw SqlErrors.exception(
           new SqlFailure(
@@ -71,10 +87,10 @@ final class Group {
                   + commandBytesMax
                   + " that the group orders at a time; do it in several transactions"));
     }
-    return order(bytes);
+    return order(bytes, caller);
   }
 
-  private CompletableFuture<byte[]> orderParts(byte[] whole, int from) {
+  private CompletableFuture<byte[]> orderParts(byte[] whole, int from, Caller caller) {
     int to = Math.min(whole.length, from + commandBytesMax / 2);
     SqlCommand.Lease.Action action =
         to < whole.length ? SqlCommand.Lease.Action.PART : leaseOrNull.action();
@@ -85,14 +101,15 @@ final class Group {
                     leaseOrNull.transaction(),
                     leaseOrNull.index(),
                     Arrays.copyOfRange(whole, from, to))
-                .encode());
-    return to < whole.length ? reply.thenComposeAsync(any -> orderParts(whole, to)) : reply;
+                .encode(),
+            caller);
+    return to < whole.length ? reply.thenComposeAsync(any -> orderParts(whole, to, caller)) : reply;
   }
 
-  private CompletableFuture<byte[]> order(byte[] bytes) {
+  private CompletableFuture<byte[]> order(byte[] bytes, Caller caller) {
     AtomicBoolean dissent = new AtomicBoolean();
     CompletableFuture<byte[]> reply =
-        proxy.invokeOrderedAsync(
+        caller.invokeOrderedAsync(
             bytes,
             (one, other) -> {
               boolean same = SqlReply.isSame(one, other);
@@ -133,7 +150,7 @@ final class Group {
   /** A question, which usually is not ordered. */
   CompletableFuture<byte[]> ask(SqlCommand command) {
     return isLeased()
-        ? orderParts(command.encode(), 0)
+        ? orderParts(command.encode(), 0, proxy)
         : proxy.invokeUnorderedAsync(command.encode(), SqlReply::isSame, all -> all.get(0));
   }
 
@@ -178,7 +195,7 @@ final class Group {
   /** An ordered command and its answer; asks again during a checkpoint or another's lease. */
   SqlReply call(SqlCommand command, long deadline) throws SQLException {
     for (long since = System.nanoTime(); ; pause(since, deadline)) {
-      SqlReply reply = await(order(command), deadline);
+      SqlReply reply = await(order(command, deadline), deadline);
       if (!(reply instanceof SqlReply.Deferred)) {
         return reply;
       }

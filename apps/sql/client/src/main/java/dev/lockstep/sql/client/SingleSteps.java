@@ -101,6 +101,8 @@ final class SingleSteps {
         if (result.failureOrNull() == null) {
           writing = null;
           alone.commit(System.nanoTime() + nanos);
+        } else if (route.group().isLeased()) {
+          alone.confirmFailure(System.nanoTime() + nanos);
         }
         if (!isConflict(result.failureOrNull()) || attempts == TRIES_MAX) {
           return result;

@@ -369,7 +369,7 @@ final class WriteTransaction implements SessionLinks.Listener {
     try {
       Map<Integer, byte[]> given = vouchers.given();
       CompletableFuture<byte[]> call =
-          route.group().order(claims.commit(id, given, route.group().commandBytesMax()));
+          route.group().order(claims.commit(id, given, route.group().commandBytesMax()), deadline);
       place.committing(!given.isEmpty());
       SqlReply reply = route.group().await(call, deadline);
       if (!(reply instanceof SqlReply.Committed)) {
@@ -425,6 +425,22 @@ final class WriteTransaction implements SessionLinks.Listener {
     } catch (SQLException e) {
       rollback();
       throw e;
+    }
+  }
+
+  /**
+   * Throws unless f+1 replicas fail as the master has. A lease can go on after a failure, and no
+   * commit would check it.
+   */
+  void confirmFailure(long deadline) throws SQLException {
+    if (!mendable) {
+      throw SqlErrors.exception(failure);
+    }
+    followers.passOn(id, attempt, master);
+    if (!vouchers.gather(id, attempt, claims.all(), deadline)) {
+      route.group().order(new SqlCommand.Suspect(epoch));
+      throw SqlErrors.exception(
+          "40001", "the replicas do not fail as the master has; run it again");
     }
   }
 

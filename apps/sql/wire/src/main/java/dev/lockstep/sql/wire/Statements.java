@@ -92,7 +92,7 @@ final class Statements {
       case "DO" -> new DoBlock(transactions, this::withoutArguments).run(sql);
       case "CREATE", "ALTER", "DROP", "COMMENT", "REFRESH" -> {
         Result substitute = new Substitutes(transactions, link, this::withoutArguments).run(sql);
-        yield substitute == null ? inGroup(sql, arguments) : substitute;
+        yield substitute == null ? define(sql, arguments) : substitute;
       }
       case "RESET" -> settingCommands.reset(sql);
       case "SHOW" -> settingCommands.show(sql);
@@ -114,6 +114,21 @@ final class Statements {
     return execute(sql, List.of());
   }
 
+  /** A table that a query has filled is reported with the number of its rows. */
+  private Result define(Sql sql, List<Argument> arguments) throws SQLException {
+    Result result = inGroup(sql, arguments);
+    int name = sql.has(1, "UNLOGGED") ? 3 : 2;
+    if (!result.tag().equals("CREATE TABLE")
+        || sql.has(name, "IF NOT EXISTS")
+        || !Verbs.fills(sql)) {
+      return result;
+    }
+    String table = sql.part(name, name + (sql.has(name + 1, ".") ? 3 : 1)).text();
+    SqlRows count =
+        transactions.execute(SqlStatement.of("SELECT count(*) FROM " + table)).rowsOrNull();
+    return Result.of("SELECT " + count.rows().get(0)[0]);
+  }
+
   private Result setConstraints(Sql sql) throws SQLException {
     if (!transactions.isReadOnly()) {
       transactions.execute(SqlStatement.of(sql.text()));
@@ -122,6 +137,10 @@ final class Statements {
   }
 
   private Result inGroup(Sql sql, List<Argument> arguments) throws SQLException {
+    if (sql.contains("PG_LOCKS")) {
+      throw Errors.unsupported(
+          "pg_locks shows one replica's own locks, and not those of this connection");
+    }
     SqlResult result =
         CatalogQueries.isOne(sql, database.catalogues())
             ? SqlResult.ofRows(catalog.query(bind(sql, arguments, true)))

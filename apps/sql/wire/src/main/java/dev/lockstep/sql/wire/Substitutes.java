@@ -44,6 +44,9 @@ final class Substitutes {
       }
       notice("CONCURRENTLY has no effect here; other statements wait");
       runner.run(sql.replacing(index, index + 2, "INDEX"));
+    } else if (sql.contains("DETACH PARTITION") && sql.has(sql.size() - 1, "CONCURRENTLY")) {
+      notice("CONCURRENTLY has no effect here; other statements wait");
+      runner.run(sql.part(0, sql.size() - 1));
     } else if (sql.has(1, "MATERIALIZED VIEW") && !sql.has(0, "ALTER")) {
       transactions.beginImplicit();
       return materialized(sql);

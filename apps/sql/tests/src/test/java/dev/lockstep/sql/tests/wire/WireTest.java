@@ -95,11 +95,19 @@ class WireTest {
                 BEGIN; INSERT INTO pg_search_documents VALUES (1); SELECT 'own', count(*) FROM pg_search_documents; COMMIT;
                 SELECT 'triggers', count(*) FROM pg_trigger WHERE tgrelid = 'person'::regclass;
                 BEGIN; DECLARE c CURSOR FOR SELECT 'row', n FROM generate_series(1, 3) n; MOVE 1 c; FETCH 1 c; COMMIT;
+                CREATE TABLE copied AS SELECT id FROM person;
+                SELECT count(*) FROM pg_locks;
                 DO $$ BEGIN DELETE FROM person; END $$;
                 SELECT 'left', count(*) FROM person;
                 """))
         .containsSubsequence(
-            "first|work|[0:1]={work,home}", "own|1", "triggers|0", "row|2", "left|0");
+            "first|work|[0:1]={work,home}",
+            "own|1",
+            "triggers|0",
+            "row|2",
+            "SELECT 1",
+            "0A000: pg_locks",
+            "left|0");
   }
 
   @Test
