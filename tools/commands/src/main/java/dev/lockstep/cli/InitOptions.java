@@ -85,7 +85,7 @@ public final class InitOptions extends PlacementOptions {
   }
 
   /** The version of the rules under which the group starts. */
-  int rulesVersion() throws IOException {
+  public int rulesVersion() throws IOException {
     return rules.version(join == null ? List.of() : join);
   }
 

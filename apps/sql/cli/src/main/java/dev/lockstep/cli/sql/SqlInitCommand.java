@@ -140,14 +140,21 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
       throw bad(
           "--locale is C or a name like en_US.UTF-8, and needs --engine postgres without --database");
     }
+    // Replicas of release 0.4, which need the earlier rules, would ignore a locale.
+    boolean knowsLocales = makesServers && options.rulesVersion() >= 3;
+    String chosen = locale != null ? locale : knowsLocales ? "C.UTF-8" : "C";
+    if (!knowsLocales && !chosen.equals("C")) {
+      throw bad(
+          "--locale needs version 3 of the group's rules; leave out --rules, and upgrade all replicas in --join");
+    }
     Limits limits = limits();
     ClusterDirectory made =
         options.create(
             "sql",
             count,
             (builder, keys) -> {
-              if (makesServers && !"C".equals(locale)) {
-                builder.parameter(LOCALE, locale == null ? "C.UTF-8" : locale);
+              if (!chosen.equals("C")) {
+                builder.parameter(LOCALE, chosen);
               }
               weigh(builder.faults(faults).limits(limits));
             });

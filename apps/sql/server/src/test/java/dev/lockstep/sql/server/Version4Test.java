@@ -85,6 +85,19 @@ class Version4Test {
   }
 
   @Test
+  void aReplicaWithAnotherLocaleDoesNotLoadTheState() throws Exception {
+    try (LoneReplica other =
+        new LoneReplica(
+            PostgresServer.start(folder.resolve("unicode"), 0, "C.UTF-8").engine(),
+            null,
+            Set.of())) {
+      assertThat(other.read("select upper('ö')")).isEqualTo("[[Ö]]");
+      assertThatThrownBy(() -> other.restore(empty))
+          .hasMessageContaining("changes its case differently");
+    }
+  }
+
+  @Test
   void aValueThatWouldNotLoadIsRefusedInAnyTypeThatContainsIt() throws Exception {
     define(
         "create domain page as xml",

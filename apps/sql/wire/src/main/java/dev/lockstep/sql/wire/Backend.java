@@ -112,7 +112,7 @@ final class Backend implements AutoCloseable {
   }
 
   private void query(FrontendMessage message) throws IOException, SQLException {
-    List<Sql> all = Sql.split(message.string());
+    List<Sql> all = Substitutes.withoutTemporaryFunction(Sql.split(message.string()));
     message.end();
     if (all.isEmpty()) {
       link.begin('I').send();

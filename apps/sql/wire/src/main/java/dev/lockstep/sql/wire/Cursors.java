@@ -90,7 +90,11 @@ final class Cursors {
   private Cursor find(String name) throws SQLException {
     Cursor cursor = open.get(name);
     if (cursor == null) {
-      throw Errors.of("34000", "cursor \"" + name + "\" does not exist");
+      throw Errors.of(
+          "34000",
+          "cursor \""
+              + name
+              + "\" does not exist\n  Hint: Only cursors of DECLARE can be used, not those that a function opens.");
     }
     return cursor;
   }

@@ -240,7 +240,7 @@ final class Settings {
   }
 
   private static SQLException unknown(String name) {
-    return name.contains(".")
+    return SessionScope.isApplications(name.toLowerCase(Locale.ROOT))
         ? Errors.of("42704", "unrecognized configuration parameter \"" + name + "\"")
         : Errors.unsupported(
             "the setting \"" + name + "\" is not supported by a replicated database");

@@ -3,6 +3,8 @@ package dev.lockstep.sql.wire;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,33 @@ final class Substitutes {
     this.transactions = transactions;
     this.link = link;
     this.runner = runner;
+  }
+
+  /**
+   * The statements of one message. If the first makes a temporary function and the last drops it,
+   * it becomes an ordinary one, which nobody else sees before the commit.
+   */
+  static List<Sql> withoutTemporaryFunction(List<Sql> given) throws SQLException {
+    if (given.size() < 2
+        || !given.get(0).has(0, "CREATE OR REPLACE FUNCTION PG_TEMP .")
+        || !given
+            .get(given.size() - 1)
+            .has(0, "DROP FUNCTION IF EXISTS PG_TEMP . " + given.get(0).word(6))) {
+      return given;
+    }
+    String name = given.get(0).word(6);
+    List<Sql> all = new ArrayList<>();
+    for (Sql each : given) {
+      // It must not replace a lasting function of that name.
+      Sql sql = all.isEmpty() ? each.replacing(0, 3, "CREATE") : each;
+      for (int at = sql.size() - 1; at >= 0; at--) {
+        if (sql.has(at, "PG_TEMP . " + name)) {
+          sql = sql.replacing(at, at + 3, sql.part(at + 2, at + 3).text());
+        }
+      }
+      all.add(sql);
+    }
+    return all;
   }
 
   /** Null if the statement needs no substitute. */

@@ -161,7 +161,8 @@ class ApplicationsTest {
 
   @Test
   void sequelize() throws Exception {
-    assertThat(node("sequelize")).contains("SequelizeUniqueConstraintError", "left 1");
+    assertThat(node("sequelize"))
+        .contains("SequelizeUniqueConstraintError", "Grace true", "left 1");
   }
 
   @Test

@@ -26,6 +26,10 @@ async function main() {
   const found = await Owner.findOne({ where: { name: 'Ada' }, include: Task, order: [[Task, 'id']] });
   console.log(found.tasks.map((task) => [task.id, task.state, task.due]));
   await Task.destroy({ where: { state: 'done' } });
+  for (const name of ['Ada', 'Grace']) {
+    const [owner, created] = await Owner.findOrCreate({ where: { name } });
+    console.log(owner.name, created);
+  }
   console.log('left', await Task.count());
   await db.close();
 }
