@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ final class Statements {
           "UNLISTEN",
           "DO",
           "REFRESH");
+
+  private static final List<String> SESSION_VIEWS =
+      List.of("PG_LOCKS", "PG_CURSORS", "PG_PREPARED_STATEMENTS", "PG_STAT_ACTIVITY");
 
   /** The columns are null for a statement without rows. */
   record Description(List<PgType> parameters, @Nullable List<Result.Column> columns) {}
@@ -137,9 +141,15 @@ final class Statements {
   }
 
   private Result inGroup(Sql sql, List<Argument> arguments) throws SQLException {
-    if (sql.contains("PG_LOCKS")) {
-      throw Errors.unsupported(
-          "pg_locks shows one replica's own locks, and not those of this connection");
+    for (String view : SESSION_VIEWS) {
+      if (sql.contains(view)) {
+        throw Errors.unsupported(
+            view.toLowerCase(Locale.ROOT)
+                + " shows one replica's own sessions, and not this connection");
+      }
+    }
+    if (sql.contains("WHERE CURRENT OF")) {
+      throw Errors.unsupported("WHERE CURRENT OF is not supported; name the row by its key");
     }
     SqlResult result =
         CatalogQueries.isOne(sql, database.catalogues())

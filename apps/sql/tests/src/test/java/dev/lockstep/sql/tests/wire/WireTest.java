@@ -97,6 +97,7 @@ class WireTest {
                 BEGIN; DECLARE c CURSOR FOR SELECT 'row', n FROM generate_series(1, 3) n; MOVE 1 c; FETCH 1 c; COMMIT;
                 CREATE TABLE copied AS SELECT id FROM person;
                 SELECT count(*) FROM pg_locks;
+                DELETE FROM person WHERE CURRENT OF c;
                 DO $$ BEGIN DELETE FROM person; END $$;
                 SELECT 'left', count(*) FROM person;
                 """))
@@ -107,6 +108,7 @@ class WireTest {
             "row|2",
             "SELECT 1",
             "0A000: pg_locks",
+            "0A000: WHERE CURRENT OF",
             "left|0");
   }
 
