@@ -91,7 +91,7 @@ final class Bases {
 
   /** Rolls back the open transactions, and begins the next one. */
   void renew(ReplicatedState state) {
-    open.abandonAll();
+    open.interruptAll(state);
     current.retire();
     earlier.add(current);
     earlier.removeIf(Base::isClosed);

@@ -73,6 +73,12 @@ final class OpenTransactions {
     }
   }
 
+  /** Rolls all back for a reason of the group's, after which their clients may begin again. */
+  void interruptAll(ReplicatedState state) {
+    open.forEach((key, each) -> state.interrupt(key, each.transaction.beginning().circumstances()));
+    abandonAll();
+  }
+
   void abandonAll() {
     List.copyOf(open.keySet()).forEach(this::abandon);
   }

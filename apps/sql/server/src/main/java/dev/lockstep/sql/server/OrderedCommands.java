@@ -188,8 +188,7 @@ final class OrderedCommands {
           : useLease(transactions, use, entry.context());
     } else if (command instanceof SqlCommand.Renew renew) {
       TransactionKey earlier = new TransactionKey(client, renew.earlier());
-      Plan.Circumstances kept = transactions.circumstancesOf(earlier, circumstances);
-      open.abandon(earlier);
+      Plan.Circumstances kept = transactions.takeOver(earlier, circumstances);
       return transact(transactions, renew.begin(), entry.context(), kept);
     } else if (command instanceof SqlCommand.Upgrade) {
       return upgrade(2, changes -> changes.upgrade(now));
@@ -259,7 +258,8 @@ final class OrderedCommands {
       return new SqlReply.Deferred();
     }
     state.version4OrNull.grant =
-        new Version4State.Grant(holder, transactions().circumstancesOf(holder, present));
+        new Version4State.Grant(holder, transactions().takeOver(holder, present));
+    state.version4OrNull.interruptions.returnDrawn(holder, database.sequences());
     transactions().endAll();
     bases.begin(state);
     lease = new SchemaLease(database, state);

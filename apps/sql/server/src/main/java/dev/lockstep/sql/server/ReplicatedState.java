@@ -3,6 +3,7 @@ package dev.lockstep.sql.server;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
+import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.engine.Dialect;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -100,6 +101,13 @@ final class ReplicatedState {
 
   private static <T> List<T> before(List<T> list, int count, int later) {
     return list.subList(list.size() - later - count, list.size() - later);
+  }
+
+  /** See {@link Interruptions}; nothing before version 4. */
+  void interrupt(TransactionKey key, Plan.Circumstances circumstances) {
+    if (version4OrNull != null) {
+      version4OrNull.interruptions.add(key, circumstances);
+    }
   }
 
   /** Null unless a transaction has the lease. */

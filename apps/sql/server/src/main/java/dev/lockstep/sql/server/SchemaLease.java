@@ -161,7 +161,7 @@ final class SchemaLease {
         marks.subList(index, marks.size()).clear();
       } else {
         outer.rollbackTo(index);
-        returnTo(marks.get(index), true);
+        returnTo(marks.get(index));
         marks.subList(index + 1, marks.size()).clear();
       }
       return new SqlReply.Done();
@@ -170,9 +170,9 @@ final class SchemaLease {
     }
   }
 
-  private void returnTo(Mark mark, boolean keepsDrawn) {
+  private void returnTo(Mark mark) {
     state.keepDefinitions(mark.definitions);
-    database.sequences().returnTo(mark.sequences, keepsDrawn);
+    database.sequences().returnTo(mark.sequences);
     if (state.version != mark.version) {
       state.version++;
       database.refresh();
@@ -200,7 +200,12 @@ final class SchemaLease {
       }
       reply = new SqlReply.Failed(TransactionRun.failureOf(database, e));
     }
-    returnTo(marks.get(0), action != SqlCommand.Lease.Action.YIELD);
+    returnTo(marks.get(0));
+    if (action == SqlCommand.Lease.Action.YIELD) {
+      state.interrupt(grant.holder(), grant.circumstances());
+      state.version4OrNull.interruptions.addDrawn(
+          grant.holder(), marks.get(0).sequences, database.sequences());
+    }
     return reply;
   }
 

@@ -156,15 +156,14 @@ final class Sequences implements Numbers {
   /**
    * Undoes the definitions since a {@link #copy}. In PostgreSQL, values that were drawn stay drawn.
    */
-  void returnTo(Sequences earlier, boolean keepsDrawn) {
+  void returnTo(Sequences earlier) {
     Sequences now = copy();
     states.keySet().retainAll(earlier.states.keySet());
     generations.keySet().retainAll(earlier.states.keySet());
     generations.putAll(earlier.generations);
     earlier.states.forEach(
         (name, then) -> {
-          SequenceState drawn =
-              keepsDrawn && now.sequenceOf(source(name)) != null ? now.state(name) : then;
+          SequenceState drawn = now.sequenceOf(source(name)) != null ? now.state(name) : then;
           states.put(name, then.at(drawn.value(), drawn.called()).equals(drawn) ? drawn : then);
         });
   }

@@ -133,10 +133,17 @@ final class Transactions {
       // Somebody lies: the master, or this client. It is believed as often as others are.
       mastership.suspect(key.client(), now);
     }
-    if (verdict == Commit.Verdict.CHANGED) {
+    if (verdict == Commit.Verdict.CONFLICT) {
+      state.interrupt(key, beginning.circumstances());
+    } else if (verdict == Commit.Verdict.CHANGED) {
       changed(commit.effect(), now);
     }
     database.locks().announce(Set.of());
+    if (verdict == Commit.Verdict.UNAPPLIED && database.isPostgresUnderVersion4()) {
+      return SqlReply.Failed.of(
+          "0A000",
+          "the rows that a statement wrote cannot be written again in UTC and with the default settings, as a checkpoint would load them; make the table's constraints independent of settings, or use plain INSERT, UPDATE and DELETE");
+    }
     return verdict.failureOrNull() == null
         ? new SqlReply.Committed(state.version)
         : new SqlReply.Failed(verdict.failureOrNull());
@@ -212,10 +219,17 @@ final class Transactions {
     return reply;
   }
 
-  /** Those of an open transaction, or else the given ones. */
-  Plan.Circumstances circumstancesOf(TransactionKey key, Plan.Circumstances otherwise) {
+  /**
+   * Ends a transaction that is to be repeated, under version 4 of the rules. Returns its time and
+   * seed if they are known, or else the present ones.
+   */
+  Plan.Circumstances takeOver(TransactionKey key, Plan.Circumstances present) {
     OpenTransactions.Open earlier = open.get(key);
-    return earlier == null ? otherwise : earlier.transaction().beginning().circumstances();
+    if (earlier != null) {
+      state.interrupt(key, earlier.transaction().beginning().circumstances());
+      open.abandon(key);
+    }
+    return state.version4OrNull.interruptions.take(key, present);
   }
 
   /** Ends those of clients. */
@@ -225,6 +239,7 @@ final class Transactions {
   }
 
   void endAll() {
+    open.interruptAll(state);
     endOpen();
     bases.retireAndAwait();
     verification.awaitReaders();

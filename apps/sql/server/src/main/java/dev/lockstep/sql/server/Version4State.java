@@ -9,7 +9,6 @@ import dev.lockstep.sql.server.engine.DatabaseLocale;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +25,8 @@ final class Version4State {
 
   /** One for each of the last definitions on PostgreSQL; those before them are older. */
   final List<Footprint> definitions = new ArrayList<>();
+
+  final Interruptions interruptions = new Interruptions();
 
   /** A {@link Base} begins with each grant, so its log has all that the lease has done. */
   @Nullable Grant grant;
@@ -62,13 +63,10 @@ final class Version4State {
   void write(ByteWriter out) {
     out.bytes(locale).flag(wasNew).i32(definitions.size());
     definitions.forEach(each -> each.write(out));
+    interruptions.write(out);
     out.i64(nextGrantMicros).flag(grant != null);
     if (grant != null) {
-      UUID client = grant.holder.client();
-      out.i64(client.getMostSignificantBits())
-          .i64(client.getLeastSignificantBits())
-          .i64(grant.holder.number());
-      out.i64(grant.circumstances.timestampMicros()).i64(grant.circumstances.seed());
+      Interruptions.write(out, grant.holder, grant.circumstances);
     }
   }
 
@@ -77,12 +75,11 @@ final class Version4State {
     for (int i = in.count(Integer.BYTES); i > 0; i--) {
       state.definitions.add(Footprint.read(in));
     }
+    state.interruptions.read(in);
     state.nextGrantMicros = in.i64();
     if (in.flag()) {
       state.grant =
-          new Grant(
-              new TransactionKey(new UUID(in.i64(), in.i64()), in.i64()),
-              new Plan.Circumstances(in.i64(), in.i64()));
+          new Grant(Interruptions.readKey(in), new Plan.Circumstances(in.i64(), in.i64()));
     }
     return state;
   }

@@ -8,7 +8,9 @@ import dev.lockstep.sql.message.SqlCommand.Lease.Action;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
+import dev.lockstep.sql.message.StepResult;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -135,6 +137,36 @@ class SchemaLeaseTest {
 
     act(Action.ROLL_BACK, 0);
     assertUnchanged();
+  }
+
+  private static String valueInLease(String sql) throws Exception {
+    SqlReply reply = replica.order(new Lease(Action.RUN, 1, 0, statement(sql).encode()));
+    return Arrays.toString(
+        ((StepResult.Done) ((SqlReply.Result) reply).result()).result().rowsOrNull().rows().get(0));
+  }
+
+  @Test
+  void aHolderThatYieldsGetsItsTimeAndItsValuesAgain() throws Exception {
+    String query = "select now()::text, gen_random_uuid()::text, nextval('price_id_seq')";
+    String first = valueInLease(query);
+    act(Action.YIELD, 0);
+    replica.restore(replica.checkpoint());
+    replica.clockMicros += 1_000_000;
+
+    act(Action.TAKE, 0);
+
+    assertThat(valueInLease(query)).isEqualTo(first);
+  }
+
+  @Test
+  void valuesThatItHasDrawnGoToNobodyElseWhileItYields() throws Exception {
+    String draw = "select nextval('price_id_seq')";
+    assertThat(valueInLease(draw)).isEqualTo("[1]");
+    act(Action.YIELD, 0);
+
+    assertThat(replica.rows(draw)).isEqualTo("[[2]]");
+    act(Action.TAKE, 0);
+    assertThat(valueInLease(draw)).isEqualTo("[3]");
   }
 
   /** How long another client asks, once a second, until its statement is executed. */

@@ -147,6 +147,26 @@ class Version4Test {
         .isEqualTo("[[3]]");
   }
 
+  /** PostgreSQL derives these names from the columns' old names, and from the order of OIDs. */
+  @Test
+  void aLoadLeavesIndexesAsTheyWereMade() throws Exception {
+    define(
+        "create table k (id int primary key, a int)",
+        "create index on k (a)",
+        "create unique index on k using btree (a) where a > 0",
+        "alter table k rename a to b",
+        "insert into k values (1, 1)");
+    assertLoadsAsItIs();
+
+    define("create table copy (like k including indexes)");
+
+    assertThat(
+            replica.read(
+                "select indexname::text from pg_indexes where tablename = 'copy' and indexdef not like '%UNIQUE%'"))
+        .isEqualTo("[[copy_a_idx]]");
+    assertThat(failureOf("insert into k values (1, 2)").sqlState()).isEqualTo("23505");
+  }
+
   /** Release f31d5d4a wrote it. Row 1 has XML with a vertical tab, also within an array. */
   @Test
   void aCheckpointOfVersion3WithUnreadableXmlOpensWhole() throws Exception {

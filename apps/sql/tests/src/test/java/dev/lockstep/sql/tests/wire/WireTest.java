@@ -113,6 +113,38 @@ class WireTest {
   }
 
   @Test
+  void aMigrationCanCheckItsDeferredConstraints() throws Exception {
+    assertThat(
+            psql(
+                """
+                CREATE TABLE node (id int PRIMARY KEY, up int REFERENCES node DEFERRABLE INITIALLY DEFERRED);
+                BEGIN; CREATE TABLE leased (id int);
+                INSERT INTO node SELECT 1, 2;
+                SET CONSTRAINTS ALL IMMEDIATE;
+                ROLLBACK;
+                """))
+        .containsSubsequence("INSERT 0 1", "ERROR:  23", "ROLLBACK");
+  }
+
+  @Test
+  void aTransactionKeepsItsTimeWhenASchemaChangeRestartsIt() throws Exception {
+    try (Connection one = group.front.connect();
+        Connection other = group.front.connect()) {
+      other
+          .createStatement()
+          .execute(
+              "CREATE TABLE token (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now())");
+      one.setAutoCommit(false);
+      String shown = Front.value(one, "INSERT INTO token DEFAULT VALUES RETURNING id::text || at");
+
+      other.createStatement().execute("CREATE TABLE unrelated (id int)");
+      one.commit();
+
+      assertThat(Front.value(other, "SELECT id::text || at FROM token")).isEqualTo(shown);
+    }
+  }
+
+  @Test
   void atReadCommittedAnotherCommitIsNoConflict() throws Exception {
     try (Connection one = group.front.connect();
         Connection other = group.front.connect()) {
