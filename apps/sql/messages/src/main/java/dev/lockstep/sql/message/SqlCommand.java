@@ -184,7 +184,7 @@ public sealed interface SqlCommand {
       ROLL_BACK_TO,
       COMMIT,
       ROLL_BACK,
-      /** Also rolls back the sequences, because the holder will repeat its steps. */
+      /** Rolls back, and keeps what the holder needs to repeat its steps. */
       YIELD
     }
 

@@ -285,7 +285,7 @@ public final class SqlService
     }
     if (trials.hasFailed()) {
       warnings.add(
-          "its checkpoint does not load, so backups and new replicas would fail; correct the row that its log names");
+          "its checkpoint does not load, so backups and new replicas would fail; its log has the reason");
     }
     return warnings;
   }

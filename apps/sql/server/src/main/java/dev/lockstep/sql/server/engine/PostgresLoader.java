@@ -8,31 +8,39 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyOutputStream;
 
-/** Takes rows in by COPY, and builds the plain indexes afterwards. */
+/** Takes rows in by COPY. On a replica's own server, it fills the indexes afterwards. */
 @NullMarked
 final class PostgresLoader extends JdbcLoader {
 
-  /** Those on which nothing depends, and which their definition describes wholly. */
-  private static final String PLAIN_INDEXES =
-      """
-      SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid) FROM pg_index JOIN pg_class c ON c.oid = indexrelid
-      WHERE indexrelid >= 16384 AND relkind = 'i' AND indexprs IS NULL AND indpred IS NULL AND obj_description(c.oid, 'pg_class') IS NULL
-        AND NOT (indisunique OR indisexclusion OR indisclustered OR relispartition)
-      ORDER BY indexrelid""";
+  private static final String INDEXES =
+      "SELECT oid FROM pg_catalog.pg_class WHERE oid >= 16384 AND relkind = 'i' AND relnamespace <> 'pg_toast'::regnamespace";
+
+  /**
+   * Writes pass these by until REINDEX. Dropping and making them anew would change their OIDs and
+   * their columns' names, from which later definitions derive names.
+   */
+  private static final String SUSPEND_INDEXES =
+      "UPDATE pg_catalog.pg_index SET indisready = false WHERE indexrelid IN (" + INDEXES + ")";
+
+  /**
+   * Chooses how XML is read, in any type that contains it. Earlier rules committed XML that
+   * PostgreSQL computes but does not accept, and their checkpoints must load.
+   */
+  private static final String READ_XML_WITH =
+      "UPDATE pg_catalog.pg_type SET typinput = 'pg_catalog.%s'::regproc WHERE oid = 'pg_catalog.xml'::regtype";
 
   private final Connection connection;
   private final PostgresControl.Layout layout;
-  private final Map<String, String> indexes = new LinkedHashMap<>();
+  private final List<String> reindexing = new ArrayList<>();
   private final @Nullable PostgresServer ownServer;
   private String table = "";
   private @Nullable Writer copy;
@@ -45,11 +53,12 @@ final class PostgresLoader extends JdbcLoader {
     this.layout = layout;
     this.ownServer = ownServer;
     if (ownServer != null) {
-      ownServer.checkXml(false);
+      ownServer.administer(SUSPEND_INDEXES + "; " + READ_XML_WITH.formatted("textin"));
+      PostgresCatalog.each(
+          connection,
+          "SELECT 'REINDEX INDEX ' || oid::regclass FROM (" + INDEXES + ") i ORDER BY oid",
+          row -> reindexing.add(row.getString(1)));
     }
-    PostgresCatalog.each(
-        connection, PLAIN_INDEXES, row -> indexes.put(row.getString(1), row.getString(2)));
-    run(indexes.keySet());
     run(List.of("SET session_replication_role = replica"));
   }
 
@@ -144,10 +153,10 @@ final class PostgresLoader extends JdbcLoader {
   public void finish() throws SQLException {
     endCopy();
     super.finish();
-    run(indexes.values());
+    run(reindexing);
     connection.commit();
     if (ownServer != null) {
-      ownServer.checkXml(true);
+      ownServer.administer(READ_XML_WITH.formatted("xml_in"));
     }
   }
 }

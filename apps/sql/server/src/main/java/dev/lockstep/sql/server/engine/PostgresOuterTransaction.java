@@ -45,6 +45,12 @@ final class PostgresOuterTransaction implements OuterTransaction {
 
   /** Also before a definition, after which the rows may not fit their tables any more. */
   void checkApplied() throws SQLException {
+    requireDeferred();
+    unchecked.clear();
+  }
+
+  /** The same where not every replica may execute it, so it forgets nothing. */
+  void requireDeferred() throws SQLException {
     for (PostgresConstraints each : unchecked) {
       if (!each.deferredHold(connection)) {
         throw new SQLException(
@@ -52,7 +58,6 @@ final class PostgresOuterTransaction implements OuterTransaction {
             "23000");
       }
     }
-    unchecked.clear();
   }
 
   @Override

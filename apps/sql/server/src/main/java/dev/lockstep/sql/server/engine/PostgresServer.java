@@ -336,16 +336,11 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether XML is checked when it is read from text, in any type that contains it. Earlier rules
-   * committed XML that PostgreSQL computes but does not read, and their checkpoints must load.
-   */
-  void checkXml(boolean checks) throws SQLException {
+  /** Runs a statement of Lockstep's own as the superuser, and commits it. */
+  void administer(String sql) throws SQLException {
     try (Connection connection = new Driver().connect(address(), new Properties());
         Statement statement = connection.createStatement()) {
-      statement.execute(
-          "UPDATE pg_catalog.pg_type SET typinput = 'pg_catalog.%s'::regproc WHERE oid = 'pg_catalog.xml'::regtype"
-              .formatted(checks ? "xml_in" : "textin"));
+      statement.execute(sql);
     }
   }
 

@@ -34,6 +34,9 @@ final class PostgresTransaction extends JdbcTransaction {
   private static final Pattern PLAIN_CHANGE =
       Pattern.compile("(?is)\\s*+(insert|update|delete)\\b(?!.*returning)");
 
+  private static final Pattern CHECKS_NOW =
+      Pattern.compile("(?is)\\s*+set\\s+constraints\\b.*\\bimmediate\\b");
+
   private interface Work<T> {
     T run() throws SQLException;
   }
@@ -64,6 +67,10 @@ final class PostgresTransaction extends JdbcTransaction {
   public SqlResult execute(
       String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
       throws SQLException {
+    PostgresOuterTransaction outer = engine.outerOrNull();
+    if (outer != null && CHECKS_NOW.matcher(sql).lookingAt()) {
+      outer.requireDeferred();
+    }
     return remembered(() -> super.execute(sql, parameters, maxRows, keys));
   }
 
