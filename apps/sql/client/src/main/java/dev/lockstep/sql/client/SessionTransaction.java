@@ -172,6 +172,7 @@ final class SessionTransaction {
       }
       return use.of(lease);
     }
+    open.claims().restorePlainReads();
     String schema = firstSchema;
     for (int i = 0; i < count; i++) {
       SqlStep step = open.claims().step(i);

@@ -78,24 +78,21 @@ final class WriteTransaction implements SessionLinks.Listener {
     boolean checked = route.client().rules().isVersion2(deadline);
     WriteTransaction transaction =
         new WriteTransaction(route, schema, route.crowds().join(first), checked, retries);
-    transaction.begin(false, deadline);
+    transaction.begin(false, false, deadline);
     return transaction;
   }
 
-  private void begin(boolean renews, long deadline) throws SQLException {
-    long earlier = id;
-    id = client.newTransactionId();
-    vouchers.forget();
-    client.links().listen(id, this);
+  private void begin(boolean renews, boolean mayHaveHeld, long deadline) throws SQLException {
+    long next = client.newTransactionId();
     boolean begun = false;
     try {
       if (!renews) {
         place.awaitTurn(deadline);
         place.begun();
       }
-      SqlCommand.Begin begin = new SqlCommand.Begin(id, schema);
+      SqlCommand.Begin begin = new SqlCommand.Begin(next, schema);
       SqlReply reply =
-          route.group().call(renews ? new SqlCommand.Renew(earlier, begin) : begin, deadline);
+          renews ? renew(begin, mayHaveHeld, deadline) : route.group().call(begin, deadline);
       if (!(reply instanceof SqlReply.Begun known)) {
         throw Group.unexpected(reply);
       }
@@ -107,20 +104,37 @@ final class WriteTransaction implements SessionLinks.Listener {
       Thread.currentThread().interrupt();
       throw SqlErrors.exception("57014", "interrupted while waiting for other transactions");
     } finally {
-      if (!begun) {
+      client.links().forget(id);
+      id = next;
+      attempt = 0;
+      answers.clear();
+      vouchers.forget();
+      if (begun) {
+        client.links().listen(id, this);
+      } else {
         place.leave(false);
-        client.links().forget(id);
       }
     }
+  }
+
+  private SqlReply renew(SqlCommand.Begin begin, boolean mayHaveHeld, long deadline)
+      throws SQLException {
+    Renewal renewal = new Renewal(route.group(), claims, id, begin);
+    return mayHaveHeld && claims.havePlainReads()
+        ? renewal.confirmed(
+            vouchers, attempt, () -> followers.passOn(id, attempt, master), deadline)
+        : renewal.unconfirmed(deadline);
   }
 
   /**
    * The group has ended the transaction, or another one was committed first. If its steps come to
    * the same on a snapshot of now, it might as well have begun now, and nobody notices.
    *
+   * @param mayHaveHeld whether only a new step has failed, so that the earlier ones may still stand
    * @return whether it is under way again; if not, it is rolled back
    */
-  private boolean begunAgain(SqlFailure why, long deadline) throws SQLException {
+  private boolean begunAgain(SqlFailure why, boolean mayHaveHeld, long deadline)
+      throws SQLException {
     if (why.isConflict() && !retries.readCommitted()) {
       place.conflict(claims.size());
     }
@@ -129,9 +143,9 @@ final class WriteTransaction implements SessionLinks.Listener {
     }
     boolean again = false;
     try {
-      SqlFailure hindrance;
+      SqlFailure hindrance = null;
       do {
-        hindrance = onNewSnapshotOrNull(deadline);
+        hindrance = onNewSnapshotOrNull(mayHaveHeld && hindrance == null, deadline);
       } while (hindrance != null
           && retries.readCommitted()
           && retries.allow(hindrance, claims, deadline));
@@ -148,15 +162,11 @@ final class WriteTransaction implements SessionLinks.Listener {
   }
 
   /** Begins anew and repeats the steps; returns why that fails, if it does. */
-  private SqlFailure onNewSnapshotOrNull(long deadline) throws SQLException {
-    if (retries.readCommitted()) {
-      client.links().forget(id);
-    } else {
+  private SqlFailure onNewSnapshotOrNull(boolean mayHaveHeld, long deadline) throws SQLException {
+    if (!retries.readCommitted()) {
       end();
     }
-    attempt = 0;
-    answers.clear();
-    begin(retries.readCommitted(), deadline);
+    begin(retries.readCommitted(), mayHaveHeld, deadline);
     try {
       if (!repeat(deadline)) {
         replaceMaster(deadline);
@@ -175,7 +185,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       failure = SqlErrors.STALE_SNAPSHOT; // stays if anything goes wrong
       mendable = false;
       if (route.group().isStale(new SqlCommand.CheckLock(key, id, -1), deadline)
-          && !begunAgain(failure, deadline)) {
+          && !begunAgain(failure, false, deadline)) {
         throw SqlErrors.exception(failure);
       }
       failure = before;
@@ -242,7 +252,7 @@ final class WriteTransaction implements SessionLinks.Listener {
         replaceMaster(deadline);
         send(index, step);
       } else if (answer.result().failureOrNull() != null
-          && begunAgain(answer.result().failureOrNull(), deadline)) {
+          && begunAgain(answer.result().failureOrNull(), true, deadline)) {
         send(index, step);
       } else if (answer.result().needsValues()) {
         step = route.ids().supply(step, answer.result(), deadline);
@@ -382,7 +392,7 @@ final class WriteTransaction implements SessionLinks.Listener {
         gatherVouchers(deadline);
         return false;
       }
-      if (begunAgain(SqlErrors.failure(e), deadline)) {
+      if (begunAgain(SqlErrors.failure(e), false, deadline)) {
         return false;
       }
       throw e;
@@ -396,7 +406,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       return;
     }
     if (vouchers.metConflict(attempt)) {
-      if (begunAgain(SqlFailure.conflict(), deadline)) {
+      if (begunAgain(SqlFailure.conflict(), false, deadline)) {
         return;
       }
       rollback();

@@ -159,8 +159,13 @@ public sealed interface SqlCommand {
     }
   }
 
-  /** Rolls back a transaction, and begins another with its time and seed on a new snapshot. */
-  record Renew(long earlier, Begin begin) implements SqlCommand {}
+  /**
+   * Rolls back a transaction, and begins another with its time and seed on a new snapshot.
+   *
+   * @param commit empty, or an encoded {@link Commit} of the earlier one. The new one then begins
+   *     only if that could have been committed here, so its reads were true and its locks have held
+   */
+  record Renew(long earlier, Begin begin, byte[] commit) implements SqlCommand {}
 
   /**
    * Something is done with the lease that gives one transaction the whole database.
@@ -236,7 +241,11 @@ public sealed interface SqlCommand {
     } else if (this instanceof UpgradeTo4 upgrade) {
       writeSignatures(out.u8(37).bytes(upgrade.locale), upgrade.signatures);
     } else if (this instanceof Renew renew) {
-      out.u8(38).i64(renew.earlier).i64(renew.begin.transaction).text(renew.begin.schema);
+      out.u8(38)
+          .i64(renew.earlier)
+          .i64(renew.begin.transaction)
+          .text(renew.begin.schema)
+          .bytes(renew.commit);
     } else if (this instanceof Lease lease) {
       out.u8(39)
           .u8(lease.action.ordinal())
@@ -306,7 +315,11 @@ public sealed interface SqlCommand {
           case 35 -> new UpgradeTo3(signatures(in));
           case 36 -> new CheckLock(in.i64(), in.i64(), in.i64());
           case 37 -> new UpgradeTo4(in.bytes(ResultHash.BYTES), signatures(in));
-          case 38 -> new Renew(in.i64(), new Begin(in.i64(), MessageCodec.name(in)));
+          case 38 ->
+              new Renew(
+                  in.i64(),
+                  new Begin(in.i64(), MessageCodec.name(in)),
+                  in.bytes(Integer.MAX_VALUE));
           case 39 ->
               new Lease(
                   action(Lease.Action.values(), in.u8()),

@@ -62,6 +62,7 @@ final class Commit {
   private final boolean vouched;
   private final boolean overtaken;
   private Effect effect = Effect.NONE;
+  private boolean rehearses;
 
   /**
    * @param vouched whether f+1 replicas have signed that the steps come to what is claimed
@@ -88,14 +89,24 @@ final class Commit {
     return effect;
   }
 
+  /** Finds out all that {@link #carryOut} does but for deferred constraints, and rolls back. */
+  Verdict rehearse() {
+    rehearses = true;
+    return carryOut();
+  }
+
   Verdict carryOut() {
     if (!agreed.areValid()) {
       transaction.rollback();
       return Verdict.FALSE;
     }
     TransactionRun run = transaction.continuedOrNull(claims);
+    if (run == null && rehearses) {
+      // The master has also done the step that failed. That is no reason to stop all others.
+      run = rewoundOrNull(transaction.beginning().transaction());
+    }
     if (run != null && (run.isUnguarded() || !agreed.isEmpty())) {
-      run = agreed.needExclusiveAccess(run.transaction()) ? null : rewoundOrNull(run);
+      run = agreed.needExclusiveAccess(run.transaction()) ? null : rewoundOrNull(run.transaction());
     }
     if (run == null) {
       return again();
@@ -109,10 +120,10 @@ final class Commit {
   }
 
   /** Other replicas may do its steps only now, so that is what counts. */
-  private TransactionRun rewoundOrNull(TransactionRun run) {
+  private TransactionRun rewoundOrNull(EngineTransaction begun) {
     try {
-      run.transaction().rewind();
-      return newRun(run.transaction());
+      begun.rewind();
+      return newRun(begun);
     } catch (SQLException e) {
       return null; // the engine has ended it, and holds the snapshot elsewhere
     }
@@ -128,6 +139,9 @@ final class Commit {
     if (database.locks().conflicts(run.runner().locks(), transaction.beginning().version())) {
       run.transaction().rollback();
       return Verdict.CONFLICT;
+    } else if (rehearses) {
+      run.transaction().rollback();
+      return Verdict.UNCHANGED;
     }
     try {
       run.transaction().commit();
@@ -231,6 +245,9 @@ final class Commit {
 
   /** Checks deferred constraints; returns why the transaction fails, if it does. */
   private Verdict finishOrNull(TransactionRun run) throws TransactionRun.Disturbed {
+    if (rehearses) {
+      return null;
+    }
     SqlFailure late = run.finish();
     if (late != null) {
       return late.isConflict() ? Verdict.CONFLICT : Verdict.VIOLATED;

@@ -187,9 +187,7 @@ final class OrderedCommands {
           ? grant(new TransactionKey(client, use.transaction()), circumstances)
           : useLease(transactions, use, entry.context());
     } else if (command instanceof SqlCommand.Renew renew) {
-      TransactionKey earlier = new TransactionKey(client, renew.earlier());
-      Plan.Circumstances kept = transactions.takeOver(earlier, circumstances);
-      return transact(transactions, renew.begin(), entry.context(), kept);
+      return transactions.renew(renew, entry.context(), circumstances);
     } else if (command instanceof SqlCommand.Upgrade) {
       return upgrade(2, changes -> changes.upgrade(now));
     } else if (command instanceof SqlCommand.UpgradeTo3) {

@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
@@ -97,7 +98,44 @@ final class Transactions {
     return new SqlReply.Begun(now, mastership.master(), state.epoch);
   }
 
+  SqlReply renew(SqlCommand.Renew renew, MessageContext context, Plan.Circumstances present) {
+    TransactionKey earlier = new TransactionKey(context.client(), renew.earlier());
+    if (renew.commit().length > 0 && !bases.isDraining()) {
+      SqlReply rehearsed = rehearse(earlier, renew.commit(), context);
+      if (rehearsed instanceof SqlReply.Failed) {
+        return rehearsed;
+      }
+    }
+    Plan.Circumstances kept = takeOver(earlier, present);
+    SqlReply reply =
+        begin(
+            new TransactionKey(context.client(), renew.begin().transaction()),
+            renew.begin().schema(),
+            kept,
+            context.timestampMicros());
+    if (reply instanceof SqlReply.Deferred) {
+      state.interrupt(earlier, kept);
+    }
+    return reply;
+  }
+
+  private SqlReply rehearse(TransactionKey key, byte[] encoded, MessageContext context) {
+    try {
+      return SqlCommand.decode(encoded) instanceof SqlCommand.Commit command
+              && command.transaction() == key.number()
+          ? end(key, command, context, true)
+          : SqlReply.Failed.of("08P01", "a renewal carries the commit of its earlier transaction");
+    } catch (RefusedException e) {
+      return OrderedCommands.malformed(e);
+    }
+  }
+
   SqlReply commit(TransactionKey key, SqlCommand.Commit command, MessageContext context) {
+    return end(key, command, context, false);
+  }
+
+  private SqlReply end(
+      TransactionKey key, SqlCommand.Commit command, MessageContext context, boolean rehearses) {
     long now = context.timestampMicros();
     OpenTransactions.Open ending = open.get(key);
     if (ending == null) {
@@ -128,12 +166,12 @@ final class Transactions {
             vouched,
             ending.version() != state.version);
     database.locks().announce(ending.transaction().locks());
-    Commit.Verdict verdict = commit.carryOut();
+    Commit.Verdict verdict = rehearses ? commit.rehearse() : commit.carryOut();
     if (verdict == Commit.Verdict.FALSE) {
       // Somebody lies: the master, or this client. It is believed as often as others are.
       mastership.suspect(key.client(), now);
     }
-    if (verdict == Commit.Verdict.CONFLICT) {
+    if (rehearses || verdict == Commit.Verdict.CONFLICT) {
       state.interrupt(key, beginning.circumstances());
     } else if (verdict == Commit.Verdict.CHANGED) {
       changed(commit.effect(), now);

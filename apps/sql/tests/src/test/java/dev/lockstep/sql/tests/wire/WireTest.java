@@ -200,6 +200,56 @@ class WireTest {
             "rows|2000");
   }
 
+  /** The log's row is the first write, so the transaction has a snapshot when it loads the page. */
+  @Test
+  void atReadCommittedAReadNeedNotRepeatUnlessALockGuardedIt() throws Exception {
+    try (Connection one = group.front.connect();
+        Connection other = group.front.connect()) {
+      other.createStatement().execute("CREATE TABLE page (id int PRIMARY KEY, hits int)");
+      other.createStatement().execute("INSERT INTO page VALUES (1, 0), (2, 0)");
+      one.setAutoCommit(false);
+
+      for (String first :
+          List.of("INSERT INTO page VALUES (3, 0)", "SELECT 1 FROM page WHERE id = 1 FOR UPDATE")) {
+        one.createStatement().execute(first);
+        Front.value(one, "SELECT sum(hits) FROM page");
+        other.createStatement().execute("UPDATE page SET hits = hits + 1 WHERE id < 3");
+        String save = "UPDATE page SET hits = hits + 10 WHERE id = 2";
+        if (first.startsWith("INSERT")) {
+          one.createStatement().execute(save);
+          one.commit();
+        } else {
+          assertThatThrownBy(() -> one.createStatement().execute(save))
+              .extracting("SQLState")
+              .isEqualTo("40001");
+          one.rollback();
+        }
+      }
+
+      assertThat(Front.value(other, "SELECT array_agg(hits ORDER BY id) FROM page"))
+          .isEqualTo("{2,12,0}");
+    }
+  }
+
+  @Test
+  void aReadThatWasLeftOutCountsAgainWhenItsLockIsLost() throws Exception {
+    try (Connection one = group.front.connect();
+        Connection other = group.front.connect()) {
+      other.createStatement().execute("CREATE TABLE seat (id int PRIMARY KEY, sold int)");
+      other.createStatement().execute("INSERT INTO seat VALUES (1, 0), (2, 0)");
+      one.setAutoCommit(false);
+      one.createStatement().execute("SELECT 1 FROM seat WHERE id = 1 FOR UPDATE");
+      Front.value(one, "SELECT sold FROM seat WHERE id = 1");
+      other.createStatement().execute("UPDATE seat SET sold = 5 WHERE id = 2");
+      one.createStatement().execute("UPDATE seat SET sold = 6 WHERE id = 2");
+      one.createStatement().execute("UPDATE seat SET sold = 1 WHERE id = 1");
+
+      other.createStatement().execute("UPDATE seat SET sold = sold + 1 WHERE id = 1");
+
+      assertThatThrownBy(one::commit).extracting("SQLState").isEqualTo("40001");
+    }
+  }
+
   @Test
   void aWrongPasswordKeyOrMessageHarmsNoOtherConnection() throws Exception {
     try (Connection holder = group.front.connect();
