@@ -192,7 +192,15 @@ final class Copy {
               ? insertEach(transactions, columns, rows, read - rows.size())
               : transactions.execute(insertOfAll(columns, rows)).updateCount();
     }
-    return Result.of("COPY " + inserted);
+    // PostgreSQL counts the rows that the trigger of a view has taken, whatever it returns.
+    return Result.of("COPY " + (inserted < read && isView() ? read : inserted));
+  }
+
+  private boolean isView() throws SQLException {
+    return !catalog
+        .rows(
+            "SELECT 1 FROM pg_catalog.pg_class WHERE oid = ?::regclass AND relkind = 'v'", table())
+        .isEmpty();
   }
 
   private static boolean hasRow(String data, int at) {

@@ -113,6 +113,21 @@ class WireTest {
   }
 
   @Test
+  void aCopyIntoAViewCountsItsRows() throws Exception {
+    assertThat(
+            psql(
+                """
+                CREATE VIEW sink AS SELECT 1 AS n;
+                CREATE FUNCTION swallow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+                CREATE TRIGGER swallow INSTEAD OF INSERT ON sink FOR EACH ROW EXECUTE FUNCTION swallow();
+                COPY sink FROM STDIN;
+                1
+                \\.
+                """))
+        .contains("COPY 1");
+  }
+
+  @Test
   void aMigrationCanCheckItsDeferredConstraints() throws Exception {
     assertThat(
             psql(
