@@ -131,7 +131,7 @@ final class SessionPort implements AutoCloseable {
                 cluster.tls()
                     ? new TlsIdentity(credentials.tlsKey(), List.of(credentials.tlsCertificate()))
                     : null,
-                new SessionTrust(),
+                new SessionTrust(trust, settings),
                 NetworkLimits.forClients(cluster.view().limits())),
             endpoint,
             new NetworkCounters());
@@ -145,7 +145,8 @@ final class SessionPort implements AutoCloseable {
     port = wanted;
   }
 
-  private final class SessionTrust implements Trust {
+  /** Native TLS keeps it reachable, so it must not lead to the port or the replica. */
+  private record SessionTrust(ClusterTrust trust, ReplicaSettings settings) implements Trust {
     @Override
     public int replicaOf(byte[] subjectPublicKeyInfo) {
       return trust.replicaOf(subjectPublicKeyInfo);

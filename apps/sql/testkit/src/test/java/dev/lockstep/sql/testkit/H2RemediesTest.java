@@ -38,4 +38,9 @@ class H2RemediesTest extends RemediesContract {
     run("alter table item add d varchar(20)", "update item set d = " + value);
     assertThat(rows("select count(distinct d) from item")).isEqualTo("3");
   }
+
+  @Test
+  void anAggregateWithoutAnOrderIsRefused() {
+    refused("select string_agg(name, ',') from item", "ORDER BY");
+  }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.H2Engine;
+import java.lang.ref.WeakReference;
 import java.sql.SQLException;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -69,5 +70,22 @@ class LocalSqlClusterTest {
               }
             })
         : engine;
+  }
+
+  /** A process replaces its replica whenever the database fails. */
+  @Test
+  void aClosedReplicaFreesItsMemory() throws Exception {
+    try (LocalSqlCluster cluster = LocalSqlCluster.start()) {
+      WeakReference<Engine> closed = new WeakReference<>(cluster.engine(3));
+      cluster.kill(3);
+      cluster.restart(3);
+
+      for (int i = 0; i < 20 && closed.get() != null; i++) {
+        System.gc();
+        Thread.sleep(100);
+      }
+
+      assertThat(closed.get()).isNull();
+    }
   }
 }

@@ -44,4 +44,10 @@ class PostgresRemediesTest extends RemediesContract {
         "alter table item alter name type date using name::date");
     assertThat(rows("select count(*) from item where name >= current_date - 1")).isEqualTo("3");
   }
+
+  @Test
+  void anAggregateKeepsTheOrderOfItsSubquery() throws SQLException {
+    assertThat(rows("select string_agg(name, ',') from (select name from item order by id desc) i"))
+        .isEqualTo("c,b,a");
+  }
 }

@@ -41,7 +41,6 @@ abstract class RemediesContract extends SharedDatabase {
 
   @Test
   void anOrderMakesAggregatesAndDrawnValuesEqual() throws SQLException {
-    refused("select string_agg(name, ',') from item", "ORDER BY");
     assertThat(rows("select string_agg(name, ',' order by id), sum(price) from item"))
         .isEqualTo("a,b,c 0.60");
     run(
