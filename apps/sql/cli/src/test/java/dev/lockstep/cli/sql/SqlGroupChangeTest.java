@@ -207,7 +207,7 @@ class SqlGroupChangeTest {
   void aNewReplicaUsesTheServerThatItsOwnerNames() throws Exception {
     start("postgres");
     shell("create table t (id int primary key); insert into t values (7)");
-    try (PostgresServer own = PostgresServer.start(folder.resolve("own"), 0)) {
+    try (PostgresServer own = PostgresServer.start(folder.resolve("own"), 0, "C.UTF-8")) {
       view("add", "--host=127.0.0.1");
       new DatabaseFile(own.address().replace("user=postgres", "user=lockstep"))
           .write(processes.replica(4));

@@ -42,7 +42,7 @@ class SqlStatusTest {
     String shop = folder.resolve("shop").toString();
     try (SqlProcesses processes = new SqlProcesses(folder, "postgres")) {
       for (int id = 0; id < 3; id++) {
-        servers.add(PostgresServer.start(folder.resolve("own-" + id), 0));
+        servers.add(PostgresServer.start(folder.resolve("own-" + id), 0, "C.UTF-8"));
         new DatabaseFile(servers.get(id).address().replace("user=postgres", "user=lockstep"))
             .write(processes.replica(id));
       }

@@ -358,6 +358,11 @@ class WireClientsTest {
       group.cluster.lie(master, answer -> withNumber(answer, 666));
       assertThat(Front.value(connection, "SELECT n FROM tally")).isEqualTo("1");
       connection.setAutoCommit(false);
+      assertThat(Front.value(connection, "SELECT n FROM tally"))
+          .as("at READ COMMITTED")
+          .isEqualTo("1");
+      connection.rollback();
+      connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
       assertThat(
               Front.value(connection, "SELECT relnatts::int FROM pg_class WHERE relname = 'tally'"))
           .isEqualTo("1");
@@ -443,6 +448,7 @@ class WireClientsTest {
         int replica = id;
         group.cluster.lie(id, answer -> withNumber(answer, replica));
       }
+      connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
       connection.setAutoCommit(false);
       return Integer.parseInt(Front.value(connection, "SELECT -1"));
     } finally {
