@@ -4,6 +4,7 @@ import dev.lockstep.sql.message.SessionMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 
 /** Passes the steps that the master has done on to the other replicas. One thread at a time. */
@@ -25,6 +26,7 @@ final class Followers {
   private int passedOn;
 
   private long passedOnNanos;
+  private final AtomicBoolean hasNewConnection = new AtomicBoolean();
 
   Followers(ReplicatedSqlClient client, Claims claims) {
     this.client = client;
@@ -37,6 +39,11 @@ final class Followers {
     passedOnNanos = System.nanoTime();
   }
 
+  /** What was sent to that replica before is lost. Any thread. */
+  void onConnected() {
+    hasNewConnection.set(true);
+  }
+
   /** In the optimised variant the others follow the master, by several steps at a time. */
   boolean isDue() {
     return client.settings().variant() == SqlVariant.OPTIMISED
@@ -47,6 +54,9 @@ final class Followers {
   /** Has the other replicas do what the master has done. */
   void passOn(long transaction, int attempt, int master) {
     List<SessionMessage> messages = new ArrayList<>();
+    if (hasNewConnection.getAndSet(false)) {
+      passedOn = 0;
+    }
     for (; passedOn < claims.size(); passedOn++) {
       messages.add(
           new SessionMessage.Operation(

@@ -48,8 +48,7 @@ record Renewal(Group group, Claims claims, long earlier, SqlCommand.Begin begin)
         } else if (e.getErrorCode() != SqlFailure.UNTRIED) {
           return unconfirmed(deadline);
         }
-        passOn.run();
-        if (!vouchers.gather(earlier, attempt, claims.all(), until)) {
+        if (!vouchers.gather(earlier, attempt, claims.all(), passOn, until)) {
           return unconfirmed(deadline);
         }
       }

@@ -90,12 +90,19 @@ final class Vouchers {
    * Asks replicas, which were sent the steps of a transaction, until enough of them vouch for what
    * the client saw; one more than the last time, which was not enough.
    *
+   * @param passOn sends the steps that they lack
    * @return false if too few can do them in time, or they come to something else
    */
-  boolean gather(long transaction, int attempt, List<SqlCommand.Claim> claims, long deadline) {
+  boolean gather(
+      long transaction,
+      int attempt,
+      List<SqlCommand.Claim> claims,
+      Runnable passOn,
+      long deadline) {
     byte[] digest = SqlVoucher.digest(transaction, claims);
     int wanted = Math.max(client.faults(), given.size()) + 1;
     for (long pause = PAUSE_NANOS; ; pause = Math.min(PAUSE_NANOS_MAX, 2 * pause)) {
+      passOn.run();
       Map<Integer, byte[]> equal = new TreeMap<>();
       int others = 0;
       for (Map.Entry<Integer, SessionMessage.Voucher> each : heard.entrySet()) {

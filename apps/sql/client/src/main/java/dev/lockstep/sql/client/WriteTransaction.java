@@ -121,8 +121,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       throws SQLException {
     Renewal renewal = new Renewal(route.group(), claims, id, begin);
     return mayHaveHeld && claims.havePlainReads()
-        ? renewal.confirmed(
-            vouchers, attempt, () -> followers.passOn(id, attempt, master), deadline)
+        ? renewal.confirmed(vouchers, attempt, this::passOn, deadline)
         : renewal.unconfirmed(deadline);
   }
 
@@ -261,11 +260,15 @@ final class WriteTransaction implements SessionLinks.Listener {
       } else {
         claims.add(step, answer.result());
         if (answer.result().failureOrNull() == null && followers.isDue()) {
-          followers.passOn(id, attempt, master);
+          passOn();
         }
         return answer.result().visible();
       }
     }
+  }
+
+  private void passOn() {
+    followers.passOn(id, attempt, master);
   }
 
   private void send(int index, SqlStep step) {
@@ -374,7 +377,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** False if it must be tried again, since the transaction is under way again or vouched for. */
   private boolean committed(long deadline) throws SQLException {
     if (client.settings().variant() == SqlVariant.OPTIMISED) {
-      followers.passOn(id, attempt, master);
+      passOn();
     }
     try {
       Map<Integer, byte[]> given = vouchers.given();
@@ -401,8 +404,7 @@ final class WriteTransaction implements SessionLinks.Listener {
 
   /** Tries again after a conflict or an outvoted master; rolls back if too few vouch. */
   private void gatherVouchers(long deadline) throws SQLException {
-    followers.passOn(id, attempt, master);
-    if (vouchers.gather(id, attempt, claims.all(), deadline)) {
+    if (vouchers.gather(id, attempt, claims.all(), this::passOn, deadline)) {
       return;
     }
     if (vouchers.metConflict(attempt)) {
@@ -446,8 +448,7 @@ final class WriteTransaction implements SessionLinks.Listener {
     if (!mendable) {
       throw SqlErrors.exception(failure);
     }
-    followers.passOn(id, attempt, master);
-    if (!vouchers.gather(id, attempt, claims.all(), deadline)) {
+    if (!vouchers.gather(id, attempt, claims.all(), this::passOn, deadline)) {
       route.group().order(new SqlCommand.Suspect(epoch));
       throw SqlErrors.exception(
           "40001", "the replicas do not fail as the master has; run it again");
@@ -485,6 +486,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   @Override
   public void onConnected(int replica) {
     answers.onConnection(replica, true);
+    followers.onConnected();
   }
 
   @Override
