@@ -118,8 +118,8 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
 
   @Override
   public Integer call() throws IOException {
-    if (faults < 1 || 3 * faults + 1 > REPLICAS_MAX) {
-      throw bad("--faults is " + faults + " but must be 1 to " + (REPLICAS_MAX - 1) / 3);
+    if (faults < 0 || 3 * faults + 1 > REPLICAS_MAX) {
+      throw bad("--faults is " + faults + " but must be 0 to " + (REPLICAS_MAX - 1) / 3);
     }
     int count = 3 * faults + (heavy.isEmpty() ? 1 : 2);
     options.refuseWithJoin("--database");

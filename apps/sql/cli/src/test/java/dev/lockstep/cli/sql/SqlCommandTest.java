@@ -75,6 +75,16 @@ class SqlCommandTest {
   }
 
   @Test
+  void aGroupCanHaveOneReplica() {
+    Path shop = directory.resolve("shop");
+
+    assertThat(run("sql", "init", shop.toString(), "--faults=-1")).isEqualTo(2);
+    assertThat(run("sql", "init", shop.toString(), "--faults=0")).isZero();
+    assertThat(shop.resolve("replica-0")).exists();
+    assertThat(shop.resolve("replica-1")).doesNotExist();
+  }
+
+  @Test
   void onlyGroupsWithoutEarlierReplicasGetALocale() throws Exception {
     Path shop = directory.resolve("shop");
     Path mixed = directory.resolve("mixed");
