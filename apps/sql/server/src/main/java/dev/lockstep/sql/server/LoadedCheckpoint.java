@@ -1,6 +1,7 @@
 package dev.lockstep.sql.server;
 
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.crypto.DurableMove;
 import dev.lockstep.services.command.ByteReader;
 import dev.lockstep.services.command.ByteWriter;
 import dev.lockstep.services.command.RefusedException;
@@ -16,7 +17,6 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.NavigableSet;
@@ -142,7 +142,7 @@ final class LoadedCheckpoint implements AutoCloseable {
       channel.force(true);
       checkpointBytes = channel.size();
     }
-    Files.move(checkpoint, folder.resolve(position + CHECKPOINT), StandardCopyOption.ATOMIC_MOVE);
+    DurableMove.replace(checkpoint, folder.resolve(position + CHECKPOINT));
     delete(each -> each < position);
   }
 
