@@ -1,5 +1,6 @@
 package dev.lockstep.cli.etcd;
 
+import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.StoreParameters;
 import dev.lockstep.cli.InitCommand;
 import dev.lockstep.config.ClusterDirectory;
@@ -31,6 +32,11 @@ final class EtcdInitCommand extends InitCommand {
   /** Made by picocli. */
   EtcdInitCommand() {
     super(Map.of(StoreParameters.MARK, "1"), "2MiB");
+  }
+
+  @Override
+  protected int firstServiceVersion() {
+    return EtcdService.JUMPING_VERSION;
   }
 
   @Override

@@ -24,6 +24,7 @@ import dev.lockstep.apps.etcd.proto.ResponseHeader;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.WatchCreateRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
+import dev.lockstep.apps.etcd.store.EtcdService;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,7 +91,9 @@ class DifferentialTest {
   void theLayoutOnDiskAnswersLikeEtcd() throws Exception {
     try (DirectStore store = DirectStore.onDisk("512MiB")) {
       own = store.connect(1);
-      run(1, SEEDS, store);
+      run(1, SEEDS / 2, store);
+      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      run(1 + SEEDS / 2, SEEDS / 2, store);
     }
   }
 

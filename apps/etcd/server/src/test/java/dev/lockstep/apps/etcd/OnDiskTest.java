@@ -9,11 +9,17 @@ import dev.lockstep.apps.etcd.proto.KeyValue;
 import dev.lockstep.apps.etcd.proto.LeaseGrantRequest;
 import dev.lockstep.apps.etcd.proto.LeaseRevokeRequest;
 import dev.lockstep.apps.etcd.proto.PutRequest;
+import dev.lockstep.apps.etcd.proto.PutResponse;
 import dev.lockstep.apps.etcd.proto.RangeRequest;
+import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.apps.etcd.store.KeyRange;
+import dev.lockstep.config.ReservedParameters;
+import dev.lockstep.testkit.TestHost;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +64,33 @@ class OnDiskTest {
           .extracting(KeyValue::getKey)
           .isEqualTo(keys);
       assertThat(etcd.kv.range(all().setCountOnly(true).build()).getCount()).isEqualTo(keys.size());
+    }
+  }
+
+  @Test
+  void underVersion2APutDoesNotReadTheValueThatItReplaces() throws IOException {
+    TestHost host = new TestHost(Map.of(ReservedParameters.STORE, ReservedParameters.DISK));
+    try (DirectStore store = new DirectStore(host)) {
+      Connection etcd = store.connect(1);
+      etcd.kv.put(put(text("k"), "a").build());
+      assertThat(host.store().get(text("lk").toByteArray())).as("as in 0.4").hasSize(20);
+
+      store.contexts.upgrade(store.service, EtcdService.JUMPING_VERSION);
+      etcd.kv.put(put(text("k"), "b").build());
+      store.reload();
+      PutResponse third = etcd.kv.put(put(text("k"), "c").setPrevKv(true).build());
+      assertThat(third.getPrevKv().getValue()).isEqualTo(text("b"));
+      etcd.kv.put(put(text("k"), "").setIgnoreValue(true).build());
+      assertThat(etcd.kv.range(all().build()).getKvs(0).getValue()).isEqualTo(text("c"));
+
+      // Without the newest version, a put that read it would fail.
+      List<byte[]> versionRows = new ArrayList<>();
+      host.store().scan(new byte[] {'v'}, new byte[] {'w'}, (row, value) -> versionRows.add(row));
+      host.store().delete(versionRows.get(0));
+      etcd.kv.put(put(text("k"), "e").build());
+      assertThat(etcd.kv.range(all().build()).getKvs(0))
+          .extracting(KeyValue::getCreateRevision, KeyValue::getVersion, KeyValue::getValue)
+          .containsExactly(2L, 5L, text("e"));
     }
   }
 

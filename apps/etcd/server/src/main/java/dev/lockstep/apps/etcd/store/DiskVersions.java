@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   'v', key, position    i64 create, i64 count, i64 lease, the value
- *   'l', key              the position of its live version, and i64 its lease
+ *   'l', key              the position of its live version, and i64 its lease; if it was written
+ *                         under version 2 of the service, also i64 create and i64 count
  *   's', key              nothing: its live version has a lease
  *   'e', position         the key of the event
  * </pre>
@@ -36,11 +37,14 @@ final class DiskVersions implements Versions {
   private static final byte LEASED = 's';
   private static final byte EVENT = 'e';
   private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES;
+  private static final int SHORT_LIVE_BYTES = POSITION_BYTES + Long.BYTES;
+  private static final int LIVE_BYTES = SHORT_LIVE_BYTES + 2 * Long.BYTES;
   private static final int DELETED_AT_ONCE = 1024;
 
   private final SortedStore store;
   private long liveKeys;
   private long bytes;
+  private boolean indexesHeaders;
 
   /** No event is below this. Only a shortcut: the index is slow to pass many deleted entries. */
   private byte[] firstEvent = {EVENT};
@@ -171,16 +175,37 @@ final class DiskVersions implements Versions {
     return position == null ? null : at(key, ByteBuffer.wrap(position));
   }
 
+  @Override
+  public @Nullable Version liveHeader(byte[] key) {
+    byte[] live = store.get(row(LIVE, key));
+    if (live == null) {
+      return null;
+    }
+    ByteBuffer in = ByteBuffer.wrap(live);
+    if (live.length == SHORT_LIVE_BYTES) {
+      return at(key, in);
+    }
+    long mod = in.getLong();
+    int index = in.getInt();
+    long lease = in.getLong();
+    return new Version(key, Version.NOTHING, in.getLong(), mod, index, in.getLong(), lease);
+  }
+
+  @Override
+  public void indexHeaders(boolean on) {
+    indexesHeaders = on;
+  }
+
   /** In two steps, because only a key's first row names its second. */
   @Override
-  public void prefetchLive(List<byte[]> keys) {
-    List<byte[]> rows = new ArrayList<>(keys.stream().map(key -> row(LIVE, key)).toList());
+  public void prefetchLive(List<PutKey> keys) {
+    List<byte[]> rows = new ArrayList<>(keys.stream().map(put -> row(LIVE, put.key())).toList());
     store.prefetch(rows);
     for (int i = 0; i < keys.size(); i++) {
       byte[] live = store.get(rows.get(i));
-      if (live != null) {
+      if (live != null && (keys.get(i).readsValue() || live.length == SHORT_LIVE_BYTES)) {
         ByteBuffer position = ByteBuffer.wrap(live);
-        rows.add(versionRow(keys.get(i), position.getLong(), position.getInt()));
+        rows.add(versionRow(keys.get(i).key(), position.getLong(), position.getInt()));
       }
     }
     store.prefetch(rows);
@@ -190,13 +215,12 @@ final class DiskVersions implements Versions {
   public void setLive(Version version) {
     byte[] row = row(LIVE, version.key);
     byte[] before = store.get(row);
-    store.put(
-        row,
-        ByteBuffer.allocate(POSITION_BYTES + Long.BYTES)
-            .putLong(version.mod)
-            .putInt(version.index)
-            .putLong(version.lease)
-            .array());
+    ByteBuffer live = ByteBuffer.allocate(indexesHeaders ? LIVE_BYTES : SHORT_LIVE_BYTES);
+    live.putLong(version.mod).putInt(version.index).putLong(version.lease);
+    if (indexesHeaders) {
+      live.putLong(version.create).putLong(version.count);
+    }
+    store.put(row, live.array());
     liveKeys += before == null ? 1 : 0;
     if (version.lease != 0) {
       store.put(row(LEASED, version.key), Version.NOTHING);
@@ -295,7 +319,9 @@ final class DiskVersions implements Versions {
       rows.forEach(store::delete);
       from = rows.get(rows.size() - 1);
     }
-    return new DiskVersions(store);
+    DiskVersions empty = new DiskVersions(store);
+    empty.indexesHeaders = indexesHeaders;
+    return empty;
   }
 
   @Override

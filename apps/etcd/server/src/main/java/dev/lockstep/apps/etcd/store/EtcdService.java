@@ -40,7 +40,10 @@ public final class EtcdService
         ServiceWarnings,
         VersionedService,
         DiskReserve {
-  /** From this version of the service on, a restore moves the revision ahead. */
+  /**
+   * From this version of the service on, a restore moves the revision ahead, and a put on disk need
+   * not read the value that it replaces.
+   */
   public static final int JUMPING_VERSION = 2;
 
   private final List<Long> restores;
@@ -84,6 +87,7 @@ public final class EtcdService
       state.upgradeRules();
     }
     MessageContext first = contexts.get(0);
+    state.keys.indexHeaders(first.serviceVersion() >= JUMPING_VERSION);
     if (first.serviceVersion() >= JUMPING_VERSION) {
       state.afterRestores(
           restores.stream().filter(after -> after < first.instance()).count(),
@@ -92,7 +96,7 @@ public final class EtcdService
     long before = state.keys.revision();
     state.beginBatch(first.timestampMicros());
     if (state.keys.isOnDisk()) {
-      state.keys.prefetch(PutKeys.of(commands));
+      state.keys.prefetch(PutKey.of(commands));
     }
     byte[][] replies = new byte[commands.length][];
     long spent = 0;

@@ -111,8 +111,18 @@ final class Keyspace {
     return versions.live(key);
   }
 
-  /** Prepares calls of {@link #get}. */
-  void prefetch(List<byte[]> keys) {
+  /** The same, perhaps without the value, which a store on disk would have to read. */
+  @Nullable Version header(byte[] key) {
+    return versions.liveHeader(key);
+  }
+
+  /** See {@link Versions#indexHeaders}. No snapshot records this, so each batch sets it. */
+  void indexHeaders(boolean on) {
+    versions.indexHeaders(on);
+  }
+
+  /** Prepares calls of {@link #get} and {@link #header}. */
+  void prefetch(List<PutKey> keys) {
     versions.prefetchLive(keys);
   }
 

@@ -133,7 +133,7 @@ final class Transaction {
       state.leases.requireControl(state.leases.require(put.getLease()), client, rights, allowance);
     }
     if (put.getIgnoreValue() || put.getIgnoreLease()) {
-      EtcdError.KEY_NOT_FOUND.unless(keys.get(put.getKey().toByteArray()) != null);
+      EtcdError.KEY_NOT_FOUND.unless(keys.header(put.getKey().toByteArray()) != null);
     }
   }
 
@@ -142,7 +142,7 @@ final class Transaction {
     byte[] key = put.getKey().toByteArray();
     byte[] value = put.getValue().toByteArray();
     long lease = put.getLease();
-    Version before = keys.get(key);
+    Version before = PutKey.readsValue(put) ? keys.get(key) : keys.header(key);
     PutResponse.Builder response = PutResponse.newBuilder();
     if (before == null) {
       EtcdError.KEY_NOT_FOUND.unless(!put.getIgnoreValue() && !put.getIgnoreLease());

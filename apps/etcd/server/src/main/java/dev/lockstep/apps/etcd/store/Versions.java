@@ -30,8 +30,16 @@ interface Versions {
 
   @Nullable Version live(byte[] key);
 
-  /** Prepares calls of {@link #live} for these keys. */
-  default void prefetchLive(List<byte[]> keys) {}
+  /** The live version, perhaps without its value. */
+  default @Nullable Version liveHeader(byte[] key) {
+    return live(key);
+  }
+
+  /** Sets whether {@link #setLive} stores all that {@link #liveHeader} needs. */
+  default void indexHeaders(boolean on) {}
+
+  /** Prepares calls of {@link #liveHeader}, or of {@link #live} where the value is read. */
+  default void prefetchLive(List<PutKey> keys) {}
 
   void setLive(Version version);
 
