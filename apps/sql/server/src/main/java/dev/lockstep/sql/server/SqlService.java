@@ -283,10 +283,7 @@ public final class SqlService
     if (verification.fingerprints().differ()) {
       warnings.add(SqlReplica.DIFFERS);
     }
-    if (trials.hasFailed()) {
-      warnings.add(
-          "its checkpoint does not load, so backups and new replicas would fail; its log has the reason");
-    }
+    warnings.addAll(trials.warnings());
     return warnings;
   }
 

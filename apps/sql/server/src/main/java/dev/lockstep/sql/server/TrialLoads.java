@@ -14,11 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -48,6 +52,7 @@ final class TrialLoads implements AutoCloseable {
   private final Loader loader;
   private final ExecutorService thread;
   private volatile boolean failed;
+  private volatile @Nullable String obstacle;
 
   // Guarded by this.
   private final Map<Long, TrialLoad> trials = new LinkedHashMap<>();
@@ -75,11 +80,24 @@ final class TrialLoads implements AutoCloseable {
 
   /** Says how far a trial has come, and begins it if no other one runs. On the service's thread. */
   TrialLoad ask(long id, Supplier<Snapshot> state) {
-    return ask(id, state, file -> {});
+    return begin(id, state, (snapshot, place) -> run(snapshot, place, file -> {}));
   }
 
   /** The same, and hands over the checkpoint's file unless it has failed to load. */
-  synchronized TrialLoad ask(long id, Supplier<Snapshot> state, Consumer<Path> keeper) {
+  TrialLoad ask(long id, Supplier<Snapshot> state, Consumer<Path> keeper) {
+    return begin(id, state, (snapshot, place) -> runFor(keeper, snapshot, place));
+  }
+
+  private TrialLoad runFor(Consumer<Path> keeper, Snapshot snapshot, Path place) {
+    AtomicBoolean kept = new AtomicBoolean();
+    TrialLoad result = run(snapshot, place, keeper.andThen(file -> kept.set(true)));
+    boolean isBlocked = result.status() == TrialLoad.Status.NOT_TRIED && !kept.get();
+    obstacle = isBlocked ? result.reason() : null;
+    return result;
+  }
+
+  private synchronized TrialLoad begin(
+      long id, Supplier<Snapshot> state, BiFunction<Snapshot, Path, TrialLoad> trial) {
     Path place = folder;
     if (place == null || thread.isShutdown()) {
       return new TrialLoad(TrialLoad.Status.NOT_TRIED, "it is starting or stopping");
@@ -90,7 +108,7 @@ final class TrialLoads implements AutoCloseable {
       if (trials.size() > KEPT) {
         trials.remove(trials.keySet().iterator().next());
       }
-      thread.execute(() -> finish(id, run(snapshot, place, keeper)));
+      thread.execute(() -> finish(id, trial.apply(snapshot, place)));
     }
     return trials.getOrDefault(id, RUNNING);
   }
@@ -106,9 +124,23 @@ final class TrialLoads implements AutoCloseable {
     failed = !loaded;
   }
 
-  /** Whether the last checkpoint that was tried or restored does not load. */
-  boolean hasFailed() {
-    return failed;
+  /**
+   * What is wrong with the last checkpoint that was tried or restored, and with the last trial for
+   * a keeper.
+   */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (failed) {
+      warnings.add(
+          "its checkpoint does not load, so backups and new replicas would fail; its log has the reason");
+    }
+    String reason = obstacle;
+    if (reason != null) {
+      warnings.add(
+          "it cannot make a trial load, so the commands in data/service/loaded keep growing: "
+              + reason);
+    }
+    return warnings;
   }
 
   private TrialLoad run(Snapshot snapshot, Path place, Consumer<Path> keeper) {

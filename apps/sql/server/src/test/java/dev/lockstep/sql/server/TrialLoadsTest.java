@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.sql.message.TrialLoad;
+import dev.lockstep.sql.server.engine.DatabaseLocale;
+import dev.lockstep.sql.server.engine.Dialect;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -71,6 +74,26 @@ class TrialLoadsTest {
       assertThat(failed.reason()).contains("does not give what was acknowledged");
       assertThat(replica.rows("select n from t")).isEqualTo("[[8]]");
       assertThat(folder.resolve("trial")).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void aTrialThatCannotBeMadeForTheKeptCheckpointIsAWarning() throws Exception {
+    Path obstacle = Files.createFile(folder.resolve("file"));
+    try (TrialLoads trials =
+        new TrialLoads(0, Dialect.H2, DatabaseLocale.C, (engine, file) -> {})) {
+      trials.open(obstacle.resolve("trial"));
+      awaitEnd(trials, 1);
+      assertThat(trials.warnings()).singleElement().asString().contains("cannot make a trial load");
+      Files.delete(obstacle);
+      awaitEnd(trials, 2);
+      assertThat(trials.warnings()).isEmpty();
+    }
+  }
+
+  private static void awaitEnd(TrialLoads trials, long id) throws InterruptedException {
+    while (trials.ask(id, () -> out -> {}, file -> {}).status() == TrialLoad.Status.RUNNING) {
+      Thread.sleep(5);
     }
   }
 }
