@@ -13,17 +13,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Headline {
   private static final List<String> SIDES =
-      List.of("lockstep+fsync", "lockstep-crash+fsync", "jraft+fsync", "aeron+fsync");
+      List.of("lockstep+fsync", "lockstep-crash+fsync", "jraft+fsync");
 
   private Headline() {}
 
   static String toMarkdown(JsonNode baseline) {
     MarkdownTable table =
-        new MarkdownTable(
-            "", "Lockstep, Byzantine", "Lockstep, crash", "SOFAJRaft", "Aeron Cluster");
+        new MarkdownTable("", "Lockstep, Byzantine", "Lockstep, crash", "SOFAJRaft");
     table.row(row(baseline, "empty operations/s, 4,000 in flight", 0, 200, 20, "throughput"));
     table.row(row(baseline, "empty operations/s, 200 in flight", 0, 200, 1, "throughput"));
-    table.row(row(baseline, "1 KB operations/s, 200 in flight", 1024, 200, 1, "throughput"));
+    table.row(row(baseline, "4 KB operations/s, 200 in flight", 4096, 200, 1, "throughput"));
     table.row(row(baseline, "a single call, ms", 0, 1, 1, "p50_ms"));
     return table
         + "\nMedians of version %s, with all processes on %d cores.\n"

@@ -111,7 +111,7 @@ class BaselineTest {
     Results results = results(900_000, 0.10);
     results.add(0, Sides.lockstep(1, true), LOAD, figure(1234));
     new Report(results).write(folder.resolve("docs"));
-    assertThat(readme).content(UTF_8).contains("200 in flight | 1,200 | - | - | - |");
+    assertThat(readme).content(UTF_8).contains("200 in flight | 1,200 | - | - |");
   }
 
   @Test
