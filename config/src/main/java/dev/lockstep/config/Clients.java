@@ -95,7 +95,13 @@ public final class Clients {
               ? ClientCredentials.selfSigned("manager")
               : directory.authority().issue(cluster.clusterDigest(), "manager", TEMPORARY);
     } catch (IOException e) {
-      throw new ConfigException(problem, e);
+      throw new ConfigException(
+          Files.exists(directory.firstClient())
+              ? problem
+              : directory.path()
+                  + " has no client and no authority's key; run the command in the administrator's folder, or copy a client's folder to "
+                  + directory.firstClient(),
+          e);
     }
     if (!isAdmitted(directory, temporary)) {
       throw new ConfigException(

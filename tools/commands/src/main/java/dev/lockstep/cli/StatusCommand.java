@@ -243,13 +243,12 @@ public final class StatusCommand implements Callable<Integer> {
     }
     HealthLines.of(rows).forEach(out::println);
     new ReplicaVersions(rows).lines().forEach(out::println);
-    ServiceCodeLines.of(rows).forEach(out::println);
+    boolean hasManagers = directory.view().managers().needed() > 0;
+    ServiceCodeLines.of(rows, hasManagers).forEach(out::println);
     int rules = rules(directory, rows);
     out.printf(
         "The group runs under %s.%n",
-        directory.view().managers().needed() > 0
-            ? ViewUpgradeRulesCommand.describe(rules)
-            : "rules version " + rules);
+        hasManagers ? ViewUpgradeRulesCommand.describe(rules) : "rules version " + rules);
     Applications.all().forEach(application -> application.afterStatus(directory, rows, out));
     out.flush();
   }

@@ -16,8 +16,10 @@ import dev.lockstep.storage.LogConfig;
 import dev.lockstep.storage.LogListener;
 import dev.lockstep.storage.LogMode;
 import dev.lockstep.storage.ReplicaLog;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -228,5 +230,16 @@ class InitCommandTest {
     Result result = run("completion");
     assertThat(result.code).isZero();
     assertThat(result.out).contains("complete -F").contains("--host-list").contains("client-cert");
+  }
+
+  @Test
+  void aManagersCommandOnAReplicasMachineSaysWhereToRunIt() throws IOException {
+    Path made = folder.resolve("made");
+    assertThat(run("init", made.toString()).code()).isZero();
+    Path machine = Files.createDirectory(folder.resolve("machine"));
+    Files.copy(made.resolve("cluster.yaml"), machine.resolve("cluster.yaml"));
+    Result refused = run("view", "upgrade-service", machine.toString());
+    assertThat(refused.code()).isEqualTo(2);
+    assertThat(refused.err()).contains("run the command in the administrator's folder");
   }
 }

@@ -407,7 +407,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (!elsewhere.isEmpty() && joinCode == null) {
       out.printf(
           "Replicas %s are elsewhere: put this cluster.yaml there, and restore this same backup"
-              + " with --join %s, before any replica is started.%n",
+              + " with --forget-later-decisions --join %s, before any replica is started.%n",
           elsewhere, plan.joinCode() + (until == null ? "" : " --until " + until));
     }
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /** What {@code lockstep status} says about the conditions that the replicas report. */
@@ -49,6 +50,9 @@ public final class HealthLines {
                         + String.join(", ", ids)
                         + ": "
                         + text)));
+    for (int peer : divergedElsewhere(rows)) {
+      lines.add("Replica " + peer + " has diverged; 'lockstep status' on its machine says more.");
+    }
     spare(rows)
         .ifPresent(
             spare ->
@@ -57,6 +61,16 @@ public final class HealthLines {
                         ? "The members that can vote are NO QUORUM."
                         : "Members to spare: " + spare + "."));
     return lines;
+  }
+
+  /** Those that answered here say it themselves. */
+  private static Set<Integer> divergedElsewhere(List<ObjectNode> rows) {
+    Set<Integer> diverged = new TreeSet<>();
+    rows.forEach(row -> diverged.addAll(Redundancy.ids(row.path("divergedPeers"))));
+    rows.stream()
+        .filter(row -> row.has("divergedAt"))
+        .forEach(row -> diverged.remove(row.path("replica").asInt()));
+    return diverged;
   }
 
   static List<String> sentences(JsonNode row) {

@@ -14,29 +14,38 @@ import org.jspecify.annotations.NullMarked;
 public final class ServiceCodeLines {
   private ServiceCodeLines() {}
 
-  /** Empty for a built-in service, whose code is that of the release. */
-  public static List<String> of(List<? extends JsonNode> rows) {
+  /**
+   * A built-in service's code is that of the release, so only its version is named.
+   *
+   * @param canSwitch whether the group has managers, who can switch the version
+   */
+  public static List<String> of(List<? extends JsonNode> rows, boolean canSwitch) {
     Map<String, List<Integer>> replicasByCode = new LinkedHashMap<>();
     int inForce = 1;
+    boolean hasVersions = false;
     int common = Integer.MAX_VALUE;
     for (JsonNode row : rows) {
       JsonNode code = row.path("code");
-      if (code.isObject() && !row.path("service").asText().startsWith("dev.lockstep.")) {
-        ServiceRange range =
-            new ServiceRange(code.path("oldestVersion").asInt(), code.path("version").asInt());
+      if (!code.isObject()) {
+        continue;
+      }
+      ServiceRange range =
+          new ServiceRange(code.path("oldestVersion").asInt(), code.path("version").asInt());
+      inForce = Math.max(inForce, row.path("serviceVersion").asInt());
+      common = Math.min(common, range.newest());
+      hasVersions |= range.newest() > 1;
+      if (!row.path("service").asText().startsWith("dev.lockstep.")) {
         replicasByCode
             .computeIfAbsent(
                 Text.printable(code.path("fingerprint").asText()) + " (" + range + ")",
                 any -> new ArrayList<>())
             .add(row.path("replica").asInt());
-        inForce = Math.max(inForce, row.path("serviceVersion").asInt());
-        common = Math.min(common, range.newest());
       }
     }
     List<String> lines = new ArrayList<>();
     replicasByCode.forEach(
         (code, ids) -> lines.add("Service code %s runs on replicas %s.".formatted(code, ids)));
-    if (!lines.isEmpty()) {
+    if (!lines.isEmpty() || (hasVersions && canSwitch)) {
       lines.add(
           "The service runs version %d%s."
               .formatted(
