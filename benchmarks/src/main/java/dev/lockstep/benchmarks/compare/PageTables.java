@@ -47,8 +47,16 @@ final class PageTables {
       section(text, "Latency (p50/p99, ms)", sideBySide(this::latency));
       section(text, "CPU time per operation (us, all processes)", sideBySide(this::cpu));
     }
-    if (compared.size() < results.cells().size()) {
-      section(text, "Other configurations", others());
+    // The bare pattern's figures serve 'compare --against', which reads them from the baseline.
+    List<Results.Cell> others =
+        results.cells().stream()
+            .filter(
+                cell ->
+                    !compared.contains(cell)
+                        && !cell.side().equals(Sides.floor(cell.side().faults())))
+            .toList();
+    if (!others.isEmpty()) {
+      section(text, "Other configurations", list(others));
     }
     List<Vitals.Row> vitals = Vitals.of(results);
     if (!vitals.isEmpty()) {
@@ -79,14 +87,12 @@ final class PageTables {
     return table;
   }
 
-  private MarkdownTable others() {
+  private MarkdownTable list(List<Results.Cell> cells) {
     MarkdownTable table = new MarkdownTable("system", "replicas", "load", "ops/s", "p50/p99, ms");
-    for (Results.Cell cell : results.cells()) {
-      if (!compared.contains(cell)) {
-        Side side = cell.side();
-        table.row(
-            title(side), side.replicas(), cell.load().describe(), throughput(cell), latency(cell));
-      }
+    for (Results.Cell cell : cells) {
+      Side side = cell.side();
+      table.row(
+          title(side), side.replicas(), cell.load().describe(), throughput(cell), latency(cell));
     }
     return table;
   }

@@ -128,4 +128,12 @@ class BaselineTest {
         .doesNotContain("900,000");
     assertThat(folder.resolve("results/compare-latency-0.svg")).exists();
   }
+
+  @Test
+  void theBarePatternGetsNoTableOfItsOwn() {
+    Results results = new Results(new Plan(List.of(), 1, 1, 10));
+    results.add(0, Sides.floor(1), LOAD, figure(900_000));
+    results.add(0, Sides.lockstep(1, true), LOAD, figure(1234));
+    assertThat(new PageTables(results).toMarkdown()).contains("1,234").doesNotContain("900,000");
+  }
 }
