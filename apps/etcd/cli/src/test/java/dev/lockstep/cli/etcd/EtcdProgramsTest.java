@@ -7,6 +7,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.launch.JavaCommand;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -61,10 +62,12 @@ class EtcdProgramsTest {
             .results()
             .map(block -> block.group(1))
             .toList();
-    assertThat(recipes).hasSize(4);
+    assertThat(recipes).hasSize(3);
     for (String recipe : recipes) {
       shell.run(recipe);
     }
+    shell.run(
+        Files.readString(ManualPage.DOCS.resolveSibling("apps/etcd/examples/tuple-space.sh")));
   }
 
   @Test
