@@ -61,7 +61,7 @@ final class DirectCalls {
 
   private final ProxyLoop proxy;
   private final ReplicaLinks links;
-  private final CertificateEnd certificateEnd;
+  private final ConnectionFaults connectionFaults;
   private final Semaphore room = new Semaphore(MAX_CALLS);
   private final Map<Long, Pending<?>> calls = new LinkedHashMap<>();
 
@@ -72,8 +72,8 @@ final class DirectCalls {
   private long lookedAt = System.nanoTime() - LOOK_NANOS;
   private boolean closed;
 
-  DirectCalls(ProxyLoop proxy, ReplicaLinks links, CertificateEnd certificateEnd) {
-    this.certificateEnd = certificateEnd;
+  DirectCalls(ProxyLoop proxy, ReplicaLinks links, ConnectionFaults connectionFaults) {
+    this.connectionFaults = connectionFaults;
     this.proxy = proxy;
     this.links = links;
   }
@@ -182,7 +182,8 @@ final class DirectCalls {
           goal.isAttestation() ? "too few replicas attested" : "the replica did not answer";
       result.completeExceptionally(
           new InvocationTimeoutException(
-              InvocationException.Outcome.NOT_EXECUTED, certificateEnd.explain(what + " in time")));
+              InvocationException.Outcome.NOT_EXECUTED,
+              connectionFaults.explain(what + " in time")));
     }
 
     private void settle(boolean isTimeUp) {

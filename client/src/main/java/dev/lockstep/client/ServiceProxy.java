@@ -72,7 +72,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   private final ProxyLoop proxyLoop;
   private final DirectCalls direct;
-  private final CertificateEnd certificateEnd;
+  private final ConnectionFaults connectionFaults;
   private final Future<?> reminder;
   private final ClusterConfig cluster;
   private final Map<Integer, Long> silentSince = new HashMap<>();
@@ -146,10 +146,11 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
             builder.settings.timing(),
             randomDigest(),
             Math.max(builder.maxInFlight, builder.settings.queuedCalls()));
-    certificateEnd = new CertificateEnd(cluster, credentials);
+    CertificateEnd certificateEnd = new CertificateEnd(cluster, credentials);
     certificateEnd.warn();
     reminder = loop.scheduleWithFixedDelay(certificateEnd::warn, 1, 1, TimeUnit.DAYS);
-    direct = new DirectCalls(proxyLoop, links, certificateEnd);
+    connectionFaults = new ConnectionFaults(links, certificateEnd);
+    direct = new DirectCalls(proxyLoop, links, connectionFaults);
     proxyLoop.start(
         actions -> new Client(config, Rules.standard().quorum(), signer, verifier, actions),
         links,
@@ -476,7 +477,7 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   }
 
   String explainTimeout() {
-    return certificateEnd.explain(
+    return connectionFaults.explain(
         proxyLoop.fullDisks.explain("no quorum of replicas answered in time"));
   }
 }

@@ -15,6 +15,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +76,7 @@ final class Dialer {
   private boolean closed;
   private Future<?> pause;
   private Channel current;
+  private volatile Greeting.Reason refusalOrNull;
 
   /** The version of the next hello: the newest, except directly after that was refused. */
   private int offer;
@@ -103,7 +105,15 @@ final class Dialer {
     return this;
   }
 
+  /** Why the replica refused the last attempt that has ended, if it did. Any thread. */
+  Optional<Greeting.Reason> refusal() {
+    return Optional.ofNullable(refusalOrNull);
+  }
+
   private void complain(Event event, String what) {
+    if (event != Event.REFUSED_BY_OTHER) {
+      refusalOrNull = null;
+    }
     if (isQuiet.getAsBoolean()) {
       LOG.debug("{}: {} {}", setup.owner, endpoint, what);
     } else {
@@ -304,6 +314,7 @@ final class Dialer {
         counted = true;
         connection.close();
       } else if (answer instanceof Greeting.Refusal refusal) {
+        refusalOrNull = refusal.reason();
         end(
             Event.REFUSED_BY_OTHER,
             refusal.reason().text()
@@ -329,6 +340,7 @@ final class Dialer {
                 + certified);
       } else {
         dialled = true;
+        refusalOrNull = null;
         channel.attr(Link.VERSION).set(version);
         dialledAt = System.nanoTime();
         deadline.cancel(false);
@@ -354,7 +366,8 @@ final class Dialer {
       } else if (!counted) {
         complain(
             Event.HANDSHAKE_FAILED,
-            "hung up instead of answering our hello; does it trust our certificate?");
+            "hung up instead of answering our hello, as it does when it stops."
+                + " If this goes on, check that it trusts our certificate");
       }
       if (offer < version) {
         resolve();

@@ -1,8 +1,10 @@
 package dev.lockstep.network;
 
 import dev.lockstep.network.NetworkCounters.Event;
+import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.WireVersions;
 import io.netty.util.AttributeKey;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -50,6 +52,11 @@ final class Link {
   /** Whether it leads to this endpoint; where the other one dials from does not matter. */
   boolean leadsTo(Endpoint other) {
     return dialerOrNull == null ? endpoint.replica() == other.replica() : endpoint.equals(other);
+  }
+
+  /** See {@link Dialer#refusal}. */
+  Optional<Greeting.Reason> refusal() {
+    return Optional.ofNullable(dialerOrNull).flatMap(Dialer::refusal);
   }
 
   void start() {

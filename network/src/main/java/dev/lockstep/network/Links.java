@@ -1,11 +1,16 @@
 package dev.lockstep.network;
 
 import dev.lockstep.network.NetworkCounters.Event;
+import dev.lockstep.network.wire.Greeting;
 import dev.lockstep.network.wire.WireVersions;
 import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** The links to several replicas, by their numbers. On the event loop of their owner. */
@@ -63,6 +68,23 @@ final class Links {
   /** Whether there is a link to this replica. Any thread. */
   boolean has(int replica) {
     return links.containsKey(replica);
+  }
+
+  /** See {@link ReplicaLinks#refusals}. */
+  List<String> refusals() {
+    Map<Greeting.Reason, SortedSet<Integer>> refusers = new EnumMap<>(Greeting.Reason.class);
+    links.forEach(
+        (id, link) ->
+            link.refusal()
+                .ifPresent(why -> refusers.computeIfAbsent(why, any -> new TreeSet<>()).add(id)));
+    List<String> clauses = new ArrayList<>();
+    refusers.forEach(
+        (why, ids) ->
+            clauses.add(
+                (ids.size() == 1 ? "replica " + ids.first() : "each of replicas " + ids)
+                    + " "
+                    + why.text()));
+    return clauses;
   }
 
   /** Uses a connection with a replica, unless nobody wants it any more. */

@@ -131,6 +131,11 @@ public final class ReplicaLinks implements AutoCloseable {
     links.send(replica, message);
   }
 
+  /** Which replicas refuse this client's connections, in one clause per reason. Any thread. */
+  public List<String> refusals() {
+    return links.refusals();
+  }
+
   /** Lets everything leave that was queued, when what else is ready has been served. */
   public void flush() {
     links.flush();

@@ -1,0 +1,21 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.GroupTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** A call that times out because the replicas refuse the client says why they do. */
+class RefusedClientTest extends GroupTest {
+  @Test
+  void anOutdatedClusterFileIsNamedInTheError() throws Exception {
+    startOne("");
+    Path file = group.path("g/cluster.yaml");
+    Files.writeString(file, Files.readString(file).replaceFirst("(?m)^(  period:) \\d+", "$1 77"));
+
+    assertThat(group.refused("kv count @g --timeout 3"))
+        .contains("replica 0 has a different cluster.yaml");
+  }
+}
