@@ -6,11 +6,12 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
@@ -22,18 +23,30 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends statements before they fill the memory of the process. When little of it is free after a
- * garbage collection, the statement that has taken most since it began is ended. Only for what is
- * done ahead of the order: there one replica may fail to do what others can.
+ * garbage collection, the statements that have taken most since they began are ended. Only for what
+ * is done ahead of the order: there one replica may fail to do what others can.
  *
  * <p>Safe for any number of threads.
  */
 final class MemoryGuard implements NotificationListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemoryGuard.class);
 
-  /** Of the memory, in eighths: when it is scarce, and what a statement has taken that ends. */
-  private static final int SCARCE_EIGHTHS = 6;
+  /** What lasting objects can fill: the old generation, which may be only 2/3 of the heap. */
+  private static final long ROOM =
+      ManagementFactory.getMemoryPoolMXBeans().stream()
+          .filter(pool -> pool.getType() == MemoryType.HEAP)
+          .mapToLong(pool -> pool.getUsage().getMax())
+          .filter(max -> max > 0)
+          .max()
+          .orElse(Runtime.getRuntime().maxMemory());
 
-  private static final int MUCH_EIGHTHS = 1;
+  private static final long SCARCE = ROOM / 4 * 3;
+
+  /** The same after a full collection. It is lower, so that one does not follow the other. */
+  private static final long STILL_SCARCE = ROOM / 3 * 2;
+
+  /** What the statements that go on may have taken together. */
+  private static final long SPARED = ROOM / 8;
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -48,8 +61,9 @@ final class MemoryGuard implements NotificationListener, AutoCloseable {
    *
    * @param before what its thread had allocated when it began, in bytes
    * @param end ends it
+   * @param ended whether it was told to end
    */
-  private record Running(long thread, long before, Runnable end) {
+  private record Running(long thread, long before, Runnable end, AtomicBoolean ended) {
     long taken() {
       return THREADS.getThreadAllocatedBytes(thread) - before;
     }
@@ -70,7 +84,9 @@ final class MemoryGuard implements NotificationListener, AutoCloseable {
    */
   void begin(Runnable end) {
     long thread = Thread.currentThread().getId();
-    running.put(thread, new Running(thread, THREADS.getThreadAllocatedBytes(thread), end));
+    running.put(
+        thread,
+        new Running(thread, THREADS.getThreadAllocatedBytes(thread), end, new AtomicBoolean()));
   }
 
   /** The calling thread has done its statement. */
@@ -95,16 +111,46 @@ final class MemoryGuard implements NotificationListener, AutoCloseable {
             .filter(pool -> HEAP.contains(pool.getKey()))
             .mapToLong(pool -> pool.getValue().getUsed())
             .sum();
-    long eighth = Runtime.getRuntime().maxMemory() / 8;
-    if (used < SCARCE_EIGHTHS * eighth) {
+    // A notification can be older than the last collection.
+    if (used < SCARCE || usedNow() < SCARCE) {
       return;
     }
-    Optional<Running> greediest =
-        running.values().stream().max(Comparator.comparingLong(Running::taken));
-    if (greediest.isPresent() && greediest.get().taken() > MUCH_EIGHTHS * eighth) {
-      LOG.warn("a statement takes too much memory and is ended; {} MB are in use", used >> 20);
-      greediest.get().end.run();
+    List<Running> greedy = greediest();
+    if (greedy.stream().anyMatch(each -> !each.ended.get())) {
+      // A young collection leaves old garbage, such as that of the last statement that was ended.
+      System.gc();
+      if (usedNow() < STILL_SCARCE) {
+        return;
+      }
+      greedy = greediest();
     }
+    long first = greedy.stream().filter(each -> !each.ended.getAndSet(true)).count();
+    greedy.forEach(each -> each.end.run());
+    if (first > 0) {
+      LOG.warn("statements take too much memory: {} ended, with {} MB in use", first, used >> 20);
+    }
+  }
+
+  private static long usedNow() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
+  /** All statements but the smallest, which have together taken at most {@link #SPARED}. */
+  private List<Running> greediest() {
+    List<Map.Entry<Running, Long>> bySize =
+        running.values().stream()
+            .map(each -> Map.entry(each, Math.max(0, each.taken())))
+            .sorted(Map.Entry.comparingByValue())
+            .toList();
+    List<Running> greedy = new ArrayList<>();
+    long sum = 0;
+    for (Map.Entry<Running, Long> each : bySize) {
+      sum += each.getValue();
+      if (sum > SPARED) {
+        greedy.add(each.getKey());
+      }
+    }
+    return greedy;
   }
 
   @Override

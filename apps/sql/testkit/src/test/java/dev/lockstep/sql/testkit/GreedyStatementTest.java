@@ -91,6 +91,7 @@ class GreedyStatementTest {
       strings = {
         "SELECT x, COUNT(*) FROM SYSTEM_RANGE(1, 1000000000) GROUP BY x",
         "SELECT ARRAY_AGG(REPEAT(x, 100000) ORDER BY x) FROM SYSTEM_RANGE(1, 1000000000)",
+        "SELECT ARRAY_AGG(LPAD(x, 4000000) ORDER BY x) FROM SYSTEM_RANGE(1, 1000000000)",
         "WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r) SELECT COUNT(*) FROM r",
       })
   void aQueryWithoutEndIsEnded(String query) throws SQLException {

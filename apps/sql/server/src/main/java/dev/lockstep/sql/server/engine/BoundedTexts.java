@@ -54,6 +54,10 @@ public final class BoundedTexts {
   }
 
   private static void check(long length) throws SQLException {
+    // H2 notices a cancellation only every 128 rows, which may hold 512 MiB of these texts.
+    if (Thread.currentThread().isInterrupted()) {
+      throw DbException.getJdbcSQLException(ErrorCode.STATEMENT_WAS_CANCELED);
+    }
     if (length > LENGTH_MAX) {
       throw DbException.getJdbcSQLException(
           ErrorCode.VALUE_TOO_LONG_2, null, "a text of " + length + " characters", "" + LENGTH_MAX);

@@ -44,6 +44,23 @@ class H2EngineTest extends EngineContract {
     assertThat(kind(ErrorCode.IO_EXCEPTION_1, new IOException())).isEqualTo(FailureKind.FATAL);
   }
 
+  /** H2 itself looks only every 128 rows, and so many long texts can fill the heap. */
+  @Test
+  void aCancelledStatementMakesNoMoreLongTexts() throws SQLException {
+    EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
+    Thread.currentThread().interrupt(); // as cancel() does
+    try {
+      assertThatThrownBy(
+              () -> run(transaction, "SELECT " + BoundedTexts.inPlaceOf("SPACE") + "(v) FROM t"))
+          .isInstanceOfSatisfying(
+              SQLException.class,
+              e -> assertThat(engine.kindOf(e)).isEqualTo(FailureKind.CANCELLED));
+    } finally {
+      Thread.interrupted();
+      transaction.rollback();
+    }
+  }
+
   /** H2 ends a database in this way when a write fails. Its file then lacks the latest commits. */
   @Test
   void aDatabaseThatHasEndedIsNotOpenedAgain(@TempDir Path folder) throws Exception {
