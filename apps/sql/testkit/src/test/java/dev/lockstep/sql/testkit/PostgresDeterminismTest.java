@@ -43,7 +43,7 @@ class PostgresDeterminismTest extends SharedDatabase {
   }
 
   @Test
-  void aStoredWordNeverBecomesEachReplicasTime() {
+  void aStoredWordNeverBecomesEachReplicasTime() throws SQLException {
     for (String value :
         List.of(
             "(body->>'at')::timestamptz",
@@ -60,12 +60,12 @@ class PostgresDeterminismTest extends SharedDatabase {
             "'no'\n'w'",
             "('{n\\ow}'::timestamptz[])[1]",
             "'" + " ".repeat(90) + "now'")) {
-      refused("update event set at = " + value + " where id = 1", "another result");
+      refusedUnlessClocksAgree(SqlStatement.of("update event set at = " + value + " where id = 1"));
     }
   }
 
   @Test
-  void neitherDoesAParameter() {
+  void neitherDoesAParameter() throws SQLException {
     for (SqlStatement statement :
         List.of(
             SqlStatement.of(
@@ -79,7 +79,7 @@ class PostgresDeterminismTest extends SharedDatabase {
                 List.of(new SqlParameter("{\"n\\ow\"}", Types.OTHER)),
                 0,
                 SqlStatement.Keys.NONE))) {
-      fails("0A000", () -> session.execute(statement));
+      refusedUnlessClocksAgree(statement);
     }
   }
 

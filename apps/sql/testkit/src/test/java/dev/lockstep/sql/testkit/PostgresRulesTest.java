@@ -230,7 +230,8 @@ class PostgresRulesTest extends RulesContract {
       refused("alter table risky " + change, "depend only on the row");
     }
     refused("create table places as select ctid::text from risky", "INSERT ... SELECT");
-    refused("update risky set s = trim(s)::timestamp::text", "another result");
+    refusedUnlessClocksAgree(
+        SqlStatement.of("update risky set s = 'now ' || left(s, 3)::timestamp::text"));
     run(
         "alter table risky add column c int",
         "alter table risky alter column c set default forever()");

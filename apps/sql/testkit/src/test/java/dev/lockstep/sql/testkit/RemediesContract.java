@@ -26,17 +26,35 @@ abstract class RemediesContract extends SharedDatabase {
   void writingTheSameRowPreventsWriteSkewAndARetrySucceeds() throws SQLException {
     session.setAutoCommit(false);
     assertThat(rows("select count(*) from item")).isEqualTo("3");
-    other.executeBatch(
-        List.of(
-            SqlStatement.of("delete from item where id = 2"),
-            SqlStatement.of("update item set name = name where id = 1")));
+    theOtherDeletesAndWritesTheSameRow();
     fails(
         "40001",
-        () -> run("delete from item where id = 3", "update item set name = name where id = 1"));
+        () -> {
+          run("delete from item where id = 3", "update item set name = name where id = 1");
+          session.commit();
+        });
     session.rollback();
     assertThat(rows("select count(*) from item")).isEqualTo("2");
     run("update item set name = name where id = 1");
     session.commit();
+  }
+
+  /** A master that lags sees the statements of the test above in this order. */
+  @Test
+  void aConflictThatTheMasterHasNotSeenFailsTheCommit() throws SQLException {
+    session.setAutoCommit(false);
+    assertThat(rows("select count(*) from item")).isEqualTo("3");
+    run("delete from item where id = 3", "update item set name = name where id = 1");
+    theOtherDeletesAndWritesTheSameRow();
+    fails("40001", session::commit);
+    assertThat(rows("select id from item order by id")).isEqualTo("1; 3");
+  }
+
+  private void theOtherDeletesAndWritesTheSameRow() throws SQLException {
+    other.executeBatch(
+        List.of(
+            SqlStatement.of("delete from item where id = 2"),
+            SqlStatement.of("update item set name = name where id = 1")));
   }
 
   @Test

@@ -76,6 +76,24 @@ abstract class SharedDatabase {
             e -> assertThat(e.getSQLState()).as(e.getMessage()).startsWith(sqlState));
   }
 
+  /**
+   * Two replicas on one machine sometimes read the same microsecond. The change is then accepted,
+   * and all must store that time. It must be repeatable.
+   */
+  void refusedUnlessClocksAgree(SqlStatement change) throws SQLException {
+    for (int tries = 0; tries < 4; tries++) {
+      try {
+        session.execute(change);
+      } catch (SQLException e) {
+        assertThat(e.getSQLState()).as(e.getMessage()).isEqualTo("0A000");
+        assertThat(e.getMessage()).contains("another result");
+        return;
+      }
+      assertThat(LocalSqlCluster.compareAll(cluster.client()).differing()).isEmpty();
+    }
+    throw new AssertionError("always accepted: " + change.sql());
+  }
+
   void refused(String sql, String advice) {
     assertThatThrownBy(() -> run(sql))
         .hasMessageContaining(advice)

@@ -234,7 +234,11 @@ class WireTest {
           one.createStatement().execute(save);
           one.commit();
         } else {
-          assertThatThrownBy(() -> one.createStatement().execute(save))
+          assertThatThrownBy(
+                  () -> {
+                    one.createStatement().execute(save);
+                    one.commit(); // a master that lags finds the conflict only here
+                  })
               .extracting("SQLState")
               .isEqualTo("40001");
           one.rollback();
