@@ -9,13 +9,15 @@ import org.junit.jupiter.api.Test;
 
 /** A call that times out because the replicas refuse the client says why they do. */
 class RefusedClientTest extends GroupTest {
+  private static final String CAUSE = "replica 0 has a different cluster.yaml";
+
   @Test
   void anOutdatedClusterFileIsNamedInTheError() throws Exception {
     startOne("");
     Path file = group.path("g/cluster.yaml");
     Files.writeString(file, Files.readString(file).replaceFirst("(?m)^(  period:) \\d+", "$1 77"));
 
-    assertThat(group.refused("kv count @g --timeout 3"))
-        .contains("replica 0 has a different cluster.yaml");
+    assertThat(group.refused("kv count @g --timeout 3")).contains(CAUSE);
+    assertThat(group.refused("view show @g --timeout 3")).contains(CAUSE);
   }
 }

@@ -255,7 +255,7 @@ public final class GroupManager {
   private void await(BooleanSupplier condition, int seconds, String otherwise)
       throws InterruptedException, TimeoutException {
     if (!poll(condition, seconds)) {
-      throw new TimeoutException(otherwise + " within " + seconds + " s");
+      throw new TimeoutException(proxy.explainTimeout(otherwise + " within " + seconds + " s"));
     }
   }
 

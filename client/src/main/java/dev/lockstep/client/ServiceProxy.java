@@ -476,8 +476,15 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
     }
   }
 
+  /**
+   * Completes the message of a caller that has stopped waiting with the causes that this client
+   * knows: refused connections, full disks or its expired certificate.
+   */
+  public String explainTimeout(String message) {
+    return connectionFaults.explain(proxyLoop.fullDisks.explain(message));
+  }
+
   String explainTimeout() {
-    return connectionFaults.explain(
-        proxyLoop.fullDisks.explain("no quorum of replicas answered in time"));
+    return explainTimeout("no quorum of replicas answered in time");
   }
 }

@@ -108,7 +108,7 @@ public final class GroupSession implements AutoCloseable {
     } catch (TimeoutException e) {
       close();
       throw new GroupException(
-          "too few replicas answer to determine the current view. See 'lockstep status'");
+          "the current view is unknown: " + e.getMessage() + ". See 'lockstep status'");
     }
   }
 

@@ -121,7 +121,9 @@ public final class TrustCommand implements Callable<Integer> {
       return Trust.of(client.cluster(), group.chain());
     } catch (TimeoutException e) {
       throw new CommandFailure(
-          "too few replicas answer to determine the current view; start them, or give --offline");
+          "the current view is unknown: "
+              + e.getMessage()
+              + ". See 'lockstep status', or give --offline");
     }
   }
 }

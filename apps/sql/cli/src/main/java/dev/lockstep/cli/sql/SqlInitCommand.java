@@ -226,8 +226,11 @@ public final class SqlInitCommand implements Callable<Integer>, UnsupportedOptio
       return;
     }
     out.printf(
-        "A database on %d replicas with %s, of which %d may crash, lie or be taken over.%n",
-        count, engine == Engine.H2 ? "H2" : "PostgreSQL", faults);
+        "A database on %d %s with %s, of which %d may crash, lie or be taken over.%n",
+        count,
+        count == 1 ? "replica" : "replicas",
+        engine == Engine.H2 ? "H2" : "PostgreSQL",
+        faults);
     out.printf("  lockstep sql up %s       starts the replicas%n", made.path());
     out.printf("  lockstep sql shell %s    a prompt%n", made.path());
     out.printf(

@@ -141,7 +141,9 @@ final class Group {
       }
       SQLException unanswered =
           SqlErrors.exception(
-              "08006", "too few replicas answer; do they run, and can they be reached?");
+              "08006",
+              explainTimeout("too few replicas answer")
+                  + "; do they run, and can they be reached?");
       unanswered.initCause(e);
       throw unanswered;
     }
@@ -172,13 +174,18 @@ final class Group {
     } catch (RefusedException e) {
       throw SqlErrors.exception("08P01", "the replicas speak another language: " + e.getMessage());
     } catch (TimeoutException e) {
-      throw SqlErrors.exception("08007", "the group did not answer in time; it may still do it");
+      throw SqlErrors.exception(
+          "08007", explainTimeout("the group did not answer in time") + "; it may still do it");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw SqlErrors.exception("08007", "interrupted; the group may still do it");
     } catch (ExecutionException e) {
       throw unanswered(e.getCause());
     }
+  }
+
+  String explainTimeout(String message) {
+    return proxy.explainTimeout(message);
   }
 
   private static SQLException unanswered(Throwable cause) {

@@ -148,7 +148,8 @@ final class ReadTransaction implements SessionLinks.Listener {
       Answers.Event event = answers.nextOrNull(Math.min(deadline, againAt));
       if (event == null && System.nanoTime() - deadline >= 0) {
         cancel();
-        throw SqlErrors.exception("57014", "too few replicas answered in time");
+        throw SqlErrors.exception(
+            "57014", route.group().explainTimeout("too few replicas answered in time"));
       } else if (event == null) {
         patience *= 2;
         againAt = System.nanoTime() + patience;

@@ -48,7 +48,7 @@ final class GroupChanges {
     try {
       group.manager().refresh(ANSWER_SECONDS);
     } catch (TimeoutException e) {
-      throw new GroupException("too few replicas answer");
+      throw new GroupException(String.valueOf(e.getMessage()));
     }
   }
 
