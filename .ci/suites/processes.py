@@ -41,11 +41,13 @@ def run(command: list[str], environment: dict[str, str], log: Path) -> list[str]
 
 def _wait(pid: int, log: Path) -> int | None:
     start = shown = time.monotonic()
+    unfinished = ""
     with log.open(errors="replace") as output:
         while time.monotonic() - start < HUNG_SECONDS:
             time.sleep(0.05)
             ended = _reap()
-            lines = [line.strip() for line in output.readlines() if PROGRESS.search(line)]
+            *complete, unfinished = (unfinished + output.read()).split("\n")
+            lines = [line.strip() for line in complete if PROGRESS.search(line)]
             if not lines and time.monotonic() - shown > 60:
                 lines = [f"running for {time.monotonic() - start:.0f} s"]
             for line in lines:
