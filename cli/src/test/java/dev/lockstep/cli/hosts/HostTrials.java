@@ -3,7 +3,6 @@ package dev.lockstep.cli.hosts;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.testkit.workload.MapWorkload;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -174,8 +173,14 @@ final class HostTrials {
       Thread.sleep(10_000);
     }
     long lost = group.pausesSince(since).filter(pause -> pause > PAUSE_MILLIS).sum();
-    System.out.printf("no writes for %d of %d ms%n", lost, HostedGroup.now() - since);
-    Files.writeString(group.hosts.file("lost"), Long.toString(lost));
+    long longest = group.pausesSince(since).max().orElseThrow();
+    System.out.printf(
+        "no writes for %d of %d ms, longest pause %d ms%n",
+        lost, HostedGroup.now() - since, longest);
+    // The sum is only a figure, because on a busy machine it counts ordinary writes too.
+    if (group instanceof HostedLockstep) {
+      checks.assertThat(longest).as("the longest pause").isLessThan(2 * RESUMES_WITHIN_MILLIS);
+    }
   }
 
   /**

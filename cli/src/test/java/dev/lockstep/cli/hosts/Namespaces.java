@@ -19,8 +19,7 @@ final class Namespaces {
 
   private Namespaces() {}
 
-  /** Returns the folder of the run. */
-  static Path run(Path parent, String system, String plan, String... releasedJar) throws Exception {
+  static void run(Path parent, String system, String plan, String... releasedJar) throws Exception {
     Stream.of("unshare", "ip", "nft", "strace", "faketime", "etcd").forEach(OutsideProgram::find);
     Path folder = Files.createDirectory(parent.resolve(system));
     List<String> command =
@@ -48,7 +47,7 @@ final class Namespaces {
       trials
           .inputReader()
           .lines()
-          .forEach(line -> System.out.println("measured, " + system + ": " + line));
+          .forEach(line -> System.out.println("[measured] " + system + ": " + line));
       int code = trials.waitFor();
       String errors = Files.readString(folder.resolve("errors"));
       assertThat(code)
@@ -56,7 +55,6 @@ final class Namespaces {
               "-Dhosts.seed=%d, logs in %s%n%s",
               SEED, folder, errors.substring(Math.max(0, errors.length() - 2_000)))
           .isZero();
-      return folder;
     } finally {
       trials.descendants().forEach(ProcessHandle::destroyForcibly);
     }
