@@ -56,6 +56,7 @@ import picocli.CommandLine.Spec;
     versionProvider = BuildVersion.class)
 public final class RollCommand implements Callable<Integer> {
   private static final int POLL_MILLIS = 100;
+  private static final int QUIET_POLLS = 20;
   private static final int SETTLE_SECONDS = 15;
   private static final Duration KILL_STUCK_AFTER = Duration.ofSeconds(10);
 
@@ -171,7 +172,8 @@ public final class RollCommand implements Callable<Integer> {
       List<LocalReplica> replicas, ClusterDirectory directory, LocalProcesses processes)
       throws IOException, InterruptedException {
     for (LocalReplica replica : replicas) {
-      awaitRedundancy(replica, directory);
+      // Nothing is half done yet, so a refusal can come early.
+      awaitRedundancy(replica, directory, Math.min(timeout, SETTLE_SECONDS));
     }
     // Who leads goes last: the next one then leads for good.
     JsonNode status = replicas.get(0).ask().statusOrNull();
@@ -179,7 +181,7 @@ public final class RollCommand implements Callable<Integer> {
     replicas.sort(Comparator.comparing(replica -> replica.id() == leader));
 
     for (LocalReplica replica : replicas) {
-      Redundancy before = awaitRedundancy(replica, directory);
+      Redundancy before = awaitRedundancy(replica, directory, timeout);
       if (before.isEssential()) {
         say("replica %d: every quorum needs it, so clients wait while it restarts", replica.id());
       }
@@ -291,10 +293,10 @@ public final class RollCommand implements Callable<Integer> {
   }
 
   /** Waits until the replica may be stopped: others may be just coming back. */
-  private Redundancy awaitRedundancy(LocalReplica replica, ClusterDirectory directory)
+  private Redundancy awaitRedundancy(LocalReplica replica, ClusterDirectory directory, int seconds)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Math.min(timeout, SETTLE_SECONDS));
-    while (true) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    for (int polls = 0; ; polls++) {
       AdminClient.Answer answer = replica.ask();
       Redundancy now = answer.takesPart() ? Redundancy.of(answer.statusOrNull(), directory) : null;
       if (now != null && now.mayStop()) {
@@ -311,6 +313,11 @@ public final class RollCommand implements Callable<Integer> {
                 : ("replica %d is not restarted: replicas %s are down or behind or have diverged or cannot vote, and the rest"
                         + " would not form a quorum. See 'lockstep status'")
                     .formatted(replica.id(), now.unavailable()));
+      }
+      if (polls == QUIET_POLLS) {
+        say(
+            "replica %d: waits up to %d s until it is ready and can be spared",
+            replica.id(), seconds);
       }
       Thread.sleep(POLL_MILLIS);
     }
