@@ -69,7 +69,7 @@ final class Health {
     unsynced.lookAt(log.awaited());
     probing.lookAt(probe.awaited());
     unexecuted.lookAt(core.inspect().executing());
-    lag.look(core.lastDelivered(), core.inspect().highestHeard(), counts(conditions));
+    lag.look(core.lastDelivered(), members.highestHeard(core), counts(conditions));
     Set<Code> codes = conditions.stream().map(Condition::code).collect(Collectors.toSet());
     // The peers see the other conditions for themselves.
     boolean isFaulty =

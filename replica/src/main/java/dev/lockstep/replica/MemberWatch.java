@@ -3,6 +3,8 @@ package dev.lockstep.replica;
 import dev.lockstep.protocol.message.Signals;
 import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.view.QuorumRule;
+import dev.lockstep.protocol.view.QuorumSystem;
 import dev.lockstep.replica.Condition.Code;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class MemberWatch {
+  /** The silence of a member that has sent no heartbeat yet is longer. */
+  private static final long NEVER_MICROS = Long.MAX_VALUE / 4;
+
   private final int self;
   private final ProtocolLoop protocol;
   private final IntPredicate isOutvoted;
@@ -59,9 +64,7 @@ final class MemberWatch {
   long look(Replica core, boolean countsItself) {
     Map<Integer, MemberEvidence.Sight> sights = sights(core);
     sights.forEach((id, sight) -> evidence(id).look(sight, wasLevel, isLinkPoor.test(id)));
-    wasLevel =
-        countsItself
-            && core.inspect().highestHeard() <= core.lastDelivered() + core.view().window();
+    wasLevel = countsItself && highestHeard(core) <= core.lastDelivered() + core.view().window();
     Voters voters = voters(core);
     linksBroken.look(!voters.brokenLinks().isEmpty());
     tooFew.look(voters.reachesQuorum() && voters.spare(countsItself) < 0);
@@ -91,6 +94,31 @@ final class MemberWatch {
     return new Voters(self, core.view(), answering, available, missing);
   }
 
+  /**
+   * The highest instance that a correct member is known to have delivered. The core counts only
+   * fresh heartbeats, and a replica that is busy catching up may have none.
+   */
+  long highestHeard(Replica core) {
+    Map<Integer, Long> positions = positions(core);
+    return Math.max(
+        core.inspect().highestHeard(),
+        new QuorumSystem(core.view(), QuorumRule.STANDARD)
+            .reachedByOneCorrect(id -> positions.getOrDefault(id, 0L)));
+  }
+
+  /** The last instance of each member that answers and has sent a heartbeat, however long ago. */
+  private Map<Integer, Long> positions(Replica core) {
+    Map<Integer, Long> positions = new TreeMap<>();
+    sights(core)
+        .forEach(
+            (id, sight) -> {
+              if (evidence(id).answers(sight) && sight.peer().silentMicros() < NEVER_MICROS) {
+                positions.put(id, sight.peer().lastDelivered());
+              }
+            });
+    return positions;
+  }
+
   List<Condition> conditions(Replica core) {
     Voters voters = voters(core);
     List<Condition> all = new ArrayList<>();
@@ -103,6 +131,9 @@ final class MemberWatch {
                       : "only replicas " + voters.answering())));
     } else if (tooFew.isLasting()) {
       all.add(Code.TOO_FEW_VOTERS.because("too few members can vote and execute"));
+    }
+    if (voters.reachesQuorum() && !voters.isQuorumWith(positions(core).keySet())) {
+      all.add(Code.BEHIND.because("it has not heard yet how far the others are"));
     }
     voters
         .missing()

@@ -166,7 +166,7 @@ final class StatusReport {
             null,
             now,
             now.view().leader(now.regency()),
-            Math.max(0, core.inspect().highestHeard() - now.lastDelivered()),
+            Math.max(0, health.members().highestHeard(core) - now.lastDelivered()),
             clients.clients(),
             alsoLost(core, now.view()))
         .with(health.members().conditions(core));

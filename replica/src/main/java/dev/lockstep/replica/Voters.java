@@ -67,7 +67,11 @@ record Voters(
   }
 
   boolean reachesQuorum() {
-    return spareOf(answering, true) >= 0;
+    return isQuorumWith(answering);
+  }
+
+  boolean isQuorumWith(Collection<Integer> others) {
+    return spareOf(others, true) >= 0;
   }
 
   /** How many more members may stop, whichever they are; -1 if those that count are no quorum. */
