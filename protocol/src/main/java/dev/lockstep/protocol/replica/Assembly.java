@@ -46,6 +46,7 @@ import dev.lockstep.protocol.replica.regency.LeaderLink;
 import dev.lockstep.protocol.replica.regency.LeaderWatch;
 import dev.lockstep.protocol.replica.regency.PreVote;
 import dev.lockstep.protocol.replica.regency.Returns;
+import dev.lockstep.protocol.replica.regency.SplitWatch;
 import dev.lockstep.protocol.replica.regency.Stops;
 import dev.lockstep.protocol.replica.regency.SyncFollower;
 import dev.lockstep.protocol.replica.regency.SyncLeader;
@@ -66,6 +67,7 @@ import java.util.List;
 final class Assembly extends CatchUpAssembly {
   final Stops stops;
   final Ability ability;
+  final SplitWatch splitWatch;
   final Returns returns;
   final LeaderWatch leaderWatch;
   final LeaderLink leaderLink;
@@ -115,6 +117,7 @@ final class Assembly extends CatchUpAssembly {
     // A change of leader.
     stops = stops();
     ability = new Ability(views, clock, regency, peers, timeouts, rules.progress());
+    splitWatch = new SplitWatch(views, clock, regency, peers, timeouts, stops, rules.progress());
     returns =
         new Returns(
             views,

@@ -60,6 +60,7 @@ final class Schedule {
     if (parts.ability.isInTheWay()) {
       parts.stops.suspect("it is this replica, which cannot vote");
     }
+    parts.splitWatch.review(parts.log.last());
     parts.stops.countPreVotes();
   }
 

@@ -187,4 +187,9 @@ public interface ProgressRule {
   default boolean isTimeStale(long age, long clockBound, long baseTimeout) {
     return age > clockBound + baseTimeout;
   }
+
+  /** Whether members have been split between regencies for too long (trace F83). */
+  default boolean endsSplit(long splitFor, long timeout) {
+    return splitFor > 2 * timeout;
+  }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Mutants in which a fault costs more time than it must (traces F62, F63 and F68 to F76). */
+/** Mutants in which a fault costs more time than it must (traces F62, F63, F68 to F76 and F83). */
 @NullMarked
 final class RecoveryMutants {
   private static final String DURING_FAULTS =
@@ -17,7 +17,9 @@ final class RecoveryMutants {
   private RecoveryMutants() {}
 
   static List<Mutant> all() {
-    return Stream.of(ofWeakMembers(), ofOutages(), ofReports()).flatMap(List::stream).toList();
+    return Stream.of(ofWeakMembers(), ofOutages(), ofReports(), ofRestarts())
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static List<Mutant> ofWeakMembers() {
@@ -128,6 +130,20 @@ final class RecoveryMutants {
                   }
                 })
             .onlyIn("OutageTest", WITHIN_BOUND));
+  }
+
+  private static List<Mutant> ofRestarts() {
+    return List.of(
+        Mutants.stalls("split-unnoticed", "an idle group stays split between two regencies")
+            .in(
+                ProgressRule.class,
+                new ProgressRule() {
+                  @Override
+                  public boolean endsSplit(long splitFor, long timeout) {
+                    return false;
+                  }
+                })
+            .onlyIn("InterruptedLeaderChangeTest", "any request ends the split"));
   }
 
   private static List<Mutant> ofReports() {
