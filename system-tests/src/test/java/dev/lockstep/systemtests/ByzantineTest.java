@@ -185,8 +185,10 @@ class ByzantineTest {
     liar = (cluster.leader() + 2) % cluster.size();
     Sample before = sample();
     cluster.kill(liar);
+    double refusedBefore = refused();
     cluster.startMisbehaving(liar, "flood:20");
-    takenBack(liar);
+    // The others read it slowly, so it may never catch up.
+    Clusters.await("the flood", () -> refused() > refusedBefore);
     warmUp();
     long regency = highestRegency();
     double refused = refused();
@@ -254,8 +256,9 @@ class ByzantineTest {
     return Sample.take(cluster, liar, load, TimeUnit.SECONDS.toNanos(MEASURED_SECONDS));
   }
 
-  private static double refused() {
+  private double refused() {
     return IntStream.range(0, cluster.size())
+        .filter(id -> id != liar)
         .mapToDouble(
             id ->
                 cluster

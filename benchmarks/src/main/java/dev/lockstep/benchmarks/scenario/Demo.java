@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -174,7 +175,7 @@ public final class Demo {
             + liar
             + " turns Byzantine: it sends wrong replies and conflicting votes. Clients accept a"
             + " result only from a quorum of matching replies.");
-    cluster.awaitHealthy(liar, PATIENCE);
+    awaitLiar(cluster, liar);
     long lying = System.nanoTime();
     watch(6);
     figures.put("liar", liar);
@@ -237,16 +238,29 @@ public final class Demo {
 
   /** Waits until a replica that was started takes part in full, with the load running. */
   private void takenBack(ProcessCluster cluster, int id) throws IOException, InterruptedException {
+    await(cluster.replica(id), ReplicaHandle::isHealthy);
+    cluster.awaitCaughtUp(id, PATIENCE);
+  }
+
+  /** The others read a member that floods them slowly, so it may never catch up. */
+  private void awaitLiar(ProcessCluster cluster, int id) throws IOException, InterruptedException {
+    if (narrator.watchesReplicas()) {
+      await(cluster.replica(id), replica -> replica.status().isPresent());
+    } else {
+      await(cluster.replica(id), ReplicaHandle::isHealthy);
+    }
+  }
+
+  private void await(ReplicaHandle replica, Predicate<ReplicaHandle> isBack)
+      throws IOException, InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
-    ReplicaHandle replica = cluster.replica(id);
-    while (!replica.isHealthy()) {
+    while (!isBack.test(replica)) {
       if (!replica.isRunning() || System.nanoTime() > deadline) {
         throw new ScenarioException(
-            "replica " + id + " did not come back; its log:\n" + replica.logTail());
+            "replica " + replica.id() + " did not come back; its log:\n" + replica.logTail());
       }
       watch(PIECE_SECONDS);
     }
-    cluster.awaitCaughtUp(id, PATIENCE);
   }
 
   private void watch(double seconds) throws InterruptedException {
