@@ -61,7 +61,7 @@ final class SqlEvaluateCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = Quantities.Seconds.class,
       description = "Before each measurement.")
-  private int warmupSeconds = 5;
+  private int warmupSeconds = 45;
 
   @Option(
       names = "--seconds",
