@@ -1,6 +1,6 @@
 package dev.lockstep.benchmarks.scenario;
 
-import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.api.Invoker;
 import dev.lockstep.config.Durability;
 import dev.lockstep.report.ThroughputChart;
 import dev.lockstep.services.map.MapListService;
@@ -74,6 +74,7 @@ public final class Demo {
   private final Narrator narrator;
   private final List<ThroughputChart.Event> events = new ArrayList<>();
   private final Map<String, Object> figures = new LinkedHashMap<>();
+  private final PausableLoad clients = new PausableLoad();
   private Completions completions = new Completions();
   private long began;
 
@@ -103,7 +104,8 @@ public final class Demo {
                 "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-DLOCKSTEP_LOG=INFO")
             .start()) {
       narrator.beforeLoad(cluster.directory().path());
-      List<ServiceProxy> proxies = Stream.generate(cluster::newClient).limit(CLIENTS).toList();
+      List<Invoker> proxies =
+          Stream.generate(cluster::newClient).map(clients::wrap).limit(CLIENTS).toList();
       MapWorkload load = new MapWorkload("demo", proxies);
       completions = load.completions();
       try (MapWorkload running = load) {
@@ -236,7 +238,7 @@ public final class Demo {
     return candidate;
   }
 
-  /** Waits until a replica that was started takes part in full, with the load running. */
+  /** Waits until a replica that was started takes part in full. */
   private void takenBack(ProcessCluster cluster, int id) throws IOException, InterruptedException {
     await(cluster.replica(id), ReplicaHandle::isHealthy);
     cluster.awaitCaughtUp(id, PATIENCE);
@@ -253,14 +255,37 @@ public final class Demo {
 
   private void await(ReplicaHandle replica, Predicate<ReplicaHandle> isBack)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    if (!clients.await(limit -> comesBack(replica, isBack, limit), () -> reportPause(replica))) {
+      throw notBack(replica);
+    }
+  }
+
+  private boolean comesBack(ReplicaHandle replica, Predicate<ReplicaHandle> isBack, Duration limit)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + limit.toNanos();
     while (!isBack.test(replica)) {
-      if (!replica.isRunning() || System.nanoTime() > deadline) {
-        throw new ScenarioException(
-            "replica " + replica.id() + " did not come back; its log:\n" + replica.logTail());
+      if (!replica.isRunning()) {
+        throw notBack(replica);
+      }
+      if (System.nanoTime() > deadline) {
+        return false;
       }
       watch(PIECE_SECONDS);
     }
+    return true;
+  }
+
+  private void reportPause(ReplicaHandle replica) {
+    mark("the clients pause for replica " + replica.id());
+    narrator.say(
+        "Replica "
+            + replica.id()
+            + " is not back yet. The clients pause, to leave it more of this machine.");
+  }
+
+  private static ScenarioException notBack(ReplicaHandle replica) {
+    return new ScenarioException(
+        "replica " + replica.id() + " did not come back; its log:\n" + replica.logTail());
   }
 
   private void watch(double seconds) throws InterruptedException {

@@ -32,7 +32,9 @@ class DemoCommandTest {
     assertThat(result.path("ok").asBoolean()).isTrue();
     assertThat(result.path("linearizable_and_nothing_lost").asBoolean()).isTrue();
     assertThat(result.path("gap_ms").asLong()).isPositive();
-    assertThat(result.path("events")).hasSize(6);
+    assertThat(result.path("events").findValuesAsText("event"))
+        .filteredOn(event -> !event.startsWith("the clients pause"))
+        .hasSize(6);
     assertThat(Files.readString(svg)).startsWith("<svg");
   }
 }
