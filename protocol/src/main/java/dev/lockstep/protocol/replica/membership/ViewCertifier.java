@@ -62,6 +62,9 @@ public final class ViewCertifier implements DeliveryListener, Resends {
    */
   private final TreeMap<Integer, TreeMap<Integer, Bytes>> votes = new TreeMap<>();
 
+  /** The last view signed since the start. Its signature joins the votes once it is durable. */
+  private int lastSigned;
+
   /**
    * @param signer may be null in crash mode
    */
@@ -158,15 +161,17 @@ public final class ViewCertifier implements DeliveryListener, Resends {
         || log.last() < next.firstInstance() - 1
         || !voice.mayReply()
         || !before(next).contains(self)
+        || next.id() == lastSigned
         || votesFor(next).containsKey(self)) {
       return;
     }
     Bytes signature = genesis.byzantine() ? signer.sign(chain.statement(next)) : Bytes.EMPTY;
-    votesFor(next).put(self, signature);
+    lastSigned = next.id();
     // What was delivered must be as durable as the word that it was.
     durable.persist(
         new Record.Certified(new CertifiedView(next, List.of(new Signed(self, signature)))),
         () -> {
+          votesFor(next).put(self, signature);
           out.broadcast(new Message.Certify(next.id(), signature));
           maybeCertify(next);
         });

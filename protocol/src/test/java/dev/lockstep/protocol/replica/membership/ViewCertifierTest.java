@@ -8,6 +8,7 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.PartFixture;
+import dev.lockstep.protocol.replica.kernel.Resends;
 import dev.lockstep.protocol.replica.kernel.ViewListener;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.protocol.view.Signed;
@@ -80,6 +81,31 @@ class ViewCertifierTest implements ViewListener {
     assertThat(facts.sent).isEmpty();
     facts.becomeDurable();
     assertThat(facts.takeSent()).containsExactly(new Message.Certify(1, signature(0, second)));
+  }
+
+  /** F84: after a crash, the signer would answer again in the view that it signed away. */
+  @Test
+  void aSignatureIsNotResentBeforeItIsDurable() {
+    Resends.Lack lack = new Resends.Lack(1, 0, true, 12, 0);
+    deliverUpTo(13);
+    certifier.resend(lack);
+    assertThat(facts.sent).isEmpty();
+    assertThat(facts.records).hasSize(1);
+    facts.becomeDurable();
+    facts.takeSent();
+    certifier.resend(lack);
+    assertThat(facts.takeSent()).containsExactly(new Message.Certify(1, signature(0, second)));
+  }
+
+  /** F84: the certificate would carry the signature to peers and clients. */
+  @Test
+  void aSignatureCompletesNoCertificateBeforeItIsDurable() {
+    deliverUpTo(12);
+    certifier.onCertify(1, new Message.Certify(1, signature(1, second)));
+    certifier.onCertify(2, new Message.Certify(1, signature(2, second)));
+    assertThat(certified).isEmpty();
+    facts.becomeDurable();
+    assertThat(facts.views.chain(0, 9)).containsExactly(proved(second, 0, 1, 2));
   }
 
   /**
