@@ -69,18 +69,22 @@ final class MirrorFolder implements Store, AutoCloseable {
     return Files.exists(file) ? new String(read(file), UTF_8) : null;
   }
 
-  /** Prepares the folder for commands, which not every user may read. */
+  /** Prepares the folder for commands. Only its owner may read them, until it admits a group. */
   void makePrivate() throws IOException {
-    if (Stream.of(COMMANDS, VIEWS).map(folder::resolve).noneMatch(Files::exists)
-        && Stream.of(CHECKPOINT, "tile").map(folder::resolve).anyMatch(Files::exists)) {
+    boolean first = Stream.of(COMMANDS, VIEWS).map(folder::resolve).noneMatch(Files::exists);
+    if (first && Stream.of(CHECKPOINT, "tile").map(folder::resolve).anyMatch(Files::exists)) {
       throw new IOException(
           folder + " is a public mirror, which must never hold commands; choose a new folder");
     }
     if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")
-        && Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+        && (first || isOpenToAll())) {
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
     }
     commands.writeCommands(0, new byte[0]);
+  }
+
+  private boolean isOpenToAll() throws IOException {
+    return Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE);
   }
 
   void writeViews(Trust views) throws IOException {
