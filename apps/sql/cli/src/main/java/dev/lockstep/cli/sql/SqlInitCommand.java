@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
       "Make a new replicated database: keys, certificates and configuration, in a new folder.",
       "Each replica has a database of its own: H2, which needs no installation,"
           + " or PostgreSQL, which the replica runs from a local installation or"
-          + " reaches at an address. A database that is given is emptied, and belongs"
-          + " to its replica."
+          + " reaches at an address. A database that is given must be empty, and then"
+          + " belongs to its replica."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)

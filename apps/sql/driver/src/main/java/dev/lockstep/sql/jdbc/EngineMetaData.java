@@ -57,23 +57,20 @@ final class EngineMetaData implements InvocationHandler {
           Map.entry("supportsOpenCursorsAcrossRollback", true),
           Map.entry("supportsOpenStatementsAcrossCommit", true),
           Map.entry("supportsOpenStatementsAcrossRollback", true),
-          // A change of tables is a transaction of its own, on any engine.
-          Map.entry("dataDefinitionCausesTransactionCommit", true),
           Map.entry("dataDefinitionIgnoredInTransactions", false),
-          Map.entry("supportsDataDefinitionAndDataManipulationTransactions", false),
           Map.entry("supportsDataManipulationTransactionsOnly", false));
 
   private final LockstepConnection connection;
   private final SqlSession session;
-  private final String url;
+  private final ConnectionUrl url;
 
-  private EngineMetaData(LockstepConnection connection, SqlSession session, String url) {
+  private EngineMetaData(LockstepConnection connection, SqlSession session, ConnectionUrl url) {
     this.connection = connection;
     this.session = session;
     this.url = url;
   }
 
-  static DatabaseMetaData of(LockstepConnection connection, SqlSession session, String url) {
+  static DatabaseMetaData of(LockstepConnection connection, SqlSession session, ConnectionUrl url) {
     return (DatabaseMetaData)
         Proxy.newProxyInstance(
             EngineMetaData.class.getClassLoader(),
@@ -91,7 +88,7 @@ final class EngineMetaData implements InvocationHandler {
       case "hashCode":
         return System.identityHashCode(proxy);
       case "toString":
-        return "metadata of " + url;
+        return "metadata of " + url.text();
       case "unwrap":
         return Wrappers.unwrap(proxy, (Class<?>) arguments[0]);
       case "isWrapperFor":
@@ -103,7 +100,11 @@ final class EngineMetaData implements InvocationHandler {
       case "getConnection":
         return connection;
       case "getURL":
-        return url;
+        return url.text();
+      case "dataDefinitionCausesTransactionCommit":
+        return !url.transactionalDdl();
+      case "supportsDataDefinitionAndDataManipulationTransactions":
+        return url.transactionalDdl();
       case "isReadOnly":
         return connection.isReadOnly();
       case "supportsTransactionIsolationLevel":

@@ -345,7 +345,7 @@ final class LockstepConnection implements MemoryLobs, NoClientInfo {
   @Override
   public DatabaseMetaData getMetaData() throws SQLException {
     checkOpen();
-    return EngineMetaData.of(this, session, url.text());
+    return EngineMetaData.of(this, session, url);
   }
 
   /** Does nothing: a group has one database. */

@@ -93,7 +93,8 @@ public final class LockstepDriver implements Driver {
           "How long a call waits for the group, in milliseconds."),
       info(ConnectionUrl.READ_ONLY, "false", "Whether connections begin as read-only."),
       info(ConnectionUrl.SCHEMA, null, "The schema in which names are sought at first."),
-      info(ConnectionUrl.VARIANT, "optimised", "Of the protocol: optimised or standard.")
+      info(ConnectionUrl.VARIANT, "optimised", "Of the protocol: optimised or standard."),
+      info(ConnectionUrl.TRANSACTIONAL_DDL, "false", "Whether DDL is part of its transaction.")
     };
   }
 

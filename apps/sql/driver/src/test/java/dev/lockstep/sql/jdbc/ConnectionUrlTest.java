@@ -7,6 +7,7 @@ import dev.lockstep.sql.client.SqlVariant;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -88,6 +89,24 @@ class ConnectionUrlTest {
     LockstepDriver.forget("named");
     assertThatThrownBy(() -> DriverManager.getConnection("jdbc:lockstep:@named"))
         .hasMessage("This program has no client with the name 'named'.");
-    assertThat(driver.getPropertyInfo("jdbc:lockstep:x", null)).hasSize(4);
+    assertThat(driver.getPropertyInfo("jdbc:lockstep:x", null))
+        .extracting(property -> property.name)
+        .containsExactly("timeoutMillis", "readOnly", "schema", "variant", "transactionalDdl");
+  }
+
+  @Test
+  void metadataSaysWhetherDdlCommits() throws SQLException {
+    try (PlainClient client = new PlainClient("ddl")) {
+      for (boolean transactional : new boolean[] {false, true}) {
+        String text = "jdbc:lockstep:@ddl?transactionalDdl=" + transactional;
+        ConnectionUrl url = ConnectionUrl.parse(text, new Properties());
+        try (Connection connection = new LockstepConnection(client, url, () -> {})) {
+          DatabaseMetaData data = connection.getMetaData();
+          assertThat(data.dataDefinitionCausesTransactionCommit()).isEqualTo(!transactional);
+          assertThat(data.supportsDataDefinitionAndDataManipulationTransactions())
+              .isEqualTo(transactional);
+        }
+      }
+    }
   }
 }

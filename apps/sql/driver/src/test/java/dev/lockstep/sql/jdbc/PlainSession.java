@@ -45,6 +45,9 @@ final class PlainSession implements SqlSession {
   }
 
   @Override
+  public void useTransactionalDdl() {}
+
+  @Override
   public void setAutoCommit(boolean on) throws SQLException {
     connection.setAutoCommit(on);
     autoCommit = on;
