@@ -85,9 +85,7 @@ public final class Describe {
           + " "
           + m.resultDigest();
     }
-    return message
-        .toString()
-        .replaceFirst("^(RecoverReply.nonce=-?\\d+, )view=-?\\d+, ", "$1"); // TEMP
+    return message.toString();
   }
 
   private static String requests(List<Request> requests) {
