@@ -188,7 +188,7 @@ class ClusterCommandsTest {
         "java.lang.Object");
     assertBad("is not a service", "replica", zero, "--service", "java.lang.Integer");
     assertBad(
-        "--classpath names",
+        "does not exist on this machine",
         "replica",
         zero,
         "--service",

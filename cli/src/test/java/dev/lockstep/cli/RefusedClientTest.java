@@ -19,5 +19,6 @@ class RefusedClientTest extends GroupTest {
 
     assertThat(group.refused("kv count @g --timeout 3")).contains(CAUSE);
     assertThat(group.refused("view show @g --timeout 3")).contains(CAUSE);
+    assertThat(group.refused("call @g total --timeout 3")).contains(CAUSE);
   }
 }

@@ -38,7 +38,7 @@ import java.util.Optional;
  * @param views how the group was seen to change
  */
 public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews views) {
-  private static final String CLUSTER_FILE = "cluster.yaml";
+  static final String CLUSTER_FILE = "cluster.yaml";
   private static final Path SHARED = Path.of("..", CLUSTER_FILE);
   private static final Path DATA = Path.of("data");
   private static final String FIRST_CLIENT = "client";
@@ -265,7 +265,7 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
         path
             + " is not a cluster folder: it has no "
             + CLUSTER_FILE
-            + "; 'lockstep init' creates one");
+            + "; copy your group's there, or create a group with 'lockstep init'");
     ClusterConfig read = ClusterFile.read(file);
     return new ClusterDirectory(path, read, KnownViews.in(path.resolve(KnownViews.FILE), read));
   }

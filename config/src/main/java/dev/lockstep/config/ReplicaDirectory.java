@@ -69,9 +69,11 @@ public record ReplicaDirectory(
    */
   public static ReplicaDirectory openWithoutKeys(Path path) throws IOException {
     Path file = path.resolve(FILE);
-    Folders.require(
-        file,
-        path + " is not a replica folder: it has no " + FILE + "; 'lockstep init' creates one");
+    String remedy =
+        Files.exists(path.resolve(ClusterDirectory.CLUSTER_FILE))
+            ? "name one of its replicas, as in " + path.resolve("replica-N")
+            : "'lockstep init' creates one";
+    Folders.require(file, path + " is not a replica folder: it has no " + FILE + "; " + remedy);
     ReplicaFile read = ReplicaFile.read(file);
     ClusterConfig cluster = ClusterFile.read(read.cluster());
     ReplicaSettings settings = read.settings();

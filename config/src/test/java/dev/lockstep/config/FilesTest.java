@@ -277,8 +277,7 @@ class FilesTest {
   @Test
   void saysWhatIsMissing() throws Exception {
     ClusterDirectory made = create();
-    refused(
-        "has no cluster.yaml; 'lockstep init' creates one", () -> ClusterDirectory.open(folder));
+    refused("has no cluster.yaml; copy your group's", () -> ClusterDirectory.open(folder));
     refused("has no replica.yaml", () -> ReplicaDirectory.open(folder));
     refused("has no client.yaml", () -> ClientDirectory.open(folder));
     Files.delete(made.clusterFile());

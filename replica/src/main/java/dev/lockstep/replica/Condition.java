@@ -35,7 +35,7 @@ public record Condition(Code code, String message) {
     RECOVERING(Severity.UNAVAILABLE, "Wait. Stop no other member meanwhile."),
     NO_QUORUM(
         Severity.UNAVAILABLE,
-        "Start the members that are down, and check the network between them."),
+        "Start the members that are down. If they run, its log says why they do not connect, such as the network or another cluster.yaml."),
     BEHIND(
         Severity.UNAVAILABLE,
         "It catches up by itself. If it does not, check its disk, CPU and network."),

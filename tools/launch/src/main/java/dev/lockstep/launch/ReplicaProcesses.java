@@ -90,7 +90,8 @@ public final class ReplicaProcesses {
     }
     if (replicas.isEmpty()) {
       throw new IOException(
-          cluster.path() + " holds no replica folder; their names are replica-0, replica-1, ...");
+          cluster.path()
+              + " holds no replica folder (replica-0, replica-1, ...); run this on a replica's machine. 'lockstep view show' lists the members");
     }
     return replicas;
   }

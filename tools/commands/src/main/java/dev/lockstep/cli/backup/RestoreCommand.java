@@ -400,8 +400,12 @@ public final class RestoreCommand implements Callable<Integer> {
               Owner.folder(target.path(), member.id()), member.id());
         }
         out.printf(
-            "Replica %d is new: %s belongs on %s, beside cluster.yaml and views.%n",
-            member.id(), target.replica(member.id()), member.host());
+            "Replica %d is new: %s belongs on %s, beside cluster.yaml and views. It uses the ports %d and %d.%n",
+            member.id(),
+            target.replica(member.id()),
+            member.host(),
+            member.peerPort(),
+            member.clientPort());
       }
     }
     if (!elsewhere.isEmpty() && joinCode == null) {

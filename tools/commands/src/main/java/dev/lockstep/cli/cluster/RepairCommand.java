@@ -192,7 +192,7 @@ public final class RepairCommand implements Callable<Integer> {
               .formatted(replica.id()));
     } else if (replica.divergence().isFound()) {
       throw new CommandFailure(
-          "replica %d has diverged again, at instance %d: its code or its environment still differs from the others'"
+          "replica %d has diverged again, at instance %d: its service, its code or its environment still differs from the others'"
               .formatted(replica.id(), replica.divergence().first()));
     }
     say(

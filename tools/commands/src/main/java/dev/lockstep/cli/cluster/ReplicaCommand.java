@@ -100,7 +100,9 @@ public final class ReplicaCommand implements Callable<Integer> {
     if (System.getenv("LOCKSTEP_LOG") == null) {
       ((Logger) LoggerFactory.getLogger("dev.lockstep")).setLevel(Level.INFO);
     }
-    return run(opened, service.choose(new LocalReplica(opened)));
+    LocalReplica local = new LocalReplica(opened);
+    service.warnOfDefault(local, spec.commandLine().getOut());
+    return run(opened, service.choose(local));
   }
 
   /** Records the service before it can write anything, and takes that back if it does not start. */

@@ -50,9 +50,9 @@ public final class ServiceClassLoader extends URLClassLoader {
     for (Path place : ChosenService.places(classpath)) {
       if (!Files.exists(place)) {
         throw new IllegalArgumentException(
-            "--classpath names "
+            "the service's class path names "
                 + place
-                + ", which does not exist (without that option, the recorded class path is used)");
+                + ", which does not exist on this machine; give the right path with --classpath");
       }
       try {
         urls.add(place.toUri().toURL());

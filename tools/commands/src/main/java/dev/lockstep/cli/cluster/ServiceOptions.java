@@ -7,6 +7,7 @@ import dev.lockstep.cli.Text;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.services.Services;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +76,21 @@ public final class ServiceOptions {
               + " data; give --service once, and it is recorded");
     }
     return chosen(FOR_NEW_GROUPS, "");
+  }
+
+  /** Warns if a new replica gets the default service, which other machines may not run. */
+  void warnOfDefault(LocalReplica replica, PrintWriter out) throws IOException {
+    if (service == null
+        && replica.service().isEmpty()
+        && replica.isNew()
+        && choose(replica).named().service().equals(FOR_NEW_GROUPS)
+        && LocalReplicas.beside(replica).size() + 1 < replica.directory().cluster().view().size()) {
+      out.printf(
+          "WARNING: replica %d gets the default service %s. If the other machines run another one,"
+              + " stop it now, and start it with their --service and --change-service.%n",
+          replica.id(), FOR_NEW_GROUPS);
+      out.flush();
+    }
   }
 
   /** For a group with {@link NodeProcesses}, whose service is not the operator's choice. */

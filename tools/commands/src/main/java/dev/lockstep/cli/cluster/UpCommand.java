@@ -88,6 +88,7 @@ public final class UpCommand implements Callable<Integer> {
         chosen.put(replica.id(), service.choose(replica));
         if (replica.process().isEmpty()) {
           chosen.get(replica.id()).requireLoadable();
+          service.warnOfDefault(replica, spec.commandLine().getOut());
           starting.add(replica);
         }
       }

@@ -74,7 +74,7 @@ public final class Descriptions {
               agreed.completeExceptionally(
                   new InvocationException(
                       InvocationException.Outcome.NOT_EXECUTED,
-                      "too few replicas described their service in time"));
+                      proxy.explainTimeout("too few replicas described their service in time")));
             }
           });
     }

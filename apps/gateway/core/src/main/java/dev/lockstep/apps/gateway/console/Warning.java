@@ -172,7 +172,7 @@ record Warning(boolean serious, String text, String remedy) {
               new Warning(
                   true,
                   name + " and a quorum of members do not reach each other.",
-                  "Start the members that are down, and check the network between them.");
+                  "Start the members that are down. If they run, its log says why they do not connect, such as the network or another cluster.yaml.");
           case BEHIND ->
               new Warning(
                   false,

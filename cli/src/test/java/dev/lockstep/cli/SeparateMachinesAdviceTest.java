@@ -1,0 +1,68 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.GroupTest;
+import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.config.ClusterConfig;
+import dev.lockstep.config.ClusterDirectory;
+import org.junit.jupiter.api.Test;
+
+/** What the commands tell an operator whose folder holds only a part of the group. */
+class SeparateMachinesAdviceTest extends GroupTest {
+  private static final String WARNING = "default service map";
+
+  @Test
+  void theDefaultServiceIsNamedIfOtherMachinesMayRunAnother() throws Exception {
+    group.init("");
+    group.moveToMachine(0, "forgot");
+    group.moveToMachine(1, "chose");
+
+    assertThat(group.ok("up @forgot")).contains(WARNING, "--service");
+    assertThat(group.ok("up @chose --service map")).doesNotContain(WARNING);
+    group.ok("down @forgot");
+    assertThat(group.ok("up @forgot --service kv --change-service")).doesNotContain(WARNING);
+  }
+
+  @Test
+  void aWholeGroupGetsTheDefaultServiceWithoutAWarning() {
+    group.init("--replicas 1");
+    assertThat(group.ok("up @g")).doesNotContain(WARNING);
+  }
+
+  @Test
+  void aReplicaWithoutAQuorumPointsToItsLog() throws Exception {
+    group.init("");
+    group.moveToMachine(0, "m");
+    group.ok("up @m --service kv");
+    TestGroup.await("no quorum", () -> group.run("status @m").out().contains("no_quorum"));
+
+    assertThat(group.run("status @m").out()).contains("log", "cluster.yaml");
+  }
+
+  @Test
+  void aFolderOfTheWrongKindGetsItsOwnRemedy() throws Exception {
+    group.init("--replicas 1");
+    group.moveToMachine(0, "m");
+
+    assertThat(group.refused("status @g")).contains("view show");
+    assertThat(group.refused("log list @m")).contains("m/replica-N").doesNotContain("init");
+    group.delete("m/cluster.yaml");
+    assertThat(group.refused("up @m")).contains("copy your group's");
+  }
+
+  @Test
+  void aRestoreNamesThePortsOfASuccessor() throws Exception {
+    startOne("");
+    group.ok("kv put @g a 1");
+    group.ok("down @g");
+    group.ok("backup @g/replica-0 @b");
+    group.delete("g/replica-0");
+
+    String said = group.ok("restore @b @g --replace 0 --forget-later-decisions");
+
+    ClusterConfig.Member successor = ClusterDirectory.open(group.path("g")).cluster().member(1);
+    assertThat(said)
+        .contains("ports %d and %d".formatted(successor.peerPort(), successor.clientPort()));
+  }
+}
