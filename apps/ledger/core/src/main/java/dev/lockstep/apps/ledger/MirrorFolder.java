@@ -77,10 +77,14 @@ final class MirrorFolder implements Store, AutoCloseable {
           folder + " is a public mirror, which must never hold commands; choose a new folder");
     }
     if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")
-        && (first || isOpenToAll())) {
+        && ((first && isOwn()) || isOpenToAll())) {
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
     }
     commands.writeCommands(0, new byte[0]);
+  }
+
+  private boolean isOwn() throws IOException {
+    return Files.getOwner(folder).getName().equals(System.getProperty("user.name"));
   }
 
   private boolean isOpenToAll() throws IOException {

@@ -1,6 +1,7 @@
 package dev.lockstep.apps.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,14 @@ class MirrorFolderTest {
     modeAfterARun("rwx------");
     assertThat(modeAfterARun("rwxr-x---")).isEqualTo("rwxr-x---");
     assertThat(modeAfterARun("rwxr-xr-x")).isEqualTo("rwx------");
+  }
+
+  /** For example the root of a volume, whose mode only its owner could change. */
+  @Test
+  void aFolderThatAnotherUserSharesKeepsItsMode() throws IOException {
+    assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a folder away");
+    Files.setAttribute(folder, "unix:uid", 12_345);
+    assertThat(modeAfterARun("rwxrwx---")).isEqualTo("rwxrwx---");
   }
 
   private String modeAfterARun(String before) throws IOException {
