@@ -18,7 +18,7 @@ class SeparateMachinesAdviceTest extends GroupTest {
     group.moveToMachine(0, "forgot");
     group.moveToMachine(1, "chose");
 
-    assertThat(group.ok("up @forgot")).contains(WARNING, "--service");
+    assertThat(group.ok("up @forgot")).contains(WARNING, "--service", "repair");
     assertThat(group.ok("up @chose --service map")).doesNotContain(WARNING);
     group.ok("down @forgot");
     assertThat(group.ok("up @forgot --service kv --change-service")).doesNotContain(WARNING);

@@ -87,7 +87,8 @@ public final class ServiceOptions {
         && LocalReplicas.beside(replica).size() + 1 < replica.directory().cluster().view().size()) {
       out.printf(
           "WARNING: replica %d gets the default service %s. If the other machines run another one,"
-              + " stop it now, and start it with their --service and --change-service.%n",
+              + " give their --service with --change-service: at its next start, or to"
+              + " 'lockstep repair' once it has diverged.%n",
           replica.id(), FOR_NEW_GROUPS);
       out.flush();
     }

@@ -88,7 +88,6 @@ public final class UpCommand implements Callable<Integer> {
         chosen.put(replica.id(), service.choose(replica));
         if (replica.process().isEmpty()) {
           chosen.get(replica.id()).requireLoadable();
-          service.warnOfDefault(replica, spec.commandLine().getOut());
           starting.add(replica);
         }
       }
@@ -102,6 +101,9 @@ public final class UpCommand implements Callable<Integer> {
             folder.open(),
             replica -> changed.addTo(chosen.get(replica.settings().id()).command(replica)));
     wan.apply(spec, folder.open().path(), processes);
+    for (LocalReplica replica : starting) {
+      service.warnOfDefault(replica, spec.commandLine().getOut());
+    }
     boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
     if (all) {
       for (Application application : Applications.all()) {
