@@ -11,6 +11,14 @@ public interface RequestRule {
     return sequence <= lastExecuted;
   }
 
+  /**
+   * Whether a request is held although two others wait at its place (RULES 14). One that f+1 others
+   * vouch for may be the only one that a leader can propose (F85).
+   */
+  default boolean holdsFurtherVariant(boolean isVouchedFor) {
+    return isVouchedFor;
+  }
+
   /** A request has a deadline only while it is its session's next here (F8). */
   default boolean hasDeadline(boolean isNext) {
     return isNext;

@@ -65,6 +65,18 @@ final class RequestMutants {
                   }
                 })
             .huntedIn(BFT.withAdversary("client-equivocate")),
+        stalls("two-variants-only", "a third variant is dropped although others vouch for it (F85)")
+            .in(
+                RequestRule.class,
+                new RequestRule() {
+                  @Override
+                  public boolean holdsFurtherVariant(boolean isVouchedFor) {
+                    return false;
+                  }
+                })
+            .onlyIn(
+                "VariantsOfOneSequenceTest",
+                "no generated client sends two variants to the leader and a third to the others"),
         breaks("no-duplicate-filter", "delivery executes what was executed before")
             .in(
                 DeliveryRule.class,

@@ -11,6 +11,7 @@ import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,5 +86,54 @@ class VariantsOfOneSequenceTest {
             .unchecked(),
         List.of(1, 2));
     assertThat(Scenario.regency(cluster)).isPositive();
+  }
+
+  /** Trace F85. Each leader may fall once, before it has greylisted the client. */
+  @ParameterizedTest
+  @ValueSource(ints = {4, 7})
+  void aThirdVariantThatOthersVouchForDeposesNoLeader(int replicas) {
+    assertThat(changesByThirdVariants(SimCluster.withReplicas(replicas))).isZero();
+    cluster.finish();
+  }
+
+  @Test
+  void theClientCanDeposeEveryLeaderThatHoldsOnlyTwoVariants() {
+    SimClusterBuilder broken =
+        SimCluster.withReplicas(4).variant(Broken.mutant("two-variants-only")).unchecked();
+    assertThat(changesByThirdVariants(broken)).isPositive();
+  }
+
+  /** The leader changes in as many rounds as there are replicas, after as many to learn. */
+  private long changesByThirdVariants(SimClusterBuilder builder) {
+    cluster = builder.unsigned().start();
+    client = cluster.rawClient();
+    client.open();
+    Scenario.settle(cluster);
+    int size = cluster.size();
+    for (int sequence = 1; sequence <= size; sequence++) {
+      sendThreeVariants(sequence);
+    }
+    long before = Scenario.regency(cluster);
+    for (int sequence = size + 1; sequence <= 2 * size; sequence++) {
+      sendThreeVariants(sequence);
+    }
+    return Scenario.regency(cluster) - before;
+  }
+
+  private void sendThreeVariants(int sequence) {
+    int leader = (int) (Scenario.regency(cluster) % cluster.size());
+    client.send(leader, client.request(sequence, KvOperation.put(KEY, 1)));
+    client.send(leader, client.request(sequence, KvOperation.put(KEY, 2)));
+    Request z = client.request(sequence, KvOperation.put(KEY, 3));
+    client.send(everybody().filter(id -> id != leader).boxed().toList(), z);
+    cluster.runFor(TIMEOUT);
+    cluster.runUntil(
+        () -> everybody().allMatch(id -> cluster.replica(id).pendingRequests() == 0),
+        100 * TIMEOUT);
+    cluster.runFor(TIMEOUT);
+  }
+
+  private IntStream everybody() {
+    return IntStream.range(0, cluster.size());
   }
 }

@@ -203,8 +203,8 @@ final class BatchChooser {
     long first = ready.request.sequence();
     PooledRequest place = lane.at(first);
     for (long next = first; place != null; place = lane.at(++next)) {
-      // Of two variants at one place only one at a time is proposed.
-      if (place.inFlight || (place.variant != null && place.variant.inFlight)) {
+      // Of the variants at one place only one at a time is proposed.
+      if (SessionLane.isInFlight(place)) {
         continue;
       }
       PooledRequest request = next == first ? ready : place;

@@ -72,22 +72,21 @@ final class ClientQueue {
     return count >= budgets.clientRequests() / 2 || bytes >= budgets.clientBytes() / 2;
   }
 
-  /** Adds an OPEN, or with a lane what takes a place in its session; false without a place. */
-  boolean add(PooledRequest request, SessionLane laneOrNull) {
+  /** Adds an OPEN, or with a lane what takes a place in its session. */
+  void add(PooledRequest request, SessionLane laneOrNull) {
     if (laneOrNull == null) {
       if (opens == null) {
         opens = new LinkedHashSet<>();
       }
       opens.add(request);
-    } else if (!laneOrNull.add(request)) {
-      return false;
+    } else {
+      laneOrNull.add(request);
     }
     request.queue = this;
     request.lane = laneOrNull;
     count++;
     reconfigurations += request.request.kind() == Request.Kind.RECONFIGURE ? 1 : 0;
     bytes += request.request.weight();
-    return true;
   }
 
   /** What {@link SessionLane#takeUpTo} took is out of its place already. */

@@ -112,11 +112,17 @@ final class PendingRequests {
     return queue != null && queue.isHalfFull(budgets);
   }
 
+  /** Whether two requests are pending at this one's place. */
+  boolean hasTwoVariants(Request request) {
+    SessionLane lane = laneOrNull(request.client(), request.session());
+    return lane != null && lane.hasTwoAt(request.sequence());
+  }
+
   /** See {@link RequestPool#isUnproposed}. */
   boolean isUnproposed(ClientId client, long session, long sequence) {
     SessionLane lane = lanes.getOrNull(client, session);
     PooledRequest there = lane == null ? null : lane.at(sequence);
-    return there != null && !there.inFlight && (there.variant == null || !there.variant.inFlight);
+    return there != null && !SessionLane.isInFlight(there);
   }
 
   /**
@@ -147,6 +153,11 @@ final class PendingRequests {
     }
     ClientQueue queue = queues.get(request.client());
     SessionLane lane = laneOrNull(request.client(), request.session());
+    if (lane != null
+        && lane.hasTwoAt(request.sequence())
+        && !rule.holdsFurtherVariant(vouches.makeAuthentic(entry))) {
+      return Admitted.EQUIVOCATION;
+    }
     if (queue == null) {
       queue = new ClientQueue(request.client());
       queues.put(request.client(), queue);
@@ -154,9 +165,7 @@ final class PendingRequests {
     if (lane == null && request.session() != 0) {
       lane = addLane(queue, request.session(), lastExecuted, nowMicros);
     }
-    if (!queue.add(entry, lane)) {
-      return Admitted.EQUIVOCATION;
-    }
+    queue.add(entry, lane);
     entry.pendingSinceMicros = nowMicros;
     count++;
     if (greylist.contains(request.client(), nowMicros)

@@ -73,7 +73,7 @@ public final class PooledRequest {
   /** Where it is pending in the queue: its session, or null for an OPEN. */
   SessionLane lane;
 
-  /** The other request that is pending for the same place in the session, if it came later. */
+  /** The next request that is pending for the same place in the session, if one came later. */
   PooledRequest variant;
 
   /** It stands in a value of an instance that is not delivered: not to be proposed again. */

@@ -183,6 +183,10 @@ public final class RequestPool implements ViewListener {
       greylist.refused(request.client(), nowMicros);
       return Admitted.BUSY;
     }
+    // Admitting it would drop it, and with it the vouches that it has so far (F85).
+    if (known != null && known.pins == 0 && pending.hasTwoVariants(request)) {
+      return Admitted.EQUIVOCATION;
+    }
     PooledRequest entry = known == null ? new PooledRequest(request.digest()) : known;
     if (signed || entry.request == null) {
       become(entry, request);

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The pending requests of one session by sequence, at each place at most two variants (RULES 14).
+ * The pending requests of one session by sequence, at each place a list of variants (RULES 14).
  *
  * <p>What a client has under way lies within the window of its session, so those places are a ring.
  * It grows as it fills, because most sessions have one request under way. Other places are rare: a
@@ -125,20 +125,41 @@ final class SessionLane {
     }
   }
 
-  /** Adds a request at its place; returns false when two are there already. */
-  boolean add(PooledRequest request) {
+  boolean hasTwoAt(long sequence) {
+    PooledRequest first = at(sequence);
+    return first != null && first.variant != null;
+  }
+
+  /** Whether one of the variants at a place is in flight; {@code first} came first. */
+  static boolean isInFlight(PooledRequest first) {
+    for (PooledRequest each = first; each != null; each = each.variant) {
+      if (each.inFlight) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Adds a request at its place, after the variants that are there. */
+  void add(PooledRequest request) {
     long sequence = request.request.sequence();
     PooledRequest there = at(sequence);
     if (there == null) {
       put(sequence, request);
-    } else if (there.variant == null) {
-      there.variant = request;
     } else {
-      return false;
+      before(null, there).variant = request;
     }
     bundled += request.request.commands() - 1;
     extendReach();
-    return true;
+  }
+
+  /** The variant that precedes another one, or with null the last one. */
+  private static PooledRequest before(PooledRequest variantOrNull, PooledRequest first) {
+    PooledRequest each = first;
+    while (each.variant != variantOrNull) {
+      each = each.variant;
+    }
+    return each;
   }
 
   /** Removes a request that is here. */
@@ -147,7 +168,8 @@ final class SessionLane {
     PooledRequest first = at(sequence);
     bundled -= request.request.commands() - 1;
     if (first != request) {
-      first.variant = null;
+      before(request, first).variant = request.variant;
+      request.variant = null;
     } else if (request.variant != null) {
       replace(sequence, request.variant);
       request.variant = null;
@@ -210,12 +232,11 @@ final class SessionLane {
 
   /** Those at one place, of which {@code first} came first; null when there is none. */
   static void forEachAt(PooledRequest first, Consumer<PooledRequest> each) {
-    if (first != null) {
-      PooledRequest variant = first.variant;
-      each.accept(first);
-      if (variant != null) {
-        each.accept(variant);
-      }
+    PooledRequest next = first;
+    while (next != null) {
+      PooledRequest variant = next;
+      next = variant.variant;
+      each.accept(variant);
     }
   }
 

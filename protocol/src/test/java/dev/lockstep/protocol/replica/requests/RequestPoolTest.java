@@ -113,7 +113,7 @@ class RequestPoolTest {
     assertThat(pool.bodyOrNull(one.digest())).isNull();
   }
 
-  /** RULES 14: two variants may both be decided by honest leaders; more help nobody. */
+  /** RULES 14: two variants may both be decided by honest leaders; more need vouches. */
   @Test
   void holdsTwoVariantsOfASequence() {
     long s = fixture.session(ALICE);
@@ -123,6 +123,21 @@ class RequestPoolTest {
     assertThat(fixture.offer(third, 0)).isEqualTo(Admitted.EQUIVOCATION);
     assertThat(pool.bodyOrNull(third.digest())).isNull();
     assertThat(pool.pendingCount()).isEqualTo(2);
+  }
+
+  /** F85: the client cannot erase the first vouch by sending the variant itself. */
+  @Test
+  void holdsAThirdVariantOnceOthersVouchForIt() {
+    long s = fixture.session(ALICE);
+    Request third = request(ALICE, s, 1, "z");
+    fixture.offer(request(ALICE, s, 1, "x"), 0);
+    fixture.offer(request(ALICE, s, 1, "y"), 0);
+    pool.vouch(1, third, 0);
+    assertThat(fixture.offer(third, 0)).isEqualTo(Admitted.EQUIVOCATION);
+    assertThat(pool.isPending(third.digest())).isFalse();
+    pool.vouch(2, third, 0);
+    assertThat(pool.isPending(third.digest())).isTrue();
+    assertThat(pool.pendingCount()).isEqualTo(3);
   }
 
   /** Quadratic cost would take many seconds here, and makes a flood of OPENs stop the group. */

@@ -27,7 +27,7 @@ class SessionLaneTest {
 
   private PooledRequest add(long sequence, String operation) {
     PooledRequest pooled = pooled(sequence, operation);
-    assertThat(lane.add(pooled)).isTrue();
+    lane.add(pooled);
     return pooled;
   }
 
@@ -38,10 +38,17 @@ class SessionLaneTest {
   }
 
   @Test
-  void holdsTwoVariantsAtAPlaceInTheOrderInWhichTheyCame() {
+  void holdsVariantsAtAPlaceInTheOrderInWhichTheyCame() {
     PooledRequest first = add(1, "x");
+    assertThat(lane.hasTwoAt(1)).isFalse();
+    PooledRequest middle = add(1, "w");
+    assertThat(lane.hasTwoAt(1)).isTrue();
     PooledRequest second = add(1, "y");
-    assertThat(lane.add(pooled(1, "z"))).isFalse();
+    assertThat(all()).containsExactly(first, middle, second);
+    assertThat(SessionLane.isInFlight(first)).isFalse();
+    second.inFlight = true;
+    assertThat(SessionLane.isInFlight(first)).isTrue();
+    lane.remove(middle);
     assertThat(lane.at(1)).isSameAs(first);
     assertThat(all()).containsExactly(first, second);
 
@@ -126,10 +133,9 @@ class SessionLaneTest {
             PooledRequest pooled = pooled(sequence, "v" + step);
             List<PooledRequest> variants =
                 other.computeIfAbsent(sequence, any -> new ArrayList<>());
-            assertThat(one.add(pooled)).isEqualTo(variants.size() < 2);
-            if (variants.size() < 2) {
-              variants.add(pooled);
-            }
+            assertThat(one.hasTwoAt(sequence)).isEqualTo(variants.size() >= 2);
+            one.add(pooled);
+            variants.add(pooled);
           }
           case 2 -> {
             List<PooledRequest> variants = other.get(sequence);
