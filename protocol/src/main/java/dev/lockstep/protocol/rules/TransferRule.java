@@ -26,6 +26,17 @@ public interface TransferRule {
   }
 
   /**
+   * Whether a checkpoint is chosen before the period of a question is over. Offers that are a
+   * period old may always be gone, so after one that was, up to f members are not awaited (trace
+   * F86).
+   *
+   * @param silent how many have not answered yet
+   */
+  default boolean hasEnoughOffers(long silent, int faults, boolean lastWasGone) {
+    return silent <= (lastWasGone ? faults : 0);
+  }
+
+  /**
    * Whether a state of others may be taken up that comes with this view. A view that is not
    * certified here may be an invention of the sender, and would choose who proves the state (trace
    * F39).

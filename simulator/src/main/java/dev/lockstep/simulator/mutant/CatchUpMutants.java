@@ -104,6 +104,18 @@ final class CatchUpMutants {
                   }
                 })
             .huntedIn(FULL_BFT.withAdversary("bad-pieces")),
+        stalls("offers-of-all-awaited", "a dead member's offers are awaited each time (F86)")
+            .in(
+                TransferRule.class,
+                new TransferRule() {
+                  @Override
+                  public boolean hasEnoughOffers(long silent, int faults, boolean lastWasGone) {
+                    return silent == 0;
+                  }
+                })
+            .onlyIn(
+                "StateTransferTest",
+                "few runs have a dead member beside an endless load that outruns the offers"),
         breaks(
                 "install-overtakes",
                 "the service takes up a state before it has done what was delivered before")

@@ -72,6 +72,34 @@ class StateTransferTest {
     assertThatItTakesPartAgain(Scenario.last(cluster));
   }
 
+  /** Trace F86: checkpoints last less than the period for which a silent member is awaited. */
+  @Test
+  void aLaggardBesideADeadMemberTakesACheckpointThatIsSoonGone() {
+    assertThat(transfersBesideADeadMember(SimCluster.withReplicas(5))).isPositive();
+    cluster.finish();
+  }
+
+  @Test
+  void itTakesNoneIfItAlwaysWaitsForTheDeadMember() {
+    SimClusterBuilder broken =
+        SimCluster.withReplicas(5).variant(Broken.mutant("offers-of-all-awaited")).unchecked();
+    assertThat(transfersBesideADeadMember(broken)).isZero();
+  }
+
+  /** The transfers that D completes while the load goes on. */
+  private long transfersBesideADeadMember(SimClusterBuilder builder) {
+    start(builder.crashMode().tolerating(2), 10);
+    cluster.replica(4).crash();
+    MessageRule cut = cluster.isolate(D);
+    serve(100);
+    cut.stop();
+    long end = cluster.now() + SECOND;
+    while (cluster.now() < end && cluster.replica(D).count(Event.TRANSFER_DONE) == 0) {
+      serve(10);
+    }
+    return cluster.replica(D).count(Event.TRANSFER_DONE);
+  }
+
   @Test
   void aWipedReplicaTakesACheckpointUnderLoad() {
     start(SimCluster.withReplicas(4).window(2));

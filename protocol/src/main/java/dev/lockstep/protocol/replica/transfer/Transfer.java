@@ -73,6 +73,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   private long nextAsk = Long.MAX_VALUE;
   private Candidate candidate;
 
+  /** Whether nobody had the last candidate any more. */
+  private boolean lastWasGone;
+
   /**
    * Highest instance delivered before the state became tentative: nothing below is ever taken
    * (RULES 26).
@@ -294,7 +297,8 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     proof.onAnswered(from, message.lastDelivered());
     candidates.onOffers(from, message.offers(), this::isClaimOfUse);
     if (phases.is(Phase.ASKING)) {
-      if (out.others().stream().allMatch(other -> sources.heardAt(other) >= since)) {
+      long silent = out.others().stream().filter(other -> sources.heardAt(other) < since).count();
+      if (rule.hasEnoughOffers(silent, views.acting().faults(), lastWasGone)) {
         choose();
       }
     } else if (phases.is(Phase.PROVING)) {
@@ -320,6 +324,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     }
     candidates.markTried(chosen);
     candidate = chosen;
+    lastWasGone = false;
     pace.begin(chosen);
     phases.moveTo(Phase.MANIFEST, "one was chosen");
     out.trace("transfer", chosen);
@@ -379,6 +384,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
 
     @Override
     public void onNobody() {
+      lastWasGone = true;
       abandon("nobody gives more of it");
     }
   }
