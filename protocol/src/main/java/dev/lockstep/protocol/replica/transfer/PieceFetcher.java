@@ -307,8 +307,11 @@ final class PieceFetcher {
       pump();
       return;
     }
-    if (given.bytes() != candidates.bytes(candidate)) {
-      candidates.blame(candidate.source(), "size of " + given.instance());
+    long offered = candidates.bytes(candidate);
+    if (given.bytes() != offered) {
+      if (offered >= 0) { // otherwise its source has only moved on
+        candidates.blame(candidate.source(), "size of " + given.instance());
+      }
       host.onNobody();
       return;
     }

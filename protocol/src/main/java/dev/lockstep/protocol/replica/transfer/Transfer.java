@@ -227,7 +227,13 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     }
     askAll();
     switch (phases.now()) {
-      case ASKING -> choose();
+      case ASKING -> {
+        if (lastWasGone && hasEnoughOffers()) {
+          since = clock.now(); // the answers to this question choose
+        } else {
+          choose();
+        }
+      }
       case PROVING -> lookForProof();
       // The only sender may be one to be asked again by now.
       case STATE, CONTENT -> pieces.pump();
@@ -284,6 +290,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     phases.moveTo(Phase.NONE, why);
     adoption.drop();
     patience.reset();
+    lastWasGone = false;
     candidate = null;
     nextAsk = Long.MAX_VALUE;
     pieces.forget();
@@ -297,8 +304,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     proof.onAnswered(from, message.lastDelivered());
     candidates.onOffers(from, message.offers(), this::isClaimOfUse);
     if (phases.is(Phase.ASKING)) {
-      long silent = out.others().stream().filter(other -> sources.heardAt(other) < since).count();
-      if (rule.hasEnoughOffers(silent, views.acting().faults(), lastWasGone)) {
+      if (hasEnoughOffers()) {
         choose();
       }
     } else if (phases.is(Phase.PROVING)) {
@@ -314,6 +320,11 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     return candidate != null
         && instance >= candidate.instance()
         && (checkpoints.isTaking() || instance > log.last() || proof.has(instance));
+  }
+
+  private boolean hasEnoughOffers() {
+    long silent = out.others().stream().filter(other -> sources.heardAt(other) < since).count();
+    return rule.hasEnoughOffers(silent, views.acting().faults(), lastWasGone);
   }
 
   private void choose() {

@@ -108,6 +108,15 @@ class PieceFetcherTest {
     assertThat(parts.phases.is(Phase.STATE)).isTrue();
   }
 
+  @Test
+  void aSourceThatOffersANewerCheckpointByNowIsNoLiar() {
+    parts.begin();
+    parts.offer(1, 2 * INSTANCE, parts.manifest.hash());
+    giveManifest();
+    assertThat(parts.told).containsExactly("nobody");
+    assertThat(parts.candidates.isLiar(1)).isFalse();
+  }
+
   /** Whoever was away for long may not know who ordered the checkpoint's instances. */
   @Test
   void whatAnUnknownViewMayHaveDecidedIsNoReasonForBlame() {

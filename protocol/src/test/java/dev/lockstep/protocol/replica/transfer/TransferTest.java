@@ -139,6 +139,31 @@ class TransferTest {
     }
   }
 
+  /** F86: replica 0 is dead, and the only source is shunned for a checkpoint that was gone. */
+  @Test
+  void afterACheckpointWasGoneOnlyFreshOffersAreChosen() {
+    Message.FetchPiece question = new Message.FetchPiece(INSTANCE, Message.FetchPiece.MANIFEST);
+    facts.voice.setTentative(true); // so that it does not wait for decisions instead
+    answerWithoutReplica0();
+    facts.advance(PartFixture.PERIOD);
+    transfer.onTime();
+    assertThat(facts.takeSent()).contains(question);
+    transfer.onPiece(1, new Message.Piece(INSTANCE, Message.FetchPiece.MANIFEST, Bytes.EMPTY));
+    answerWithoutReplica0();
+
+    facts.advance(PartFixture.TIMEOUT + 1);
+    transfer.onTime();
+    assertThat(facts.takeSent()).doesNotContain(question);
+    answerWithoutReplica0();
+    assertThat(facts.takeSent()).contains(question);
+  }
+
+  private void answerWithoutReplica0() {
+    facts.advance(1);
+    offer(1, manifest);
+    transfer.onOffers(3, new Message.Offers(List.of(), 1_000, 1_000));
+  }
+
   /** Gives the checkpoint, whose service has no state, up to storage. */
   private void give() throws DecodeException {
     int source = facts.sent.get(0).to();
