@@ -20,6 +20,9 @@ import java.util.Map;
  * to date with it.
  */
 final class PendingRequests {
+  /** Requests at one place that are held on their client's word. */
+  private static final int DIRECT_VARIANTS = 2;
+
   private final Sessions sessions;
   private final int sessionWindow;
   private final RequestBudgets budgets;
@@ -115,7 +118,7 @@ final class PendingRequests {
   /** Whether two requests are pending at this one's place. */
   boolean hasTwoVariants(Request request) {
     SessionLane lane = laneOrNull(request.client(), request.session());
-    return lane != null && lane.hasTwoAt(request.sequence());
+    return lane != null && lane.variantsAt(request.sequence()) >= DIRECT_VARIANTS;
   }
 
   /** See {@link RequestPool#isUnproposed}. */
@@ -153,9 +156,7 @@ final class PendingRequests {
     }
     ClientQueue queue = queues.get(request.client());
     SessionLane lane = laneOrNull(request.client(), request.session());
-    if (lane != null
-        && lane.hasTwoAt(request.sequence())
-        && !rule.holdsFurtherVariant(vouches.makeAuthentic(entry))) {
+    if (lane != null && !hasPlace(entry, lane.variantsAt(request.sequence()))) {
       return Admitted.EQUIVOCATION;
     }
     if (queue == null) {
@@ -185,6 +186,13 @@ final class PendingRequests {
       makeAvailable(lane);
     }
     return Admitted.TAKEN;
+  }
+
+  /** There is room for the variants that all members can have from the client (RULES 14). */
+  private boolean hasPlace(PooledRequest entry, int variants) {
+    return variants < DIRECT_VARIANTS
+        || variants < DIRECT_VARIANTS * vouches.members()
+            && rule.holdsFurtherVariant(vouches.makeAuthentic(entry));
   }
 
   /** It is the request's turn in its session. */

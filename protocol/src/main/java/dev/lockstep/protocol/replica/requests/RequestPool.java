@@ -152,7 +152,9 @@ public final class RequestPool implements ViewListener {
 
   /** The request is not taken. A leader may have taken it, so it stays known as authentic. */
   void turnAway(Request request, long nowMicros) {
-    supply(request, true);
+    if (isPinned(request.digest())) {
+      supply(request, true);
+    }
     authenticButOver.put(request.digest(), true);
     greylist.refused(request.client(), nowMicros);
   }
@@ -220,7 +222,10 @@ public final class RequestPool implements ViewListener {
     return admit(entry, standing, nowMicros);
   }
 
-  /** A member vouches for an unsigned request (RULES 12). Returns true if it became authentic. */
+  /**
+   * A member vouches for an unsigned request (RULES 12). Returns true if it became authentic or
+   * pending.
+   */
   public boolean vouch(int replica, Request request, long nowMicros) {
     PooledRequest entry = index.getOrNull(request.digest());
     if (entry == null) {
@@ -237,14 +242,16 @@ public final class RequestPool implements ViewListener {
     if (!couldStop && vouches.mayStop(entry)) {
       Forwarding.onFullyVouched(entry, nowMicros);
     }
-    if (entry.authentic) {
+    if (entry.isPending()) {
       return false;
     }
+    // One that is authentic already was not taken from its client. It is from the others (F85).
+    boolean wasAuthentic = entry.authentic;
     if (vouches.makeAuthentic(entry)) {
       admit(entry, sessions.standing(request), nowMicros);
-      return true;
+      return !wasAuthentic || entry.isPending();
     }
-    if (entry.sponsor == PooledRequest.NOBODY) {
+    if (!wasAuthentic && entry.sponsor == PooledRequest.NOBODY) {
       sponsors.hold(entry, replica, nowMicros);
     }
     return false;
@@ -269,6 +276,7 @@ public final class RequestPool implements ViewListener {
       entry.request = request;
       becomeAuthentic(entry);
       sponsors.release(entry);
+      index.dropIfUseless(entry);
     }
   }
 

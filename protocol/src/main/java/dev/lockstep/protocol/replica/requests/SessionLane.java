@@ -125,9 +125,12 @@ final class SessionLane {
     }
   }
 
-  boolean hasTwoAt(long sequence) {
-    PooledRequest first = at(sequence);
-    return first != null && first.variant != null;
+  int variantsAt(long sequence) {
+    int variants = 0;
+    for (PooledRequest each = at(sequence); each != null; each = each.variant) {
+      variants++;
+    }
+    return variants;
   }
 
   /** Whether one of the variants at a place is in flight; {@code first} came first. */

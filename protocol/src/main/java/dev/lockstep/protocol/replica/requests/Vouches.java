@@ -53,6 +53,10 @@ final class Vouches {
     askers.keySet().removeIf(replica -> !view.contains(replica));
   }
 
+  int members() {
+    return view.size();
+  }
+
   /** A member vouches for the request. */
   void add(PooledRequest request, int replica) {
     request.vouchers |= quorums.bit(replica);

@@ -140,6 +140,54 @@ class RequestPoolTest {
     assertThat(pool.pendingCount()).isEqualTo(3);
   }
 
+  /** Replicas that are ahead relay any variant of what they have executed. */
+  @Test
+  void holdsAtMostTwoVariantsPerMember() {
+    long s = fixture.session(ALICE);
+    for (int i = 0; i < 20; i++) {
+      Request variant = request(ALICE, s, 1, "v" + i);
+      pool.vouch(1, variant, 0);
+      pool.vouch(2, variant, 0);
+    }
+    assertThat(pool.pendingCount()).isEqualTo(2 * fixture.view.size());
+  }
+
+  /** F85: else its client could hide a request from the leader, for which the others depose it. */
+  @Test
+  void vouchesCountForARequestThatWasTurnedAway() {
+    Request one = request(ALICE, fixture.session(ALICE), 1);
+    pool.vouch(1, one, 0);
+    pool.turnAway(one, 0);
+    assertThat(pool.sponsoredBy(1)).as("it is still in a budget").isEqualTo(1);
+    assertThat(pool.vouch(2, one, 0)).isTrue();
+    assertThat(pool.isPending(one.digest())).isTrue();
+  }
+
+  @Test
+  void vouchesCountForAThirdVariantThatIsPinned() {
+    long s = fixture.session(ALICE);
+    Request third = request(ALICE, s, 1, "z");
+    fixture.offer(request(ALICE, s, 1, "x"), 0);
+    fixture.offer(request(ALICE, s, 1, "y"), 0);
+    pool.pin(fixture.batch(third));
+    assertThat(fixture.offer(third, 0)).isEqualTo(Admitted.EQUIVOCATION);
+    assertThat(pool.isKnownAuthentic(third.digest())).isTrue();
+    pool.vouch(1, third, 0);
+    assertThat(pool.sponsoredBy(1)).isZero();
+    pool.vouch(2, third, 0);
+    assertThat(pool.isPending(third.digest())).isTrue();
+  }
+
+  @Test
+  void aSupersededVariantIsNotKeptWhenItsClientSendsIt() {
+    long s = fixture.session(ALICE);
+    Request loser = request(ALICE, s, 1, "y");
+    pool.vouch(1, loser, 0);
+    fixture.deliver(0, request(ALICE, s, 1, "x"));
+    assertThat(fixture.offer(loser, 0)).isIn(Admitted.SUPERSEDED, Admitted.DELIVERED);
+    assertThat(pool.bodyOrNull(loser.digest())).isNull();
+  }
+
   /** Quadratic cost would take many seconds here, and makes a flood of OPENs stop the group. */
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -40,9 +40,9 @@ class SessionLaneTest {
   @Test
   void holdsVariantsAtAPlaceInTheOrderInWhichTheyCame() {
     PooledRequest first = add(1, "x");
-    assertThat(lane.hasTwoAt(1)).isFalse();
+    assertThat(lane.variantsAt(1)).isEqualTo(1);
     PooledRequest middle = add(1, "w");
-    assertThat(lane.hasTwoAt(1)).isTrue();
+    assertThat(lane.variantsAt(1)).isEqualTo(2);
     PooledRequest second = add(1, "y");
     assertThat(all()).containsExactly(first, middle, second);
     assertThat(SessionLane.isInFlight(first)).isFalse();
@@ -133,7 +133,7 @@ class SessionLaneTest {
             PooledRequest pooled = pooled(sequence, "v" + step);
             List<PooledRequest> variants =
                 other.computeIfAbsent(sequence, any -> new ArrayList<>());
-            assertThat(one.hasTwoAt(sequence)).isEqualTo(variants.size() >= 2);
+            assertThat(one.variantsAt(sequence)).isEqualTo(variants.size());
             one.add(pooled);
             variants.add(pooled);
           }
