@@ -275,6 +275,7 @@ final class PendingRequests {
     PooledRequest entry = index.getOrNull(reference.digest());
     if (entry != null && entry.isPending() && entry.request.reference().equals(reference)) {
       remove(entry, true, nowMicros);
+      vouches.withdrawAll(entry); // if it stays pinned, one more vouch must not bring it back
     }
   }
 

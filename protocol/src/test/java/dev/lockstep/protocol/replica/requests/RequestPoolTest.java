@@ -188,6 +188,17 @@ class RequestPoolTest {
     assertThat(pool.bodyOrNull(loser.digest())).isNull();
   }
 
+  @Test
+  void oneLateVouchDoesNotReviveARefusedRequestThatIsStillPinned() {
+    Request open = fixture.open(ALICE, 77);
+    pool.vouch(1, open, 0);
+    pool.vouch(2, open, 0);
+    pool.pin(fixture.batch(open));
+    pool.refused(open.reference(), 0);
+    pool.vouch(1, open, 0);
+    assertThat(pool.pendingCount()).isZero();
+  }
+
   /** Quadratic cost would take many seconds here, and makes a flood of OPENs stop the group. */
   @Test
   @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
