@@ -222,10 +222,7 @@ public final class RequestPool implements ViewListener {
     return admit(entry, standing, nowMicros);
   }
 
-  /**
-   * A member vouches for an unsigned request (RULES 12). Returns true if it became authentic or
-   * pending.
-   */
+  /** A member vouches for an unsigned request (RULES 12). True if it got authentic or pending. */
   public boolean vouch(int replica, Request request, long nowMicros) {
     PooledRequest entry = index.getOrNull(request.digest());
     if (entry == null) {

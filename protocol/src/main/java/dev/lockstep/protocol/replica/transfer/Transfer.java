@@ -72,9 +72,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
 
   private long nextAsk = Long.MAX_VALUE;
   private Candidate candidate;
-
-  /** Whether nobody had the last candidate any more. */
-  private boolean lastWasGone;
+  private boolean lastWasGone; // nobody had the last candidate any more
 
   /**
    * Highest instance delivered before the state became tentative: nothing below is ever taken
