@@ -449,8 +449,13 @@ public final class GroupSession implements AutoCloseable {
     try {
       submit(change, this::approve);
     } catch (IllegalStateException e) {
-      directory = directory.with(before);
-      throw refusal(e);
+      // The change of an interrupted run may have come into force meanwhile.
+      View now = manager.view();
+      View.Member moved = now.anyOrNull(id);
+      if (now.id() == view.id() || moved == null || !moved.address().equals(address)) {
+        directory = directory.with(before);
+        throw refusal(e);
+      }
     }
     say(
         "Start replica %d with the new %s. On another machine, check 'bind' in its replica.yaml.",
