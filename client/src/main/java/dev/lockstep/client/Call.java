@@ -4,6 +4,7 @@ import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
 import dev.lockstep.api.InvocationException.Outcome;
 import dev.lockstep.api.InvocationTimeoutException;
+import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.api.ReplyComparator;
 import dev.lockstep.api.ReplyExtractor;
 import dev.lockstep.api.ReplyListener;
@@ -27,6 +28,7 @@ final class Call extends Invocation {
   final CompletableFuture<byte[]> future = new CompletableFuture<>();
   final boolean read;
   private final int operationBytes;
+  private final boolean keyed;
 
   /** What enough replicas say that its command threw; null if they do not. */
   String thrownClass;
@@ -55,6 +57,7 @@ final class Call extends Invocation {
     this.listener = listener;
     read = kind == Request.Kind.UNORDERED;
     operationBytes = operation.length;
+    keyed = !read && KeyedCommand.isOne(operation);
   }
 
   /** For the core; null to compare digests. */
@@ -105,7 +108,7 @@ final class Call extends Invocation {
   void complete() {
     boolean executed = status == ClientResult.Status.EXECUTED;
     // A replier may have made a reply of the failure.
-    if (executed && thrownClass != null && result.length == 0 && session.reportsExceptions()) {
+    if (executed && thrownClass != null && isReplyEmpty() && session.reportsExceptions()) {
       fail(new CommandThrewException(thrownClass));
     } else if (executed) {
       future.complete(result);
@@ -115,6 +118,12 @@ final class Call extends Invocation {
     } else {
       fail(failure());
     }
+  }
+
+  /** Whether the service's part of the result is empty. A key puts a status in front of it. */
+  private boolean isReplyEmpty() {
+    return result.length == 0
+        || keyed && result.length == 1 && result[0] == KeyedCommand.Status.FIRST.ordinal();
   }
 
   void fail(InvocationException failure) {

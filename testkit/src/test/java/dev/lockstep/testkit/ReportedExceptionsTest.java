@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.api.Invoker;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.client.Caller;
@@ -65,6 +66,20 @@ class ReportedExceptionsTest {
             });
   }
 
+  @Test
+  void anIdempotencyKeyDoesNotHideTheException() {
+    Invoker keyed = cluster.client().reportingExceptions().withIdempotencyKey("asks");
+    assertThatThrownBy(() -> keyed.invokeOrdered(bytes("throw")))
+        .isInstanceOfSatisfying(
+            CommandThrewException.class,
+            e -> assertThat(e.thrownClass()).isEqualTo("java.lang.IllegalStateException"));
+    assertThatThrownBy(() -> keyed.invokeOrdered(bytes("throw")))
+        .isInstanceOf(CommandThrewException.class);
+    assertThat(keyed.withIdempotencyKey("empty").invokeOrdered(bytes("nothing"))).isEmpty();
+    assertThat(cluster.client().withIdempotencyKey("plain").invokeOrdered(bytes("throw")))
+        .isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void eachCallOfABundleGetsItsOwnOutcomeDespiteAFaultyReplica(boolean ordered) {
@@ -98,6 +113,11 @@ class ReportedExceptionsTest {
           .isInstanceOf(CommandThrewException.class);
       assertThat(caller.invokeOrdered(bytes("nothing"))).isEmpty();
       assertThat(caller.invokeOrdered(bytes("divide"))).asString().isEqualTo("sorry");
+      assertThatThrownBy(() -> caller.withIdempotencyKey("a").invokeOrdered(bytes("throw")))
+          .isInstanceOf(CommandThrewException.class);
+      assertThat(caller.withIdempotencyKey("b").invokeOrdered(bytes("divide")))
+          .asString()
+          .isEqualTo("sorry");
     }
   }
 }

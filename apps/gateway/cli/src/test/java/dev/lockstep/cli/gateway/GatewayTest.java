@@ -181,6 +181,10 @@ class GatewayTest extends GroupTest {
           .contains("\"aGk=\"");
       assertThat(gateway.ask("POST", "/v1/commands", ""))
           .contains("500", "service-threw", "\"executed\"");
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThat(gateway.ask("POST", "/v1/commands", "", "Idempotency-Key", "k"))
+            .contains("500", "service-threw", "\"executed\"");
+      }
       assertThat(gateway.ask("GET", "/v1/kv/a", null)).contains("unknown-route");
       assertThat(gateway.ask("GET", "/v1/group", null))
           .contains("\"leader\":0", "\"healthy\":true");
