@@ -63,7 +63,7 @@ public final class ReplicaCommand implements Callable<Integer> {
 
   @Option(
       names = "--print-config",
-      description = "Print the configuration in force, including defaults, and exit.")
+      description = "Print the configuration in the folder's files, with defaults, and exit.")
   private boolean printConfig;
 
   @Spec private CommandSpec spec;
