@@ -34,7 +34,7 @@ public final class Obstructers {
 
   static void register() {
     add(PAUSING, "leader pauses for just under two timeouts", PausingLeader::new);
-    add(TRICKLE, "leader orders one request per timeout", TricklingLeader::new);
+    add(TRICKLE, "leader orders about one request per timeout", TricklingLeader::new);
     add(STARVING, "leader ignores one session of a busy client", StarvingLeader::new);
     add(OPEN, "leader leaves empty instances open, so that reads wait", OpenInstances::new);
     add(NO_FILLERS, "leader proposes no empty batches", NoFillers::new);
