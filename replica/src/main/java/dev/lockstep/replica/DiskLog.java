@@ -84,7 +84,15 @@ final class DiskLog implements VoteLog {
           self,
           log.loss());
     }
-    return new StartState(found.kind(), found.records(), checkpoint);
+    return new StartState(found.kind(), found.records(), checkpoint, firstCovered(checkpoint));
+  }
+
+  private long firstCovered(Checkpoint checkpoint) {
+    return checkpoint != null
+            && log.firstDecision() <= checkpoint.instance()
+            && log.lastDecision() >= checkpoint.instance()
+        ? log.firstDecision()
+        : 0;
   }
 
   @Override

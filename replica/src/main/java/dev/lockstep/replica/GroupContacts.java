@@ -129,6 +129,6 @@ final class GroupContacts {
     List<Record> records = new ArrayList<>();
     views.forEach(view -> records.add(new Record.Certified(view)));
     records.addAll(found.records());
-    return new StartState(found.kind(), records, found.checkpoint());
+    return found.with(records);
   }
 }

@@ -12,8 +12,16 @@ import java.util.List;
  * @param records what survived, in the order in which it was handed over
  * @param checkpoint the newest one that is whole, whose content the service has been restored from
  *     before anything is executed; null if there is none
+ * @param firstCovered the oldest decision from which storage can read all up to the checkpoint's
+ *     instance, although {@code records} leaves them out; 0 if it has none of them
  */
-public record StartState(Kind kind, List<Record> records, Checkpoint checkpoint) {
+public record StartState(
+    Kind kind, List<Record> records, Checkpoint checkpoint, long firstCovered) {
+
+  /** Without decisions that the checkpoint covers. */
+  public StartState(Kind kind, List<Record> records, Checkpoint checkpoint) {
+    this(kind, records, checkpoint, 0);
+  }
 
   /** Without a checkpoint. */
   public StartState(Kind kind, List<Record> records) {
@@ -28,6 +36,11 @@ public record StartState(Kind kind, List<Record> records, Checkpoint checkpoint)
 
   public StartState {
     records = List.copyOf(records);
+  }
+
+  /** The same with other records. */
+  public StartState with(List<Record> others) {
+    return new StartState(kind, others, checkpoint, firstCovered);
   }
 
   public static StartState fresh() {

@@ -467,6 +467,8 @@ final class Assembly extends CatchUpAssembly {
 
   private Startup startup() {
     return new Startup(
+        genesis,
+        rules.restart(),
         clock,
         log,
         window,

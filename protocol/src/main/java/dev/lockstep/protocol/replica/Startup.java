@@ -20,6 +20,8 @@ import dev.lockstep.protocol.replica.facts.Window;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.kernel.DeliveryListener;
 import dev.lockstep.protocol.replica.requests.RequestPool;
+import dev.lockstep.protocol.rules.RestartRule;
+import dev.lockstep.protocol.view.Genesis;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -31,6 +33,8 @@ import java.util.TreeMap;
  * and promises, which count as before.
  */
 final class Startup implements DeliveryListener {
+  private final Genesis genesis;
+  private final RestartRule rule;
   private final Clock clock;
   private final DecisionLog log;
   private final Window window;
@@ -63,6 +67,8 @@ final class Startup implements DeliveryListener {
   private final TreeMap<Long, List<Record>> votes = new TreeMap<>();
 
   Startup(
+      Genesis genesis,
+      RestartRule rule,
       Clock clock,
       DecisionLog log,
       Window window,
@@ -75,6 +81,8 @@ final class Startup implements DeliveryListener {
       Deliverer deliverer,
       ExecutionQueue executing,
       CodecLimits codecLimits) {
+    this.genesis = genesis;
+    this.rule = rule;
     this.clock = clock;
     this.log = log;
     this.window = window;
@@ -93,6 +101,11 @@ final class Startup implements DeliveryListener {
   void begin(StartState state) {
     if (state.checkpoint() != null) {
       restore(state.checkpoint());
+      // After a restore of the group, no member lacks what came before.
+      if (state.firstCovered() > 0 && genesis.isOfThisGeneration(log.last())) {
+        runFrom = rule.firstServed(state.firstCovered(), log.last(), genesis.window());
+        runTo = log.last();
+      }
     }
   }
 

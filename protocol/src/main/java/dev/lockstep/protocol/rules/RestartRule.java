@@ -16,6 +16,16 @@ public interface RestartRule {
   }
 
   /**
+   * The oldest decision that a restarted replica gives to others. It may be the only correct one to
+   * have the last window of decisions, whether or not its checkpoint covers them (trace F87).
+   *
+   * @param firstCovered the oldest one from which storage has all up to the checkpoint
+   */
+  default long firstServed(long firstCovered, long checkpoint, int window) {
+    return Math.max(firstCovered, checkpoint - window + 1);
+  }
+
+  /**
    * Which instance a restarted replica must have delivered before it answers reads: it may have
    * forgotten deliveries whose replies had left, but not its votes.
    */

@@ -104,7 +104,7 @@ public final class ReplicaNode {
     List<Record> records = new ArrayList<>();
     given.forEach(view -> records.add(new Record.Certified(view)));
     records.addAll(found.records());
-    return new StartState(found.kind(), records, found.checkpoint());
+    return found.with(records);
   }
 
   /** Starts the process unless another fault keeps it down. */

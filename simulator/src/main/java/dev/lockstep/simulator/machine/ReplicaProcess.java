@@ -125,8 +125,7 @@ final class ReplicaProcess implements SimReplica {
               + " records"
               + (newest == null ? "" : " after a checkpoint of " + newest.instance()));
     }
-    StartState seen =
-        new StartState(state.kind(), world.flaw().remembered(state.records()), state.checkpoint());
+    StartState seen = Restart.seenByTheCore(state, world.flaw());
     work(
         Costs.TASK_NANOS,
         () -> {

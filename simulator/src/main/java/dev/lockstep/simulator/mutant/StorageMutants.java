@@ -6,6 +6,7 @@ import static dev.lockstep.simulator.mutant.Mutants.ANY;
 import static dev.lockstep.simulator.mutant.Mutants.BFT;
 import static dev.lockstep.simulator.mutant.Mutants.FULL;
 import static dev.lockstep.simulator.mutant.Mutants.breaks;
+import static dev.lockstep.simulator.mutant.Mutants.stalls;
 
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.ledger.RepairRule;
@@ -46,6 +47,20 @@ final class StorageMutants {
                 })
             .at(forgetting(record -> record instanceof Record.Decided))
             .huntedIn(CRASH_FAULTS),
+        stalls(
+                "covered-decisions-forgotten",
+                "a restarted replica serves no decision that its checkpoint covers (F87)")
+            .in(
+                RestartRule.class,
+                new RestartRule() {
+                  @Override
+                  public long firstServed(long firstCovered, long checkpoint, int window) {
+                    return checkpoint + 1;
+                  }
+                })
+            .onlyIn(
+                "AheadOfAllOthersTest",
+                "few runs restart all that are ahead and then lose one of them in a transfer"),
         breaks("votes-not-persisted", "a vote leaves although storage never wrote it")
             .at(
                 new Flaw() {
