@@ -76,9 +76,12 @@ public final class Problem extends RuntimeException {
 
   /**
    * This attempt did not reach its key, so it cannot tell what an earlier one did. A repetition
-   * can.
+   * can. An exception of the service is a result, which each repetition gets too.
    */
   Problem ofKeyedRequest() {
+    if (code.equals(RefusedException.SERVICE_THREW)) {
+      return this;
+    }
     return new Problem(
         status,
         code,

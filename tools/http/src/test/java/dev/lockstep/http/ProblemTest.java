@@ -2,8 +2,10 @@ package dev.lockstep.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.typed.RefusedException;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,5 +17,11 @@ class ProblemTest {
         Problem.of(new CompletionException(new RefusedException(code, "the reason"))).response();
     assertThat(response.status).isEqualTo(status);
     assertThat(response.body).asString().contains(code, "the reason", "not_executed");
+  }
+
+  @Test
+  void anExceptionIsFinalWithAKeyToo() {
+    Problem threw = Problem.of(new CommandThrewException("Some")).ofKeyedRequest();
+    assertThat(threw.response().body).asString().contains("\"retrySafe\":false");
   }
 }

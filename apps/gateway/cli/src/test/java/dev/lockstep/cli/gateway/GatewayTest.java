@@ -183,7 +183,7 @@ class GatewayTest extends GroupTest {
           .contains("500", "service-threw", "\"executed\"");
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThat(gateway.ask("POST", "/v1/commands", "", "Idempotency-Key", "k"))
-            .contains("500", "service-threw", "\"executed\"");
+            .contains("500", "service-threw", "\"executed\"", "\"retrySafe\":false");
       }
       assertThat(gateway.ask("GET", "/v1/kv/a", null)).contains("unknown-route");
       assertThat(gateway.ask("GET", "/v1/group", null))
