@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -104,11 +105,19 @@ final class CheckpointHost {
     return taking;
   }
 
-  void complete(long instance, Supplier<Bytes> head, boolean provisional) {
+  /**
+   * @param isLogged whether the decisions up to the instance are as durable as the mode demands;
+   *     any thread
+   */
+  void complete(
+      long instance, Supplier<Bytes> head, boolean provisional, BooleanSupplier isLogged) {
     OwnCheckpoint taking = own.get(instance);
     if (taking != null) {
       taking.complete(
-          head, provisional, manifest -> onWritten(taking, checkpoint(manifest), provisional));
+          head,
+          provisional,
+          isLogged,
+          manifest -> onWritten(taking, checkpoint(manifest), provisional));
     }
   }
 

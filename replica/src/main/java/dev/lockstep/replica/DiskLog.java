@@ -118,6 +118,11 @@ final class DiskLog implements VoteLog {
   }
 
   @Override
+  public boolean isConfirmed(long ticket) {
+    return log.confirmedTicket() >= ticket;
+  }
+
+  @Override
   public long flush() {
     return log.flush();
   }

@@ -61,6 +61,9 @@ final class LoopPorts implements Actions {
 
   private List<SignatureWorker.Job> toCheck = new ArrayList<>();
 
+  /** The ticket of the last decision that the log was given, or 0. */
+  private long lastDecided;
+
   /** ACCEPTs that were signed or checked, of which the core was not told yet. */
   private final ArrayDeque<Consumer<Replica>> answers = new ArrayDeque<>();
 
@@ -171,7 +174,9 @@ final class LoopPorts implements Actions {
   @Override
   public void persist(long ticket, Record record) {
     log.append(ticket, record);
-    if (record instanceof Record.Certified) {
+    if (record instanceof Record.Decided) {
+      lastDecided = ticket;
+    } else if (record instanceof Record.Certified) {
       contacts.keep(List.of(record));
     }
   }
@@ -207,7 +212,8 @@ final class LoopPorts implements Actions {
 
   @Override
   public void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
-    checkpoints.complete(instance, head, provisional);
+    long ticket = lastDecided;
+    checkpoints.complete(instance, head, provisional, () -> log.isConfirmed(ticket));
   }
 
   @Override

@@ -176,7 +176,7 @@ final class OfflineReplica {
       Thread.sleep(CommandWatch.LOOK_MILLIS);
     }
     CompletableFuture<CheckpointManifest> written = new CompletableFuture<>();
-    checkpoint.complete(core::checkpointHead, false, written::complete);
+    checkpoint.complete(core::checkpointHead, false, () -> true, written::complete);
     CompletableFuture.anyOf(written, failure).join();
   }
 

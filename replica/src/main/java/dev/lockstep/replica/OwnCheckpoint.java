@@ -11,6 +11,8 @@ import dev.lockstep.storage.CheckpointWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OwnCheckpoint {
   private static final Logger LOG = LoggerFactory.getLogger(OwnCheckpoint.class);
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final int self;
   private final long instance;
@@ -130,12 +133,21 @@ final class OwnCheckpoint {
    *
    * @param head that part
    * @param provisional whether a start must not find the checkpoint before it is published
+   * @param isLogged whether the log has confirmed the decisions that it covers
    * @param then gets what was written, on the checkpoint thread; nothing if it was given up
    */
-  void complete(Supplier<Bytes> head, boolean provisional, Consumer<CheckpointManifest> then) {
+  void complete(
+      Supplier<Bytes> head,
+      boolean provisional,
+      BooleanSupplier isLogged,
+      Consumer<CheckpointManifest> then) {
     thread.later(
         "writing the checkpoint at instance " + instance,
         () -> {
+          // A state that a power cut leaves without its decisions is of no use to peers (F87).
+          while (!provisional && !isUnwanted() && !isLogged.getAsBoolean()) {
+            LockSupport.parkNanos(LOOK_NANOS);
+          }
           if (!isUnwanted() && written) {
             then.accept(completed(head.get(), provisional));
           }

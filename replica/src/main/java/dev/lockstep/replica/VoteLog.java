@@ -35,6 +35,11 @@ interface VoteLog extends Closeable {
     return 0;
   }
 
+  /** Whether the record is as durable as the mode demands. Any thread. */
+  default boolean isConfirmed(long ticket) {
+    return true;
+  }
+
   /** Takes a record; tickets ascend by one. */
   void append(long ticket, Record record);
 

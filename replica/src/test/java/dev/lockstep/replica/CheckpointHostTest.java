@@ -27,6 +27,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -140,7 +141,7 @@ class CheckpointHostTest {
             out -> {
               out.write(1);
               // The core hears that the instance was executed while the service still writes.
-              host.complete(20, () -> HEAD, false);
+              host.complete(20, () -> HEAD, false, () -> true);
               completed.countDown();
               CheckpointHostTest.<RuntimeException>sneak(failure);
             });
@@ -150,6 +151,29 @@ class CheckpointHostTest {
     take(24, "whole");
     try (CheckpointReader newest = store.openNewest()) {
       assertThat(newest.manifest().instance()).isEqualTo(24);
+    }
+  }
+
+  /** Otherwise a power cut could leave a state without the decisions that peers need (F87). */
+  @Test
+  void aStartFindsNoCheckpointBeforeTheLogHasItsDecisions() throws Exception {
+    CountDownLatch asked = new CountDownLatch(3);
+    AtomicBoolean isLogged = new AtomicBoolean();
+    host.take(20).onFixed(out -> out.write(1));
+    host.complete(
+        20,
+        () -> HEAD,
+        false,
+        () -> {
+          asked.countDown();
+          return isLogged.get();
+        });
+    assertThat(asked.await(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(store.openNewest()).isNull();
+    isLogged.set(true);
+    assertThat(next()).isEqualTo("checkpointed 20");
+    try (CheckpointReader newest = store.openNewest()) {
+      assertThat(newest.manifest().instance()).isEqualTo(20);
     }
   }
 
@@ -194,7 +218,7 @@ class CheckpointHostTest {
     CheckpointStore strictStore = CheckpointStore.inMemory(Digest.ZERO);
     CheckpointHost strict = host(strictStore, () -> new Reader(reads, adds));
     strict.take(4).onFixed(out -> out.write("state".getBytes()));
-    strict.complete(4, () -> HEAD, false);
+    strict.complete(4, () -> HEAD, false, () -> true);
     if (complaint == null) {
       assertThat(next()).isEqualTo("checkpointed 4");
     } else {
@@ -256,7 +280,7 @@ class CheckpointHostTest {
   private Checkpoint take(long instance, String state) throws InterruptedException {
     OwnCheckpoint taking = host.take(instance);
     taking.onFixed(out -> out.write(state.getBytes()));
-    host.complete(instance, () -> HEAD, false);
+    host.complete(instance, () -> HEAD, false, () -> true);
     assertThat(next()).isEqualTo("checkpointed " + instance);
     return taken.take();
   }
@@ -283,7 +307,7 @@ class CheckpointHostTest {
   @Test
   void aProvisionalOneIsNotFoundBeforeItIsPublished() throws Exception {
     host.take(4).onFixed(out -> out.write(1));
-    host.complete(4, () -> HEAD, true);
+    host.complete(4, () -> HEAD, true, () -> true);
     assertThat(next()).isEqualTo("checkpointed 4");
     assertThat(store.openNewest()).isNull();
     host.publish(4);
@@ -319,7 +343,7 @@ class CheckpointHostTest {
               }
             });
     assertThat(writing.await(20, TimeUnit.SECONDS)).isTrue();
-    host.complete(4, () -> HEAD, false);
+    host.complete(4, () -> HEAD, false, () -> true);
     host.release(4);
     givenUp.countDown();
     assertThat(closed.await(20, TimeUnit.SECONDS)).isTrue();

@@ -73,7 +73,7 @@ class StoredStateTest {
     assertThat(List.of(store.size(), (long) batches)).containsExactly(2L, 2L);
 
     CompletableFuture<CheckpointManifest> written = new CompletableFuture<>();
-    first.complete(() -> Bytes.EMPTY, false, written::complete);
+    first.complete(() -> Bytes.EMPTY, false, () -> true, written::complete);
     state.restore(checkpoints.open(written.get(30, TimeUnit.SECONDS).instance()));
     assertThat(List.of(store.size(), (long) batches)).containsExactly(1L, 1L);
     assertThat(store.get(new byte[] {2})).isNull();

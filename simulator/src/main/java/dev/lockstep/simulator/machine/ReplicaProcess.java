@@ -19,6 +19,7 @@ import dev.lockstep.simulator.plan.RunConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -130,12 +131,16 @@ final class ReplicaProcess implements SimReplica {
         Costs.TASK_NANOS,
         () -> {
           // As a real host does with a long log: decisions ahead of the start, in parts.
-          for (Record record : seen.records().subList(0, seen.records().size() / 2)) {
-            if (record instanceof Record.Decided decided) {
+          List<Record> rest = new ArrayList<>();
+          int ahead = seen.records().size() / 2;
+          for (Record record : seen.records()) {
+            if (ahead-- > 0 && record instanceof Record.Decided decided) {
               replica.replay(seen, List.of(decided), monotonic(), machine.wall());
+            } else {
+              rest.add(record);
             }
           }
-          replica.start(seen, monotonic(), machine.wall());
+          replica.start(seen.with(rest), monotonic(), machine.wall());
           execution.tellDeadline();
         });
     after();

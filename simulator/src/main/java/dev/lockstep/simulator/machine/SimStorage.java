@@ -173,6 +173,18 @@ final class SimStorage {
     process.at(whenSynced(), () -> stored(then));
   }
 
+  /** Like a real host, it lets no checkpoint overtake the records that came before it. */
+  private void whenStoredAfter(int records, Runnable then) {
+    whenStored(
+        () -> {
+          if (disk.durableCount(world.now()) >= records) {
+            then.run();
+          } else {
+            whenStoredAfter(records, then);
+          }
+        });
+  }
+
   private void stored(Runnable then) {
     if (isLost(true) || isRefused()) {
       return;
@@ -183,7 +195,8 @@ final class SimStorage {
 
   void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
     byte[] content = execution.takeSnapshot();
-    whenStored(
+    whenStoredAfter(
+        provisional ? 0 : disk.size(),
         () -> {
           Checkpoint checkpoint =
               new Checkpoint(
