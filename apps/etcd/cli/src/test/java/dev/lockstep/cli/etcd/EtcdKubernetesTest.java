@@ -76,7 +76,7 @@ class EtcdKubernetesTest {
 
   @BeforeEach
   void begin() throws IOException {
-    EtcdShell.assumeInstalled("kube-apiserver", "kubectl", "openssl");
+    EtcdShell.assumeInstalled("kube-apiserver", "kubectl", "openssl", "etcdctl");
     base = FreePorts.findConsecutive(60);
     store = folder.resolve("g").toString();
     group = new RunningGroup(Path.of(store));
@@ -200,6 +200,8 @@ class EtcdKubernetesTest {
     shell.run(SET_UP);
     Process server = startEverything();
     shell.run("head -3 maps.json | kubectl create --validate=false -f -");
+    // The server panics if a restore takes away the key that its first compaction has made.
+    shell.run("until etcdctl get compact_rev_key | grep .; do sleep 1; done");
     String backup = folder.resolve("b").toString();
     assertThat(Commands.run("backup", store + "/replica-0", backup).code()).isZero();
     for (int round = 4; round <= 5; round++) {
