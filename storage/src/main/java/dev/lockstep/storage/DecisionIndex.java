@@ -1,8 +1,8 @@
 package dev.lockstep.storage;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Deque;
 
 /**
  * Where in the log the decisions stand: eight bytes for each of an unbroken run of instances.
@@ -15,8 +15,10 @@ final class DecisionIndex {
   private static final int OFFSET_BITS = 32;
   private static final long OFFSET_MASK = (1L << OFFSET_BITS) - 1;
 
-  /** The runs before a gap, by their first instance. */
-  private final TreeMap<Long, long[]> earlier = new TreeMap<>();
+  private record Run(long first, long[] positions) {}
+
+  /** The runs before the current one, the newest first. They may overlap. */
+  private final Deque<Run> earlier = new ArrayDeque<>();
 
   private long first = 1;
   private long[] positions = new long[64];
@@ -29,7 +31,7 @@ final class DecisionIndex {
   synchronized void add(long instance, long segment, long offset) {
     if (instance > first + count || instance < first || count == 0) {
       if (count > 0) {
-        earlier.put(first, Arrays.copyOf(positions, count));
+        earlier.addFirst(new Run(first, Arrays.copyOf(positions, count)));
       }
       first = instance;
       count = 0;
@@ -52,7 +54,7 @@ final class DecisionIndex {
 
   /** Decisions in segments before this one can no longer be read. */
   synchronized void dropSegmentsBefore(long segment) {
-    earlier.values().removeIf(run -> run[run.length - 1] >>> OFFSET_BITS < segment);
+    earlier.removeIf(run -> run.positions[run.positions.length - 1] >>> OFFSET_BITS < segment);
     int dropped = 0;
     while (dropped < count && positions[dropped] >>> OFFSET_BITS < segment) {
       dropped++;
@@ -60,33 +62,32 @@ final class DecisionIndex {
     dropUpTo(first + dropped - 1);
   }
 
-  /** Null if the instance is not there. */
+  /**
+   * Looks in every run, because a start replays the decisions of every run and then offers them to
+   * peers. Null if the instance is not there.
+   */
   synchronized Position find(long instance) {
-    if (instance < first || instance >= first + count) {
-      return null;
+    if (instance >= first && instance < first + count) {
+      return position(positions[(int) (instance - first)]);
     }
-    return position(positions[(int) (instance - first)]);
-  }
-
-  /** The same, but also before a gap. */
-  synchronized Position findAnywhere(long instance) {
-    Position found = find(instance);
-    Map.Entry<Long, long[]> run = earlier.floorEntry(instance);
-    return found == null && run != null && instance - run.getKey() < run.getValue().length
-        ? position(run.getValue()[(int) (instance - run.getKey())])
-        : found;
+    for (Run run : earlier) {
+      if (instance >= run.first && instance < run.first + run.positions.length) {
+        return position(run.positions[(int) (instance - run.first)]);
+      }
+    }
+    return null;
   }
 
   private static Position position(long position) {
     return new Position(position >>> OFFSET_BITS, position & OFFSET_MASK);
   }
 
-  /** First instance that can be read, or one behind the last if there is none. */
+  /** First instance of the current run, or one behind the last if it is empty. */
   synchronized long first() {
     return first;
   }
 
-  /** Last instance that can be read; {@code first() - 1} if there is none. */
+  /** Last instance of the current run; {@code first() - 1} if it is empty. */
   synchronized long last() {
     return first + count - 1;
   }

@@ -399,12 +399,12 @@ public final class ReplicaLog implements Closeable {
     return monitor.wantTruncation(instance);
   }
 
-  /** First decision that {@link #readDecisions} can give; one behind the last if it has none. */
+  /** First decision of the unbroken run that was written last; one behind the last if none. */
   public long firstDecision() {
     return index.first();
   }
 
-  /** Last decision that {@link #readDecisions} can give. */
+  /** Last decision of that run. */
   public long lastDecision() {
     return index.last();
   }
@@ -424,7 +424,7 @@ public final class ReplicaLog implements Closeable {
    * One decision, also from before a gap, or null. It may be a peer's last good copy. Any thread.
    */
   public Record.Decided decisionOrNull(long instance) throws IOException {
-    DecisionIndex.Position position = index.findAnywhere(instance);
+    DecisionIndex.Position position = index.find(instance);
     return position != null && reads.read(position) instanceof Record.Decided decided
         ? decided
         : null;

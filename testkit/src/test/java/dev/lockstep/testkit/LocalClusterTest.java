@@ -148,7 +148,7 @@ class LocalClusterTest {
     }
   }
 
-  private static void awaitSum(LocalCluster<Adder> cluster, int replica, long sum)
+  static void awaitSum(LocalCluster<Adder> cluster, int replica, long sum)
       throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (cluster.service(replica).sum < sum) {
