@@ -347,6 +347,7 @@ final class LoopPorts implements Actions {
         view.members().stream().map(View.Member::replica).toList(),
         view.learners().stream().map(View.Member::replica).toList(),
         view.faults());
+    view.everybody().forEach(each -> counters.addPeer(each.replica()));
     contacts.follow(view, protocol.runningOrNull().peers());
   }
 

@@ -5,21 +5,28 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /** What a replica counts, from any thread, and how it appears among the metrics. */
 final class ReplicaCounters {
   private static final Event[] EVENTS = Event.values();
 
-  /** The ids of the replicas, ascending. They may be any numbers, so they are no places. */
-  private final int[] ids;
+  /** What one replica has caused. */
+  private record Peer(int id, LongAdder[] events, LongAdder badMessages) {}
 
-  /** By event and place of the peer + 1; the first place is for events that no peer caused. */
-  private final LongAdder[][] events;
+  private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
+
+  /** By event, those that no known replica caused. */
+  private final LongAdder[] otherEvents = perEvent();
+
+  /** Null before {@link #bindTo}. */
+  private MeterRegistry boundOrNull;
 
   final Latencies latencies = new Latencies();
 
-  private final LongAdder[] badPeerMessages;
   private final LongAdder badClientMessages = new LongAdder();
   private final LongAdder refusedRequests = new LongAdder();
   private final LongAdder refusedForSpace = new LongAdder();
@@ -35,29 +42,30 @@ final class ReplicaCounters {
    * @param ids of all replicas
    */
   ReplicaCounters(int... ids) {
-    this.ids = ids.clone();
-    Arrays.sort(this.ids);
-    events = new LongAdder[EVENTS.length][ids.length + 1];
-    badPeerMessages = new LongAdder[ids.length];
-    for (LongAdder[] peers : events) {
-      for (int i = 0; i < peers.length; i++) {
-        peers[i] = new LongAdder();
-      }
-    }
-    for (int i = 0; i < badPeerMessages.length; i++) {
-      badPeerMessages[i] = new LongAdder();
+    Arrays.stream(ids).forEach(this::addPeer);
+  }
+
+  private static LongAdder[] perEvent() {
+    return Stream.generate(LongAdder::new).limit(EVENTS.length).toArray(LongAdder[]::new);
+  }
+
+  /** Counts under this replica's own label from now on, if that is not so already. */
+  synchronized void addPeer(int id) {
+    Peer peer = new Peer(id, perEvent(), new LongAdder());
+    if (peers.putIfAbsent(id, peer) == null && boundOrNull != null) {
+      bind(peer, boundOrNull);
     }
   }
 
   void count(Event event, int peer) {
-    events[event.ordinal()][Math.max(-1, Arrays.binarySearch(ids, peer)) + 1].increment();
+    Peer known = peers.get(peer);
+    (known == null ? otherEvents : known.events)[event.ordinal()].increment();
   }
 
-  /** Of a replica that joined later than this one started, nothing is counted. */
   void badPeerMessage(int peer) {
-    int place = Arrays.binarySearch(ids, peer);
-    if (place >= 0) {
-      badPeerMessages[place].increment();
+    Peer known = peers.get(peer);
+    if (known != null) {
+      known.badMessages.increment();
     }
   }
 
@@ -100,32 +108,36 @@ final class ReplicaCounters {
 
   /** How often the event was counted, whoever caused it. */
   long total(Event event) {
-    long sum = 0;
-    for (LongAdder peer : events[event.ordinal()]) {
-      sum += peer.sum();
+    long sum = otherEvents[event.ordinal()].sum();
+    for (Peer peer : peers.values()) {
+      sum += peer.events[event.ordinal()].sum();
     }
     return sum;
   }
 
-  void bindTo(MeterRegistry registry) {
-    latencies.bindTo(registry, ids);
+  private static void bind(LongAdder[] events, String peer, MeterRegistry registry) {
     for (Event event : EVENTS) {
-      for (int i = 0; i < events[event.ordinal()].length; i++) {
-        FunctionCounter.builder(
-                "lockstep.protocol.events", events[event.ordinal()][i], LongAdder::doubleValue)
-            .description("Events of the protocol, by kind and by the replica that caused them")
-            .tag("event", event.name().toLowerCase(Locale.ROOT))
-            .tag("peer", i == 0 ? "none" : Integer.toString(ids[i - 1]))
-            .register(registry);
-      }
-    }
-    for (int i = 0; i < badPeerMessages.length; i++) {
-      FunctionCounter.builder(
-              "lockstep.peer.bad.messages", badPeerMessages[i], LongAdder::doubleValue)
-          .description("Messages of a replica that cannot be decoded; they were dropped")
-          .tag("peer", Integer.toString(ids[i]))
+      counter("lockstep.protocol.events", events[event.ordinal()])
+          .description("Events of the protocol, by kind and by the replica that caused them")
+          .tag("event", event.name().toLowerCase(Locale.ROOT))
+          .tag("peer", peer)
           .register(registry);
     }
+  }
+
+  private static void bind(Peer peer, MeterRegistry registry) {
+    bind(peer.events, Integer.toString(peer.id), registry);
+    counter("lockstep.peer.bad.messages", peer.badMessages)
+        .description("Messages of a replica that cannot be decoded; they were dropped")
+        .tag("peer", Integer.toString(peer.id))
+        .register(registry);
+  }
+
+  synchronized void bindTo(MeterRegistry registry) {
+    boundOrNull = registry;
+    latencies.bindTo(registry, peers.keySet().stream().mapToInt(Integer::intValue).toArray());
+    bind(otherEvents, "none", registry);
+    peers.values().forEach(peer -> bind(peer, registry));
     counter("lockstep.client.bad.messages", badClientMessages)
         .description("Messages of clients that cannot be decoded or are not authentic")
         .register(registry);
@@ -144,7 +156,7 @@ final class ReplicaCounters {
     counter("lockstep.client.paused", clientsPaused)
         .description("Pauses in reading from all clients while the protocol was behind")
         .register(registry);
-    counter("lockstep.client.reads.dropped", events[Event.READ_DROPPED.ordinal()][0])
+    counter("lockstep.client.reads.dropped", otherEvents[Event.READ_DROPPED.ordinal()])
         .description("Reads refused because too many of the client's reads were waiting")
         .register(registry);
     counter("lockstep.service.exceptions", serviceExceptions)

@@ -9,6 +9,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.testkit.LocalClusterTest.Adder;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +48,21 @@ class GroupChangesTest {
       assertThat(value(client.invokeUnordered(add(0)))).isEqualTo(sum);
       // It knows the first four only, and none of them is there: but who has the proofs tells it.
       assertThat(cluster.service(7).executeUnordered(add(0), null)).isEqualTo(add(sum));
+    }
+  }
+
+  @Test
+  void theMetricsNameAReplicaThatJoinsWithoutARestart() throws Exception {
+    try (LocalCluster<Adder> cluster = LocalCluster.builder(4, 1, Adder::new).managed().start()) {
+      View.Member joiner = cluster.join();
+      cluster.manager().change(now -> now.withLearner(joiner), SECONDS);
+      cluster.client().invokeOrdered(add(1));
+      LocalClusterTest.awaitSum(cluster, 0, 1);
+      for (String name : List.of("lockstep.protocol.events", "lockstep.peer.bad.messages")) {
+        assertThat(cluster.replica(0).metrics().find(name).tag("peer", "4").meters())
+            .as(name)
+            .isNotEmpty();
+      }
     }
   }
 
