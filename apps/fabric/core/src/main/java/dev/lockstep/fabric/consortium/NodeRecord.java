@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record NodeRecord(
     String mspId, List<ByteString> certificates, String host, int port, ByteString proof) {
-  private static final int MAX_CERTIFICATES = 8;
+  /** The most that a node can register. */
+  public static final int MAX_CERTIFICATES = 8;
+
   private static final int MAX_CERTIFICATE_BYTES = 16 << 10;
   private static final int MAX_TEXT_BYTES = 255;
   private static final int MAX_PORT = 65_535;

@@ -6,7 +6,10 @@ import dev.lockstep.config.YamlRecords;
 import dev.lockstep.fabric.RefusedException;
 import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.config.ChannelConfig;
+import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.fabric.follow.NodeIdentity;
+import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.protocol.bytes.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -77,8 +80,25 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
     YamlRecords.write(folder.resolve(NAME), "What all nodes and frontends know. Not secret.", this);
   }
 
+  /**
+   * What a node registers about itself.
+   *
+   * @throws IOException with one sentence if it has too many certificates
+   */
+  NodeRecord recordOf(Path folder, int id, SigningIdentity signer, Bytes replicaKey)
+      throws IOException {
+    NodeRecord record =
+        NodeRecord.of(signer, certificates(folder, id), address(node(id).blocks), replicaKey);
+    if (record.certificates().size() > NodeRecord.MAX_CERTIFICATES) {
+      throw new IOException(
+          "%s: node %s has %s certificates with the one that it signs with, but can register at most %s; remove the oldest"
+              .formatted(NAME, id, record.certificates().size(), NodeRecord.MAX_CERTIFICATES));
+    }
+    return record;
+  }
+
   /** The certificates that this file names for a node, as PEM. */
-  List<ByteString> certificates(Path folder, int id) throws IOException {
+  private List<ByteString> certificates(Path folder, int id) throws IOException {
     List<ByteString> all = new ArrayList<>();
     for (String each : node(id).certificates) {
       all.add(ByteString.copyFrom(Files.readAllBytes(folder.resolve(each))));

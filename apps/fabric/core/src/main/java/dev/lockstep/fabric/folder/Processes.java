@@ -41,6 +41,8 @@ public final class Processes {
     Path root = shared.toAbsolutePath().resolveSibling("");
     InetSocketAddress listen = FabricFile.address(settings.listen());
     SigningIdentity signer = signer(folder, settings.mspFolder(), settings.mspId());
+    NodeRecord record =
+        fabric.recordOf(root, id, signer, replica.credentials().signingPublicKey().raw());
     FabricNode node;
     try {
       node =
@@ -66,11 +68,7 @@ public final class Processes {
           ClientDirectory.open(folder.resolve(settings.client())).credentials(),
           FabricFolder.nodeSet(replica.cluster(), fabric, root, id),
           fabric.rulesVersion(),
-          NodeRecord.of(
-              signer,
-              fabric.certificates(root, id),
-              FabricFile.address(fabric.node(id).blocks()),
-              replica.credentials().signingPublicKey().raw()));
+          record);
       if (settings.frontend() != null) {
         frontend = openFrontend(folder.resolve(settings.frontend()), environment, id);
         node.attach(frontend::ledgerOrNull, frontend::refresh);

@@ -1,0 +1,38 @@
+package dev.lockstep.fabric.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.lockstep.fabric.Samples;
+import dev.lockstep.fabric.consortium.NodeRecord;
+import dev.lockstep.protocol.bytes.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FabricFileTest {
+  @TempDir Path folder;
+
+  @Test
+  void aNodeWithMoreCertificatesThanItCanRegisterIsRefused() throws IOException {
+    assertThat(recordWithOldCertificates(7).certificates()).hasSize(8);
+    assertThatThrownBy(() -> recordWithOldCertificates(8))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll("fabric.yaml", "node 0 has 9 certificates", "at most 8");
+  }
+
+  private NodeRecord recordWithOldCertificates(int count) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      names.add(i + ".pem");
+      Files.writeString(folder.resolve(i + ".pem"), "certificate " + i);
+    }
+    FabricFile.Node node = new FabricFile.Node(0, "127.0.0.1:7050", "OrdererMSP", names);
+    return new FabricFile(List.of(), List.of(node))
+        .recordOf(folder, 0, Samples.orderer(1), new Bytes(new byte[32]));
+  }
+}
