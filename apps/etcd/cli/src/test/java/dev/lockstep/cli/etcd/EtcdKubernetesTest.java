@@ -43,6 +43,7 @@ class EtcdKubernetesTest {
       head -c 675000 /dev/urandom | base64 -w 0 > large
       """;
 
+  /** One request deletes 1,000 objects in turn, which can take minutes on a busy machine. */
   private static final String API_SERVER =
       """
       exec kube-apiserver --etcd-servers http://$ENDPOINT --cert-dir certificates \\
@@ -50,7 +51,7 @@ class EtcdKubernetesTest {
         --endpoint-reconciler-type none --service-cluster-ip-range 10.0.0.0/24 \\
         --token-auth-file tokens.csv --authorization-mode RBAC --etcd-compaction-interval 20s \\
         --service-account-issuer test --service-account-key-file accounts.key \\
-        --service-account-signing-key-file accounts.key
+        --service-account-signing-key-file accounts.key --request-timeout 10m
       """;
 
   private static final String CUSTOM_RESOURCE =
