@@ -88,16 +88,16 @@ final class DiskLog implements VoteLog {
   }
 
   private long firstCovered(Checkpoint checkpoint) {
-    return checkpoint != null
-            && log.firstDecision() <= checkpoint.instance()
-            && log.lastDecision() >= checkpoint.instance()
-        ? log.firstDecision()
-        : 0;
+    if (checkpoint == null) {
+      return 0;
+    }
+    long first = log.firstDecisionUpTo(checkpoint.instance());
+    return first <= checkpoint.instance() ? first : 0;
   }
 
   @Override
   public long readableUpTo(long instance) {
-    return log.firstDecision() <= instance + 1 ? Math.max(instance, log.lastDecision()) : instance;
+    return log.lastDecisionAfter(instance);
   }
 
   @Override

@@ -78,6 +78,24 @@ final class DecisionIndex {
     return null;
   }
 
+  /** The last of the decisions that follow this instance without a gap, in whichever runs. */
+  synchronized long lastAfter(long instance) {
+    long last = instance;
+    while (find(last + 1) != null) {
+      last++;
+    }
+    return last;
+  }
+
+  /** The first of the decisions that lead up to this instance without a gap, or the next one. */
+  synchronized long firstUpTo(long instance) {
+    long from = instance + 1;
+    while (find(from - 1) != null) {
+      from--;
+    }
+    return from;
+  }
+
   private static Position position(long position) {
     return new Position(position >>> OFFSET_BITS, position & OFFSET_MASK);
   }

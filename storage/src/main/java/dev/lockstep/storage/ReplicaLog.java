@@ -409,6 +409,16 @@ public final class ReplicaLog implements Closeable {
     return index.last();
   }
 
+  /** The last decision that follows this instance without a gap; itself if there is none. */
+  public long lastDecisionAfter(long instance) {
+    return index.lastAfter(instance);
+  }
+
+  /** The first decision from which all up to this instance are here; the next one if none is. */
+  public long firstDecisionUpTo(long instance) {
+    return index.firstUpTo(instance);
+  }
+
   /**
    * Decisions of a range of instances, in order and without a gap, read from the disk: at least one
    * if it is there, then as many as fit. Empty if the log does not reach back so far, or not yet so

@@ -25,6 +25,10 @@ class DecisionIndexTest {
     assertThat(index.find(203)).isEqualTo(new DecisionIndex.Position(3, 203));
     assertThat(index.find(220)).isEqualTo(new DecisionIndex.Position(1, 220));
     assertThat(index.find(221)).isNull();
+    assertThat(index.lastAfter(100)).isEqualTo(220);
+    assertThat(index.lastAfter(99)).isEqualTo(99);
+    assertThat(index.firstUpTo(220)).isEqualTo(101);
+    assertThat(index.firstUpTo(221)).isEqualTo(222);
 
     index.dropSegmentsBefore(3);
     assertThat(index.find(220)).isNull();

@@ -18,9 +18,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A replica that abandons an unverified state keeps the decisions that followed it in its log. If
@@ -38,8 +39,9 @@ class AbandonedStateTest {
    * Replica 1 has dropped what the laggard needs, and replica 2 is gone. So the laggard begins no
    * transfer, and the group waits until replica 0 gives what it says that it has.
    */
-  @Test
-  void theReplicaStillServesAllThatItOffers() throws Exception {
+  @ParameterizedTest(name = "restarts once more: {0}")
+  @ValueSource(booleans = {false, true})
+  void theReplicaStillServesAllThatItHasDelivered(boolean again) throws Exception {
     try (LocalCluster<Adder> cluster =
         LocalCluster.builder(4, 1, Adder::new).onDisk(folder).checkpointPeriod(100).start()) {
       // Replica 0 takes its checkpoint at instance 25, and replica 1 at 50.
@@ -50,11 +52,21 @@ class AbandonedStateTest {
           cluster.kill(LAGGARD);
         }
       }
+      LocalClusterTest.awaitSum(cluster, SOURCE, 65);
+      LocalClusterTest.awaitSum(cluster, 1, 65);
       List.of(2, 1, 0).forEach(cluster::kill);
       reorderDecisions(cluster.config(), 50, 55);
       List.of(0, 1, 2).forEach(cluster::restart);
       assertThat(value(cluster.client().invokeOrdered(add(1)))).isEqualTo(66);
+      LocalClusterTest.awaitSum(cluster, SOURCE, 66);
       cluster.kill(2);
+      if (again) {
+        cluster.kill(1);
+        cluster.kill(SOURCE);
+        cluster.restart(SOURCE);
+        assertThat(cluster.service(SOURCE).sum).as("replayed without any peer").isEqualTo(66);
+        cluster.restart(1);
+      }
       cluster.restart(LAGGARD);
       assertThat(value(cluster.client().invokeOrderedAsync(add(1)).get(30, TimeUnit.SECONDS)))
           .isEqualTo(67);

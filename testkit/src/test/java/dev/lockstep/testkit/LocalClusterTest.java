@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalClusterTest {
   /** Adds what it is told. */
   static final class Adder implements Service {
-    private volatile long sum;
+    volatile long sum;
     private volatile boolean fixing = true;
     private volatile boolean writing = true;
 
