@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -347,7 +348,7 @@ final class LoopPorts implements Actions {
         view.members().stream().map(View.Member::replica).toList(),
         view.learners().stream().map(View.Member::replica).toList(),
         view.faults());
-    view.everybody().forEach(each -> counters.addPeer(each.replica()));
+    counters.onView(view.everybody().map(View.Member::replica).collect(Collectors.toSet()));
     contacts.follow(view, protocol.runningOrNull().peers());
   }
 

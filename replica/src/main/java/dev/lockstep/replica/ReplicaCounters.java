@@ -3,21 +3,30 @@ package dev.lockstep.replica;
 import dev.lockstep.protocol.port.Event;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.search.Search;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a replica counts, from any thread, and how it appears among the metrics. */
 final class ReplicaCounters {
   private static final Event[] EVENTS = Event.values();
+  private static final String EVENTS_METER = "lockstep.protocol.events";
+  private static final String BAD_MESSAGES_METER = "lockstep.peer.bad.messages";
 
   /** What one replica has caused. */
   private record Peer(int id, LongAdder[] events, LongAdder badMessages) {}
 
   private final Map<Integer, Peer> peers = new ConcurrentHashMap<>();
+
+  private final Set<Integer> configured;
+  private Set<Integer> lastView = Set.of();
+  private Set<Integer> beforeLastView = Set.of();
 
   /** By event, those that no known replica caused. */
   private final LongAdder[] otherEvents = perEvent();
@@ -42,15 +51,41 @@ final class ReplicaCounters {
    * @param ids of all replicas
    */
   ReplicaCounters(int... ids) {
-    Arrays.stream(ids).forEach(this::addPeer);
+    configured = Arrays.stream(ids).boxed().collect(Collectors.toSet());
+    configured.forEach(this::addPeer);
   }
 
   private static LongAdder[] perEvent() {
     return Stream.generate(LongAdder::new).limit(EVENTS.length).toArray(LongAdder[]::new);
   }
 
-  /** Counts under this replica's own label from now on, if that is not so already. */
-  synchronized void addPeer(int id) {
+  /**
+   * The replicas of the next view get their own labels. Those who joined and left again lose theirs
+   * one view later, so that the number of series does not grow with each replacement.
+   */
+  synchronized void onView(Set<Integer> replicas) {
+    replicas.forEach(this::addPeer);
+    for (int id : beforeLastView) {
+      if (!replicas.contains(id) && !lastView.contains(id) && !configured.contains(id)) {
+        removePeer(id);
+      }
+    }
+    beforeLastView = lastView;
+    lastView = replicas;
+  }
+
+  private void removePeer(int id) {
+    peers.remove(id);
+    if (boundOrNull != null) {
+      Search.in(boundOrNull)
+          .name(name -> name.equals(EVENTS_METER) || name.equals(BAD_MESSAGES_METER))
+          .tag("peer", Integer.toString(id))
+          .meters()
+          .forEach(boundOrNull::remove);
+    }
+  }
+
+  private void addPeer(int id) {
     Peer peer = new Peer(id, perEvent(), new LongAdder());
     if (peers.putIfAbsent(id, peer) == null && boundOrNull != null) {
       bind(peer, boundOrNull);
@@ -117,7 +152,7 @@ final class ReplicaCounters {
 
   private static void bind(LongAdder[] events, String peer, MeterRegistry registry) {
     for (Event event : EVENTS) {
-      counter("lockstep.protocol.events", events[event.ordinal()])
+      counter(EVENTS_METER, events[event.ordinal()])
           .description("Events of the protocol, by kind and by the replica that caused them")
           .tag("event", event.name().toLowerCase(Locale.ROOT))
           .tag("peer", peer)
@@ -127,7 +162,7 @@ final class ReplicaCounters {
 
   private static void bind(Peer peer, MeterRegistry registry) {
     bind(peer.events, Integer.toString(peer.id), registry);
-    counter("lockstep.peer.bad.messages", peer.badMessages)
+    counter(BAD_MESSAGES_METER, peer.badMessages)
         .description("Messages of a replica that cannot be decoded; they were dropped")
         .tag("peer", Integer.toString(peer.id))
         .register(registry);

@@ -81,7 +81,7 @@ final class ReplicaMetrics implements AutoCloseable {
     return registry;
   }
 
-  /** Shows the meters that there are now in another registry too, until this is closed. */
+  /** Shows the meters in another registry too, until this is closed. */
   void mirror(MeterMirror other) {
     mirror = other;
     other.addAll(registry);

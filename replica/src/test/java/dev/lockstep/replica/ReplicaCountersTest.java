@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.protocol.port.Event;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Locale;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ReplicaCountersTest {
@@ -27,6 +28,20 @@ class ReplicaCountersTest {
     assertThat(counters.total(event)).isEqualTo(5);
     assertThat(metrics.get("lockstep.peer.bad.messages").tag("peer", "7").functionCounter().count())
         .isEqualTo(1);
+  }
+
+  @Test
+  void replacementsDoNotPileUpSeries() {
+    ReplicaCounters counters = new ReplicaCounters(0, 1);
+    SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+    counters.bindTo(metrics);
+    for (int joiner = 2; joiner <= 100; joiner++) {
+      counters.onView(Set.of(0, joiner));
+    }
+    assertThat(metrics.get("lockstep.protocol.events").meters())
+        .extracting(each -> each.getId().getTag("peer"))
+        .containsOnly("none", "0", "1", "99", "100");
+    assertThat(metrics.get("lockstep.peer.bad.messages").meters()).hasSize(4);
   }
 
   @Test
