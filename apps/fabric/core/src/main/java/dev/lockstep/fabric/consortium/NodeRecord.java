@@ -35,9 +35,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record NodeRecord(
     String mspId, List<ByteString> certificates, String host, int port, ByteString proof) {
-  /** The most that a node can register. */
-  public static final int MAX_CERTIFICATES = 8;
-
+  private static final int MAX_CERTIFICATES = 8;
   private static final int MAX_CERTIFICATE_BYTES = 16 << 10;
   private static final int MAX_TEXT_BYTES = 255;
   private static final int MAX_PORT = 65_535;

@@ -83,16 +83,16 @@ public record FabricFile(List<String> channels, List<Node> nodes, int rules) {
   /**
    * What a node registers about itself.
    *
-   * @throws IOException with one sentence if it has too many certificates
+   * @throws IOException with one sentence if the group would refuse it
    */
   NodeRecord recordOf(Path folder, int id, SigningIdentity signer, Bytes replicaKey)
       throws IOException {
     NodeRecord record =
         NodeRecord.of(signer, certificates(folder, id), address(node(id).blocks), replicaKey);
-    if (record.certificates().size() > NodeRecord.MAX_CERTIFICATES) {
-      throw new IOException(
-          "%s: node %s has %s certificates with the one that it signs with, but can register at most %s; remove the oldest"
-              .formatted(NAME, id, record.certificates().size(), NodeRecord.MAX_CERTIFICATES));
+    // Under the first rules, nodes register nothing.
+    String problem = rulesVersion() == RulesVersion.V1 ? null : record.problem(replicaKey);
+    if (problem != null) {
+      throw new IOException(NAME + ", node " + id + ": " + problem);
     }
     return record;
   }

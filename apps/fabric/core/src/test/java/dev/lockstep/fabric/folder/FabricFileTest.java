@@ -3,6 +3,7 @@ package dev.lockstep.fabric.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.fabric.RulesVersion;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.consortium.NodeRecord;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -19,20 +20,26 @@ class FabricFileTest {
 
   @Test
   void aNodeWithMoreCertificatesThanItCanRegisterIsRefused() throws IOException {
-    assertThat(recordWithOldCertificates(7).certificates()).hasSize(8);
-    assertThatThrownBy(() -> recordWithOldCertificates(8))
+    assertThat(recordWithOldCertificates(7, RulesVersion.CURRENT).certificates()).hasSize(8);
+    assertThatThrownBy(() -> recordWithOldCertificates(8, RulesVersion.CURRENT))
         .isInstanceOf(IOException.class)
-        .hasMessageContainingAll("fabric.yaml", "node 0 has 9 certificates", "at most 8");
+        .hasMessage("fabric.yaml, node 0: a node has 1 to 8 certificates, not 9");
   }
 
-  private NodeRecord recordWithOldCertificates(int count) throws IOException {
+  @Test
+  void theFirstRulesHaveNoSuchLimit() throws IOException {
+    assertThat(recordWithOldCertificates(8, RulesVersion.V1).certificates()).hasSize(9);
+  }
+
+  private NodeRecord recordWithOldCertificates(int count, RulesVersion rules) throws IOException {
+    String pem = NodeRecord.pem(Samples.orderer(2)).toStringUtf8();
     List<String> names = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       names.add(i + ".pem");
-      Files.writeString(folder.resolve(i + ".pem"), "certificate " + i);
+      Files.writeString(folder.resolve(i + ".pem"), pem + "\n".repeat(i));
     }
     FabricFile.Node node = new FabricFile.Node(0, "127.0.0.1:7050", "OrdererMSP", names);
-    return new FabricFile(List.of(), List.of(node))
+    return new FabricFile(List.of(), List.of(node), rules.number())
         .recordOf(folder, 0, Samples.orderer(1), new Bytes(new byte[32]));
   }
 }
