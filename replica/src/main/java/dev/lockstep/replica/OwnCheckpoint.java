@@ -145,7 +145,7 @@ final class OwnCheckpoint {
         "writing the checkpoint at instance " + instance,
         () -> {
           // A state that a power cut leaves without its decisions is of no use to peers (F87).
-          while (!provisional && !isUnwanted() && !isLogged.getAsBoolean()) {
+          while (!isUnwanted() && !isLogged.getAsBoolean()) {
             LockSupport.parkNanos(LOOK_NANOS);
           }
           if (!isUnwanted() && written) {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CheckpointHostTest {
   private static final long TIME = 77;
@@ -155,15 +156,16 @@ class CheckpointHostTest {
   }
 
   /** Otherwise a power cut could leave a state without the decisions that peers need (F87). */
-  @Test
-  void aStartFindsNoCheckpointBeforeTheLogHasItsDecisions() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStartFindsNoCheckpointBeforeTheLogHasItsDecisions(boolean endsTransfer) throws Exception {
     CountDownLatch asked = new CountDownLatch(3);
     AtomicBoolean isLogged = new AtomicBoolean();
     host.take(20).onFixed(out -> out.write(1));
     host.complete(
         20,
         () -> HEAD,
-        false,
+        endsTransfer,
         () -> {
           asked.countDown();
           return isLogged.get();
@@ -172,6 +174,10 @@ class CheckpointHostTest {
     assertThat(store.openNewest()).isNull();
     isLogged.set(true);
     assertThat(next()).isEqualTo("checkpointed 20");
+    if (endsTransfer) {
+      host.publish(20);
+      assertThat(next()).isEqualTo("published 20");
+    }
     try (CheckpointReader newest = store.openNewest()) {
       assertThat(newest.manifest().instance()).isEqualTo(20);
     }

@@ -196,7 +196,7 @@ final class SimStorage {
   void checkpoint(long instance, Supplier<Bytes> head, boolean provisional) {
     byte[] content = execution.takeSnapshot();
     whenStoredAfter(
-        provisional ? 0 : disk.size(),
+        disk.size(),
         () -> {
           Checkpoint checkpoint =
               new Checkpoint(
