@@ -207,7 +207,7 @@ public sealed interface Message {
    *
    * @param from as asked for
    * @param next the first instance that was not sent
-   * @param first the oldest instance of which the sender still has the decision
+   * @param first the decisions before this instance are gone at the sender; later ones may be too
    * @param lastDelivered of the sender
    */
   record Fetched(long from, long next, long first, long lastDelivered) implements ReplicaMessage {

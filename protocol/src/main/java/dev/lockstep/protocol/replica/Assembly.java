@@ -161,7 +161,7 @@ final class Assembly extends CatchUpAssembly {
             ports);
 
     // Catching up, with others and with an earlier life.
-    server = new DecisionServer(views, out, log, costs, ports);
+    server = new DecisionServer(views, out, log, costs, ports, rules.transfer());
     fetcher = fetcher();
     status = status();
     leaderLink =

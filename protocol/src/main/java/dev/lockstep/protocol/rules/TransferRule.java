@@ -18,6 +18,19 @@ public interface TransferRule {
   }
 
   /**
+   * The oldest decision that a replica reports to have. A peer that hears of a later one gives up
+   * its own state, and needs f+1 correct replicas to confirm another. Those are only known to have
+   * reached the instance before the last W, so none of the last W is reported gone (trace F88). In
+   * crash mode the word of one is enough.
+   *
+   * @param firstGivable the oldest that it has
+   * @param firstAhead the oldest of its last W
+   */
+  default long firstReported(long firstGivable, long firstAhead, boolean byzantine) {
+    return byzantine ? Math.max(1, Math.min(firstGivable, firstAhead)) : firstGivable;
+  }
+
+  /**
    * Whether these members, who offer the same checkpoint, are enough to begin. Replicas take their
    * checkpoints at different instances, so one has to be.
    */

@@ -59,6 +59,20 @@ final class CatchUpMutants {
                   }
                 })
             .huntedIn(FULL.withFault("transfer-crash")),
+        stalls(
+                "last-window-reported-gone",
+                "a replica with a transferred state says that recent decisions are gone (F88)")
+            .in(
+                TransferRule.class,
+                new TransferRule() {
+                  @Override
+                  public long firstReported(long firstGivable, long firstAhead, boolean byzantine) {
+                    return firstGivable;
+                  }
+                })
+            .onlyIn(
+                "UnverifiedAheadTest",
+                "few runs let a liar decide a window alone and then serve a state transfer"),
         breaks("one-hash-is-enough", "the state of others is believed on the word of one (T1)")
             .in(
                 TransferRule.class,

@@ -47,13 +47,40 @@ class AheadOfAllOthersTest {
   }
 
   @Test
-  void theyStallIfARestartForgetsTheDecisionsBeforeTheCheckpoint() {
-    restartThoseAheadAndLoseD(
+  void oneThatMissedAWindowGetsItFromRestartedPeers() {
+    missAWindowAndRestartTheOthers(SimCluster.withReplicas(4));
+    cluster.runUntil(this::allAreAnswered, 10 * SECOND);
+    cluster.finish();
+  }
+
+  @Test
+  void theGroupStallsIfARestartForgetsTheDecisionsBeforeTheCheckpoint() {
+    missAWindowAndRestartTheOthers(
         SimCluster.withReplicas(4)
             .variant(Broken.mutant("covered-decisions-forgotten"))
             .unchecked());
     cluster.runFor(10 * SECOND);
     assertThat(allAreAnswered()).isFalse();
+  }
+
+  /** C is too near for a state transfer (F88) and too far to vote, and it has no value. */
+  private void missAWindowAndRestartTheOthers(SimClusterBuilder builder) {
+    start(builder);
+    var alice = Scenario.client(cluster, "alice");
+    Scenario.serve(cluster, alice, 10);
+    Scenario.settle(cluster);
+    final MessageRule cut = cluster.isolate(2);
+    Scenario.serve(cluster, alice, WINDOW);
+    cluster.runFor(SECOND / 10);
+    assertThat(cluster.replica(0).lastDelivered() - cluster.replica(2).lastDelivered())
+        .isEqualTo(WINDOW);
+    cluster.replica(D).crash();
+    for (int ahead : List.of(0, 1)) {
+      cluster.replica(ahead).crash();
+      cluster.replica(ahead).restart();
+    }
+    cut.stop();
+    calls.add(alice.submit(KvOperation.add(7, 1)));
   }
 
   /** The leader is among those behind. Otherwise its restart would bring a SYNC that helps. */

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.replica.facts.Cost;
 import dev.lockstep.protocol.replica.facts.DecisionLog;
 import dev.lockstep.protocol.replica.facts.PeerCosts;
 import dev.lockstep.protocol.replica.kernel.Outbox;
+import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.view.PeerTable;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayList;
@@ -69,15 +70,22 @@ public final class DecisionServer {
   private final DecisionLog log;
   private final PeerCosts costs;
   private final VoteStorage storage;
+  private final TransferRule rule;
   private final PeerTable<Peer> peers;
 
   public DecisionServer(
-      ViewHistory views, Outbox out, DecisionLog log, PeerCosts costs, VoteStorage storage) {
+      ViewHistory views,
+      Outbox out,
+      DecisionLog log,
+      PeerCosts costs,
+      VoteStorage storage,
+      TransferRule rule) {
     this.views = views;
     this.out = out;
     this.log = log;
     this.costs = costs;
     this.storage = storage;
+    this.rule = rule;
     peers = views.perPeer(id -> new Peer());
   }
 
@@ -240,6 +248,8 @@ public final class DecisionServer {
   }
 
   private void finish(int to, long from, long next) {
-    out.send(to, new Message.Fetched(from, next, log.firstGivable(), lastFor(to)));
+    boolean byzantine = views.certified().byzantine();
+    long first = rule.firstReported(log.firstGivable(), log.firstAhead(), byzantine);
+    out.send(to, new Message.Fetched(from, next, first, lastFor(to)));
   }
 }

@@ -272,13 +272,13 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   /**
    * Deliveries may make a transfer needless: they pass the checkpoint, or bring this replica up to
    * the others, because somebody's log reaches back after all. Then it votes and answers again, and
-   * what it said since must not be undone by a state that comes late (RULES 26, F18).
+   * what it said since must not be undone by a state that comes late (RULES 26, F18, F89).
    */
   @Override
   public void onDelivered() {
-    if (!voice.isTentative()
-        && phases.isFetching()
-        && (candidate.instance() <= log.last() || !isBehind())) {
+    boolean isPassed = phases.isFetching() && candidate.instance() <= log.last();
+    boolean isOpen = phases.isFetching() || phases.is(Phase.ASKING);
+    if (!voice.isTentative() && (isPassed || isOpen && !isBehind())) {
       out.trace("transfer", "is overtaken");
       end("deliveries have overtaken it");
     }

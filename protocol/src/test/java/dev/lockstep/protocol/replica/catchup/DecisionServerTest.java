@@ -11,6 +11,7 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Cost;
+import dev.lockstep.protocol.rules.TransferRule;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,8 @@ class DecisionServerTest {
 
   private final PartFixture facts = new PartFixture(2);
   private final DecisionServer server =
-      new DecisionServer(facts.views, facts.out, facts.log, facts.costs, facts);
+      new DecisionServer(
+          facts.views, facts.out, facts.log, facts.costs, facts, TransferRule.STANDARD);
 
   private long decisions() {
     return facts.sent.stream().filter(sent -> sent.message() instanceof Message.Decision).count();

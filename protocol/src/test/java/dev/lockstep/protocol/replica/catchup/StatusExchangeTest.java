@@ -6,6 +6,7 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.kernel.Resends;
+import dev.lockstep.protocol.rules.TransferRule;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,8 @@ class StatusExchangeTest {
   private final List<String> resent = new ArrayList<>();
   private final List<Resends.Lack> lacks = new ArrayList<>();
   private final DecisionServer server =
-      new DecisionServer(facts.views, facts.out, facts.log, facts.costs, facts);
+      new DecisionServer(
+          facts.views, facts.out, facts.log, facts.costs, facts, TransferRule.STANDARD);
   private final StatusExchange status =
       new StatusExchange(
           facts.views,

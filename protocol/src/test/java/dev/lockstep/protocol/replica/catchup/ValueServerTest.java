@@ -12,6 +12,7 @@ import dev.lockstep.protocol.message.Request;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.PartFixture;
 import dev.lockstep.protocol.replica.facts.RequestCarrier;
+import dev.lockstep.protocol.rules.TransferRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,8 @@ class ValueServerTest {
           facts.costs,
           new RequestCarrier(facts.out, facts.costs),
           facts.pool,
-          new DecisionServer(facts.views, facts.out, facts.log, facts.costs, facts));
+          new DecisionServer(
+              facts.views, facts.out, facts.log, facts.costs, facts, TransferRule.STANDARD));
 
   private static Request request(int client) {
     return new Request(

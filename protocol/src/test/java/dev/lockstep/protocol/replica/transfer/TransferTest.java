@@ -230,6 +230,27 @@ class TransferTest {
     assertThat(facts.voice.isTentative()).isFalse();
   }
 
+  /** F89: only f+1 correct replicas that are further on could confirm a state. */
+  @Test
+  void deliveriesThatCatchUpBeforeACheckpointIsChosenEndTheTransfer() {
+    for (int peer : facts.out.others()) {
+      facts.peers.onStatus(peer, facts.status(0, true, INSTANCE - 1));
+    }
+    facts.deliverUpTo(INSTANCE - 1);
+    transfer.onDelivered();
+    offerFrom(1);
+    assertThat(transfer.status().phase()).isEqualTo(Phase.NONE);
+    assertThat(facts.takeSent()).isEmpty();
+  }
+
+  @Test
+  void deliveriesFarBehindTheOthersDoNotEndIt() {
+    facts.deliverUpTo(1);
+    transfer.onDelivered();
+    offerFrom(1);
+    assertThat(transfer.status().phase()).isEqualTo(Phase.MANIFEST);
+  }
+
   @Test
   void aFullDiskIsAReasonToLookForAnotherOne() throws DecodeException {
     offerFrom(1, 3);
