@@ -116,6 +116,7 @@ final class LeaderChecker implements Observer {
     isSuspected = true;
     boolean canBeSlowed =
         around.hasByzantineClients()
+            || !hasPromptQuorum()
             || (policy().deposesSlowLeader()
                 && late.hasSeenOne(seen.replica(), groups.newest().view()));
     // Whatever made the leader ask for its own replacement was judged when it happened.
@@ -131,6 +132,15 @@ final class LeaderChecker implements Observer {
           "replica %d suspects the correct leader %d of regency %d"
               .formatted(seen.replica(), seen.leader(), seen.regency()));
     }
+  }
+
+  /**
+   * A distant member that a client cannot reach is slow, and a liar may leave no quorum without it.
+   */
+  private boolean hasPromptQuorum() {
+    Group group = groups.newest();
+    long faulty = around.faulty().stream().mapToLong(group::bit).sum();
+    return group.isVoteQuorum(~faulty);
   }
 
   /** Where nobody suspected the leader or lies, only the end of its term replaces it. */

@@ -60,6 +60,15 @@ class LeaderCheckerTest {
   }
 
   @Test
+  void allowsASuspicionOnlyIfEveryQuorumHasAFaultyMember() {
+    start(0, Set.of(2), 1, 1, 1, 1);
+    assertViolation("V7", () -> checker.saw(now, new Sighting.Suspected(1, 0, 0)));
+    start(0, Set.of(2, 3), 1, 1, 1, 1);
+    assertThatCode(() -> checker.saw(now, new Sighting.Suspected(1, 0, 0)))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
   void findsATermThatEndsEarly() {
     start(TERM, Set.of(), 1, 1, 1, 1);
     assertViolation("V7", () -> promise(1));
