@@ -10,6 +10,7 @@ import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CheckpointWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -39,6 +40,9 @@ final class OwnCheckpoint {
   private volatile boolean givenUp;
   private volatile boolean closedSnapshot;
   private volatile Supplier<byte[]> hostPart = () -> new byte[0];
+
+  /** Completes once the writing of the service's state is queued. */
+  private final CompletableFuture<Void> queued = new CompletableFuture<>();
 
   // On the checkpoint thread.
   private CheckpointWriter writer;
@@ -84,6 +88,7 @@ final class OwnCheckpoint {
             write(snapshot);
             closedSnapshot = true;
           });
+      queued.complete(null);
     }
   }
 
@@ -129,7 +134,7 @@ final class OwnCheckpoint {
   }
 
   /**
-   * The core has its part of the state. Any thread.
+   * The core has its part of the state, perhaps before the service has fixed its own. Any thread.
    *
    * @param head that part
    * @param provisional whether a start must not find the checkpoint before it is published
@@ -141,8 +146,7 @@ final class OwnCheckpoint {
       boolean provisional,
       BooleanSupplier isLogged,
       Consumer<CheckpointManifest> then) {
-    thread.later(
-        "writing the checkpoint at instance " + instance,
+    CheckpointThread.Task task =
         () -> {
           // A state that a power cut leaves without its decisions is of no use to peers (F87).
           while (!isUnwanted() && !isLogged.getAsBoolean()) {
@@ -151,7 +155,8 @@ final class OwnCheckpoint {
           if (!isUnwanted() && written) {
             then.accept(completed(head.get(), provisional));
           }
-        });
+        };
+    queued.thenRun(() -> thread.later("writing the checkpoint at instance " + instance, task));
   }
 
   private CheckpointManifest completed(Bytes head, boolean provisional) throws IOException {

@@ -69,7 +69,7 @@ class LocalClusterTest {
     return ByteBuffer.wrap(reply).getLong();
   }
 
-  private static double counted(LocalCluster<?> cluster, int replica, String event) {
+  static double counted(LocalCluster<?> cluster, int replica, String event) {
     return cluster
         .replica(replica)
         .metrics()

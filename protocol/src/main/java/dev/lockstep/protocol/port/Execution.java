@@ -17,8 +17,9 @@ public interface Execution {
 
   /**
    * Keep the state of the service as it is when this instance has been executed and nothing after
-   * it: the content of a checkpoint. Called right after {@link #deliver} of the instance. It may be
-   * streamed to storage while execution goes on, if the service can do that.
+   * it: the content of a checkpoint. Called after {@link #deliver} of the instance and before the
+   * next; the service may have executed it already. The state may be streamed to storage while
+   * execution goes on, if the service can do that.
    */
   void snapshot(long instance);
 

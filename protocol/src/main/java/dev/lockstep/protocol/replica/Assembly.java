@@ -20,6 +20,7 @@ import dev.lockstep.protocol.replica.catchup.ValueServer;
 import dev.lockstep.protocol.replica.catchup.VoteResender;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointServer;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
+import dev.lockstep.protocol.replica.checkpoint.StallCheckpoints;
 import dev.lockstep.protocol.replica.delivery.Deliverer;
 import dev.lockstep.protocol.replica.delivery.EffectComparison;
 import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
@@ -88,6 +89,7 @@ final class Assembly extends CatchUpAssembly {
   final ReadGate reads;
   final Checkpoints checkpoints;
   final CheckpointServer checkpointServer;
+  final StallCheckpoints stallCheckpoints;
   final Transfer transfer;
   final Replies replies;
   final Pushes pushes;
@@ -199,6 +201,7 @@ final class Assembly extends CatchUpAssembly {
             rules.tentative(),
             ports);
     transfer = transfer();
+    stallCheckpoints = stallCheckpoints(checkpoints, executing, runAhead, transfer);
     admission = admission();
     lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();

@@ -6,6 +6,10 @@ import dev.lockstep.protocol.port.Actions;
 import dev.lockstep.protocol.replica.catchup.DecisionFetcher;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointServer;
 import dev.lockstep.protocol.replica.checkpoint.Checkpoints;
+import dev.lockstep.protocol.replica.checkpoint.StallCheckpoints;
+import dev.lockstep.protocol.replica.delivery.ExecutionQueue;
+import dev.lockstep.protocol.replica.delivery.RunAhead;
+import dev.lockstep.protocol.replica.kernel.DeliveryGate;
 import dev.lockstep.protocol.replica.recovery.ReadGate;
 import dev.lockstep.protocol.replica.recovery.Recovery;
 import dev.lockstep.protocol.rules.Rules;
@@ -105,6 +109,20 @@ abstract class CatchUpAssembly extends AllFacts {
         rules.transfer(),
         config.checkpointing().pieceBytes(),
         PINNED_PERIODS * timing.statusPeriod());
+  }
+
+  final StallCheckpoints stallCheckpoints(
+      Checkpoints checkpoints, ExecutionQueue executing, RunAhead runAhead, DeliveryGate gate) {
+    return new StallCheckpoints(
+        views,
+        clock,
+        log,
+        pool,
+        () -> executing.size() == 0 && gate.mayDeliver(log.last() + 1),
+        runAhead::undoAll,
+        checkpoints,
+        rules.transfer(),
+        timing.statusPeriod());
   }
 
   final CheckpointServer checkpointServer(Checkpoints checkpoints) {

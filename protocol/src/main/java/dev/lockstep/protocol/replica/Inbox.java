@@ -215,6 +215,7 @@ final class Inbox implements MessageHandler {
   @Override
   public void onFetchOffers(int from, Message.FetchOffers fetch) {
     parts.checkpointServer.onFetchOffers(from);
+    parts.stallCheckpoints.onSought();
   }
 
   @Override

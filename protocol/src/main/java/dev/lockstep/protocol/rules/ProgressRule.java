@@ -192,4 +192,12 @@ public interface ProgressRule {
   default boolean endsSplit(long splitFor, long timeout) {
     return splitFor > 2 * timeout;
   }
+
+  /**
+   * Whether f+1 peers have reported the next decision as gone for so long that deliveries no longer
+   * count as progress. A liar may give one decision at a time (trace F91).
+   */
+  default boolean endsTrickle(long goneFor, long statusPeriod) {
+    return goneFor > 160 * statusPeriod;
+  }
 }

@@ -68,6 +68,14 @@ public interface TransferRule {
     return true;
   }
 
+  /**
+   * Whether requests have waited so long during a peer's transfer, without any delivery, that a
+   * checkpoint is taken outside the schedule (trace F90).
+   */
+  default boolean checkpointsInStall(long stalledFor, long statusPeriod) {
+    return stalledFor > 64 * statusPeriod;
+  }
+
   /** Whose word proves or refutes a state: nothing that came with the state has a say in it. */
   default QuorumSystem provers(ViewHistory views) {
     return views.ofCertified();

@@ -59,6 +59,9 @@ final class SimExecution {
   /** The instance whose state the last read saw. */
   private long readAt;
 
+  /** The last delivered instance that the service has executed; -1 after a restore. */
+  private long executedUpTo = -1;
+
   SimExecution(World world, ReplicaProcess process, SimService service) {
     this.world = world;
     this.process = process;
@@ -202,13 +205,8 @@ final class SimExecution {
     if (process.reportsState()) {
       world.saw(new Sighting.Executed(process.id(), delivery.instance(), state));
     }
-    if (snapshotAt == delivery.instance()) {
-      snapshotted = snapshotAt;
-      snapshot =
-          ahead.isEmpty() || !world.flaw().checkpointsDeliveredState()
-              ? service.snapshot()
-              : ahead.getFirst().before();
-    }
+    executedUpTo = delivery.instance();
+    fixIfWanted();
     if (!world.flaw().pushesThroughCore()) {
       pushes.forEach(push -> process.ports().reply(push.client(), push.message()));
       pushes.clear();
@@ -272,6 +270,17 @@ final class SimExecution {
     handOver();
     snapshotAt = instance;
     snapshot = null;
+    fixIfWanted();
+  }
+
+  private void fixIfWanted() {
+    if (snapshotAt == executedUpTo) {
+      snapshotted = snapshotAt;
+      snapshot =
+          ahead.isEmpty() || !world.flaw().checkpointsDeliveredState()
+              ? service.snapshot()
+              : ahead.getFirst().before();
+    }
   }
 
   /** The state that was asked for, once. */
@@ -285,6 +294,7 @@ final class SimExecution {
   /** Replaces the state of the service; false if the content is no state. */
   boolean restore(byte[] content) {
     boolean done = service.restore(content);
+    executedUpTo = -1;
     tellDeadline();
     return done;
   }

@@ -11,6 +11,7 @@ import static dev.lockstep.simulator.mutant.Mutants.stalls;
 
 import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.replica.Replica;
+import dev.lockstep.protocol.rules.ProgressRule;
 import dev.lockstep.protocol.rules.TransferRule;
 import dev.lockstep.protocol.view.VoteSet;
 import dev.lockstep.simulator.machine.Flaw;
@@ -73,6 +74,30 @@ final class CatchUpMutants {
             .onlyIn(
                 "UnverifiedAheadTest",
                 "few runs let a liar decide a window alone and then serve a state transfer"),
+        stalls(
+                "no-checkpoint-in-a-stall",
+                "a stalled group has nothing that confirms a state (F90)")
+            .in(
+                TransferRule.class,
+                new TransferRule() {
+                  @Override
+                  public boolean checkpointsInStall(long stalledFor, long statusPeriod) {
+                    return false;
+                  }
+                })
+            .onlyIn(
+                "StalledTransferTest",
+                "few runs need the vote of a replica whose state only one peer can confirm"),
+        stalls("trickle-is-progress", "single old decisions put off a state transfer (F91)")
+            .in(
+                ProgressRule.class,
+                new ProgressRule() {
+                  @Override
+                  public boolean endsTrickle(long goneFor, long statusPeriod) {
+                    return false;
+                  }
+                })
+            .onlyIn("TrickledDecisionsTest", "the liars of random runs keep no old decisions"),
         breaks("one-hash-is-enough", "the state of others is believed on the word of one (T1)")
             .in(
                 TransferRule.class,

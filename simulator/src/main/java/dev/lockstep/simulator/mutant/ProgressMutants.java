@@ -76,6 +76,12 @@ final class ProgressMutants {
                   public boolean triesAgain(boolean hasUntried) {
                     return !hasUntried;
                   }
+
+                  /** These checkpoints would end the stall later, and so hide the mistake. */
+                  @Override
+                  public boolean checkpointsInStall(long stalledFor, long statusPeriod) {
+                    return false;
+                  }
                 })
             .huntedIn(BFT.withFault(Fault.STRANDED.label())),
         Mutants.stalls(

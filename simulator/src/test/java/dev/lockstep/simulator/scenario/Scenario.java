@@ -111,6 +111,12 @@ final class Scenario {
     return said -> said.is(Message.Decision.class);
   }
 
+  static boolean givesState(Envelope said) {
+    return said.is(Message.Offers.class)
+        || said.is(Message.ManifestOf.class)
+        || said.is(Message.Piece.class);
+  }
+
   private static boolean isAt(Envelope said, long instance, long regency) {
     return said.instance() == instance && regency(said) == regency;
   }

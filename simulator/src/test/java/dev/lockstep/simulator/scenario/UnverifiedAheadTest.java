@@ -8,7 +8,6 @@ import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.simulator.script.Call;
-import dev.lockstep.simulator.script.Envelope;
 import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.Puppet;
 import dev.lockstep.simulator.script.SimCluster;
@@ -87,7 +86,7 @@ class UnverifiedAheadTest {
             said ->
                 said.is(Message.Stop.class)
                     || said.is(Message.Offers.class) && said.isTo(C) && !said.isFrom(D));
-    liar.lets(said -> said.is(Message.Write.class) || said.isTo(C) || givesState(said));
+    liar.lets(said -> said.is(Message.Write.class) || said.isTo(C) || Scenario.givesState(said));
     for (int i = 0; i < WINDOW; i++) {
       calls.add(alice.submit(KvOperation.add(7, 1)));
     }
@@ -99,12 +98,6 @@ class UnverifiedAheadTest {
     sayThatTheDecisionsAreGone();
     liar.lets(any -> false);
     slow.stop();
-  }
-
-  private static boolean givesState(Envelope said) {
-    return said.is(Message.Offers.class)
-        || said.is(Message.ManifestOf.class)
-        || said.is(Message.Piece.class);
   }
 
   private void sayThatTheDecisionsAreGone() {

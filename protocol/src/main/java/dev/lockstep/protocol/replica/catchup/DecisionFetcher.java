@@ -91,6 +91,7 @@ public final class DecisionFetcher implements DeliveryListener {
   private final RequestPool pool;
   private final Timeouts timeouts;
   private final long fetchPeriodMicros;
+  private final long statusPeriodMicros;
   private final Sources sources;
   private final RangeTimes times = new RangeTimes();
   private final ProgressRule rule;
@@ -111,6 +112,9 @@ public final class DecisionFetcher implements DeliveryListener {
   private boolean wasLevel;
 
   private long deliveredAt;
+
+  /** When the next decision was last not known to be gone. */
+  private long inReachAt;
 
   /** When no distant peer was ahead for the last time. */
   private long levelAt = Long.MIN_VALUE;
@@ -144,6 +148,7 @@ public final class DecisionFetcher implements DeliveryListener {
     this.timeouts = timeouts;
     this.rule = rule;
     this.fetchPeriodMicros = fetchPeriodMicros;
+    this.statusPeriodMicros = statusPeriodMicros;
     patienceMicros = 4 * fetchPeriodMicros;
     sources = new Sources(self, views, clock, patienceMicros);
     archives = new Archives(self, views, clock, sources, Peers.FRESH_PERIODS * statusPeriodMicros);
@@ -153,6 +158,7 @@ public final class DecisionFetcher implements DeliveryListener {
     nextLook = clock.now() + fetchPeriodMicros;
     // Nobody had a chance to send anything yet.
     deliveredAt = clock.now();
+    inReachAt = clock.now();
   }
 
   public long nextDeadline() {
@@ -372,16 +378,28 @@ public final class DecisionFetcher implements DeliveryListener {
 
   /**
    * Whether peers of which one is correct say that the next decision is gone, and nothing came
-   * forward for a while.
+   * forward for a while, or too little.
    */
   public boolean isOutOfReach() {
-    return archives.droppedBy(log.last() + 1).hasOneCorrect()
-        && clock.now() - deliveredAt > patienceMicros;
+    return isStuck() || isTrickling();
+  }
+
+  private boolean isStuck() {
+    return isDropped() && clock.now() - deliveredAt > patienceMicros;
+  }
+
+  /** Whether they have said so for a long time, whatever was delivered meanwhile. */
+  public boolean isTrickling() {
+    return isDropped() && rule.endsTrickle(clock.now() - inReachAt, statusPeriodMicros);
+  }
+
+  private boolean isDropped() {
+    return archives.droppedBy(log.last() + 1).hasOneCorrect();
   }
 
   /** Whether all who are ahead say that the next decision is gone, but for those who are silent. */
   public boolean isGone() {
-    return !archives.anybodyHas(log.last() + 1) && isOutOfReach();
+    return !archives.anybodyHas(log.last() + 1) && isStuck();
   }
 
   /** This replica goes on from somewhere else. */
@@ -391,6 +409,7 @@ public final class DecisionFetcher implements DeliveryListener {
     sources.forgetQuestions();
     sources.pardonAll();
     deliveredAt = clock.now();
+    inReachAt = clock.now();
     catching = true;
     pump();
   }
@@ -410,6 +429,9 @@ public final class DecisionFetcher implements DeliveryListener {
   }
 
   public void onTime() {
+    if (!isDropped()) {
+      inReachAt = clock.now();
+    }
     boolean look = clock.now() >= nextLook;
     boolean expired = expire();
     if (look) {

@@ -163,6 +163,28 @@ public final class Checkpoints implements DeliveryListener {
     } else if (!wanted && !isForPeer) {
       return;
     }
+    begin(instance);
+  }
+
+  /** Whether the last instance has no checkpoint yet, and may have one. */
+  boolean canTakeLate() {
+    return areTaken()
+        && taking == 0
+        && log.last() > 0
+        && !kept.containsKey(log.last())
+        && !voice.isTentative()
+        && rule.mayCheckpoint(views);
+  }
+
+  /** Takes one of the last instance, which the service has executed already. */
+  void takeLate() {
+    isForPeer = false;
+    log.onCheckpointBegun();
+    begin(log.last());
+    onExecuted(log.last());
+  }
+
+  private void begin(long instance) {
     taking = instance;
     loggedAtLast = isForPeer ? loggedAtLast : schedule.loggedBytes();
     provisional = voice.isTentative() || isForPeer;

@@ -268,6 +268,13 @@ public final class RunAhead implements Execution {
     reads.onRanAhead(instance);
   }
 
+  /** Takes the service back to the last delivered instance. */
+  public void undoAll() {
+    if (!runs.isEmpty()) {
+      undo(runs.getFirst().batch.instance());
+    }
+  }
+
   private void undo(long instance) {
     runs.removeIf(run -> run.batch.instance() >= instance);
     lookahead.clear();
@@ -298,9 +305,7 @@ public final class RunAhead implements Execution {
 
   @Override
   public void install(Checkpoint checkpoint) {
-    if (!runs.isEmpty()) {
-      undo(runs.getFirst().batch.instance());
-    }
+    undoAll();
     service.install(checkpoint);
   }
 

@@ -203,6 +203,18 @@ final class Candidates {
     return false;
   }
 
+  /** Whether a checkpoint above the last instance would be believed at once. */
+  boolean hasTrusted() {
+    for (Candidate each : inOrder(log.last())) {
+      VoteSet claiming = rule.provers(views).none();
+      forEachClaiming(each, claiming::add);
+      if (rule.isTrusted(claiming)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   void markTried(Candidate candidate) {
     tried.add(candidate);
   }

@@ -185,8 +185,9 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       candidates.begin();
       proof.begin();
       look("the decisions of others do not reach back");
-    } else if (phases.is(Phase.PROVING) && decisions.isGone()) {
-      giveUp("whoever had what comes after the state has dropped it");
+    } else if (phases.is(Phase.PROVING)
+        && (decisions.isGone() || decisions.isTrickling() && candidates.hasTrusted())) {
+      giveUp("what comes after the state is gone, or comes too slowly");
     }
   }
 
