@@ -117,6 +117,7 @@ abstract class CatchUpAssembly extends AllFacts {
         views,
         clock,
         log,
+        peers,
         pool,
         () -> executing.size() == 0 && gate.mayDeliver(log.last() + 1),
         runAhead::undoAll,

@@ -58,6 +58,8 @@ public final class DecisionFetcher implements DeliveryListener {
   /** How much longer than a single answer a whole range may take. */
   private static final int RANGE_PATIENCE = 4;
 
+  private static final int MOST_STRETCH = 64;
+
   /** What one peer was asked for. */
   private static final class Range {
     final long from;
@@ -83,6 +85,7 @@ public final class DecisionFetcher implements DeliveryListener {
 
   private final int self;
   private final Genesis genesis;
+  private final ViewHistory views;
   private final Clock clock;
   private final Outbox out;
   private final DecisionLog log;
@@ -116,6 +119,9 @@ public final class DecisionFetcher implements DeliveryListener {
   /** When the next decision was last not known to be gone. */
   private long inReachAt;
 
+  /** By how much the time for a trickle has grown since this replica was last level. */
+  private int stretch = 1;
+
   /** When no distant peer was ahead for the last time. */
   private long levelAt = Long.MIN_VALUE;
 
@@ -139,6 +145,7 @@ public final class DecisionFetcher implements DeliveryListener {
       long statusPeriodMicros) {
     this.self = self;
     this.genesis = genesis;
+    this.views = views;
     this.clock = clock;
     this.out = out;
     this.log = log;
@@ -390,7 +397,11 @@ public final class DecisionFetcher implements DeliveryListener {
 
   /** Whether they have said so for a long time, whatever was delivered meanwhile. */
   public boolean isTrickling() {
-    return isDropped() && rule.endsTrickle(clock.now() - inReachAt, statusPeriodMicros);
+    return isDropped() && views.certified().byzantine() && isLongOutOfReach();
+  }
+
+  private boolean isLongOutOfReach() {
+    return rule.endsTrickle((clock.now() - inReachAt) / stretch, statusPeriodMicros);
   }
 
   private boolean isDropped() {
@@ -409,6 +420,8 @@ public final class DecisionFetcher implements DeliveryListener {
     sources.forgetQuestions();
     sources.pardonAll();
     deliveredAt = clock.now();
+    // The decisions after a large state are many, and may be slow although their source is correct.
+    stretch = isLongOutOfReach() ? Math.min(MOST_STRETCH, 2 * stretch) : stretch;
     inReachAt = clock.now();
     catching = true;
     pump();
@@ -437,6 +450,7 @@ public final class DecisionFetcher implements DeliveryListener {
     if (look) {
       nextLook = clock.now() + fetchPeriodMicros;
       wasLevel = archives.highest() <= log.last();
+      stretch = wasLevel ? 1 : stretch;
       if (wasLevel && !timeouts.distances().isLocal()) {
         levelAt = clock.now();
       }

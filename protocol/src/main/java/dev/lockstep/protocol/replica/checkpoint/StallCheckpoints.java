@@ -1,6 +1,7 @@
 package dev.lockstep.protocol.replica.checkpoint;
 
 import dev.lockstep.protocol.replica.facts.DecisionLog;
+import dev.lockstep.protocol.replica.facts.Peers;
 import dev.lockstep.protocol.replica.kernel.Clock;
 import dev.lockstep.protocol.replica.requests.RequestPool;
 import dev.lockstep.protocol.rules.TransferRule;
@@ -9,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Takes a checkpoint when the group stalls during a peer's state transfer (trace F90). The group
+ * Takes a checkpoint when the group stalls during a peer's state transfer (RULES 59). The group
  * may need that peer's vote to reach any turn of the schedule. All correct replicas with a verified
  * state come to rest at the same instance, so their checkpoints confirm each other.
  */
@@ -18,6 +19,7 @@ public final class StallCheckpoints {
   private final ViewHistory views;
   private final Clock clock;
   private final DecisionLog log;
+  private final Peers peers;
   private final RequestPool pool;
   private final BooleanSupplier isServiceAtLast;
   private final Runnable undoTentative;
@@ -39,6 +41,7 @@ public final class StallCheckpoints {
       ViewHistory views,
       Clock clock,
       DecisionLog log,
+      Peers peers,
       RequestPool pool,
       BooleanSupplier isServiceAtLast,
       Runnable undoTentative,
@@ -48,6 +51,7 @@ public final class StallCheckpoints {
     this.views = views;
     this.clock = clock;
     this.log = log;
+    this.peers = peers;
     this.pool = pool;
     this.isServiceAtLast = isServiceAtLast;
     this.undoTentative = undoTentative;
@@ -58,7 +62,7 @@ public final class StallCheckpoints {
 
   /** A peer asks for offers, which it does in every period of its transfer. */
   public void onSought() {
-    if (pool.pendingCount() == 0 || !views.certified().byzantine()) {
+    if (pool.pendingCount() == 0 || peers.isLagging() || !views.certified().byzantine()) {
       stalledAt = -1;
     } else if (stalledAt != log.last()) {
       stalledAt = log.last();

@@ -203,9 +203,14 @@ final class Candidates {
     return false;
   }
 
-  /** Whether a checkpoint above the last instance would be believed at once. */
-  boolean hasTrusted() {
-    for (Candidate each : inOrder(log.last())) {
+  /**
+   * Whether a checkpoint would be believed at once that leaves no decision to fetch, as those of a
+   * stalled group. An older one says nothing, because a liar can repeat any offer.
+   *
+   * @param reached the instance that the group has reached
+   */
+  boolean hasTrusted(long reached) {
+    for (Candidate each : inOrder(Math.max(log.last(), reached - 1))) {
       VoteSet claiming = rule.provers(views).none();
       forEachClaiming(each, claiming::add);
       if (rule.isTrusted(claiming)) {

@@ -186,7 +186,8 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       proof.begin();
       look("the decisions of others do not reach back");
     } else if (phases.is(Phase.PROVING)
-        && (decisions.isGone() || decisions.isTrickling() && candidates.hasTrusted())) {
+        && (decisions.isGone()
+            || decisions.isTrickling() && candidates.hasTrusted(peers.highestHeard()))) {
       giveUp("what comes after the state is gone, or comes too slowly");
     }
   }
@@ -277,9 +278,8 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
    */
   @Override
   public void onDelivered() {
-    boolean isPassed = phases.isFetching() && candidate.instance() <= log.last();
-    boolean isOpen = phases.isFetching() || phases.is(Phase.ASKING);
-    if (!voice.isTentative() && (isPassed || isOpen && !isBehind())) {
+    boolean isOpen = !voice.isTentative() && (phases.isFetching() || phases.is(Phase.ASKING));
+    if (isOpen && (!isBehind() || candidate != null && candidate.instance() <= log.last())) {
       out.trace("transfer", "is overtaken");
       end("deliveries have overtaken it");
     }

@@ -48,6 +48,7 @@ class StallCheckpointsTest {
           facts.views,
           facts.clock,
           facts.log,
+          facts.peers,
           facts.pool,
           () -> isServiceAtLast,
           () -> undone++,
@@ -103,6 +104,16 @@ class StallCheckpointsTest {
     for (int instance = 11; instance < 15; instance++) {
       askFor(STALL_PERIODS / 2);
       deliverUpTo(instance);
+    }
+    assertThat(facts.stored).isEmpty();
+  }
+
+  @Test
+  void aLaggardTakesNone() {
+    letARequestWait();
+    for (int i = 0; i < 2 * STALL_PERIODS; i++) {
+      facts.out.others().forEach(peer -> facts.peers.onStatus(peer, facts.status(0, true, 1_000)));
+      askFor(1);
     }
     assertThat(facts.stored).isEmpty();
   }
