@@ -345,6 +345,7 @@ final class OrderedCommands {
         database.returnTo(state);
         database.locks().begin(state.version);
         replay(base.copyAndRewind(folder.get()), state.membersOrNull());
+        speculation.disownAll();
       } catch (IOException | RefusedException | SQLException e) {
         throw new DatabaseBroken("the rows cannot be copied for a checkpoint", e);
       }

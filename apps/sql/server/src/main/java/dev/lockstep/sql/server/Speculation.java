@@ -168,11 +168,9 @@ final class Speculation implements AutoCloseable {
   }
 
   /** A transaction that only reads is over. */
-  void end(UUID client, long number) {
-    synchronized (this) {
-      endRead(new TransactionKey(client, number));
-      early.end(new TransactionKey(client, number));
-    }
+  synchronized void end(UUID client, long number) {
+    endRead(new TransactionKey(client, number));
+    early.end(new TransactionKey(client, number));
   }
 
   /** A client has no connection any more: what it only read is over. */
@@ -409,11 +407,9 @@ final class Speculation implements AutoCloseable {
     return new Watch(this, timer);
   }
 
-  void resume() {
-    synchronized (this) {
-      paused = false;
-      begun.values().forEach(this::wake);
-    }
+  synchronized void resume() {
+    paused = false;
+    begun.values().forEach(this::wake);
   }
 
   /**
@@ -478,6 +474,13 @@ final class Speculation implements AutoCloseable {
     all.forEach(SpeculativeTransaction::rollback);
     synchronized (this) {
       Monitors.await(this, () -> stopping == 0);
+    }
+  }
+
+  /** The open transactions have lost their steps. Their sessions are told to begin again. */
+  synchronized void disownAll() {
+    if (verified) {
+      begun.keySet().forEach(early::rollBack);
     }
   }
 
