@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Takes a checkpoint when the group stalls during a peer's state transfer (RULES 59). The group
- * may need that peer's vote to reach any turn of the schedule. All correct replicas with a verified
+ * Takes a checkpoint when the group stalls during a peer's state transfer (RULES 59). The group may
+ * need that peer's vote to reach any turn of the schedule. All correct replicas with a verified
  * state come to rest at the same instance, so their checkpoints confirm each other.
  */
 @NullMarked
