@@ -3,6 +3,7 @@ package dev.lockstep.sql.client;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionMessage;
 import dev.lockstep.sql.message.SqlCommand;
+import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.SqlReply;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
@@ -141,6 +142,7 @@ final class ReadTransaction implements SessionLinks.Listener {
     int index = stepsBegun - 1;
     Map<Integer, ByteBuffer> votes = new TreeMap<>();
     Set<Integer> heard = new HashSet<>();
+    Set<Integer> ended = new HashSet<>();
     boolean disturbed = false;
     long patience = PATIENCE_NANOS;
     long againAt = System.nanoTime() + patience;
@@ -167,7 +169,11 @@ final class ReadTransaction implements SessionLinks.Listener {
         sendAgain(List.of(event.replica()));
       } else if (answer.attempt() == attempt && answer.index() == index) {
         heard.add(event.replica());
-        disturbed |= answer.result().failureOrNull() != null;
+        SqlFailure failure = answer.result().failureOrNull();
+        disturbed |= failure != null;
+        if (failure != null && failure.isEndedByGroup()) {
+          ended.add(event.replica());
+        }
         if (answer.version() == version && isAgreed(votes, event.replica(), answer.result())) {
           if (index < STEPS_KEPT) {
             shown.add(votes.get(event.replica()));
@@ -175,7 +181,7 @@ final class ReadTransaction implements SessionLinks.Listener {
           return answer.result();
         }
       }
-      if (heard.containsAll(client.all())) {
+      if (heard.containsAll(client.all()) || ended.size() > client.faults()) {
         if (votes.size() == heard.size() && !disturbed && (attempt > 0 || index > 0)) {
           throw SqlErrors.differentEverywhere();
         }
