@@ -63,6 +63,11 @@ final class Archives {
     return highest;
   }
 
+  /** The last instance that peers of which one is correct claim to have delivered. */
+  long reachedByOneCorrect() {
+    return views.inForce().reachedByOneCorrect(this::lastOf);
+  }
+
   boolean has(int peer, long instance) {
     Archive archive = archives.of(peer);
     return isFresh(peer) && archive.last >= instance && archive.first <= instance;

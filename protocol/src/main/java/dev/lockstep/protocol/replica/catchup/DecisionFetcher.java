@@ -450,7 +450,7 @@ public final class DecisionFetcher implements DeliveryListener {
     if (look) {
       nextLook = clock.now() + fetchPeriodMicros;
       wasLevel = archives.highest() <= log.last();
-      stretch = wasLevel ? 1 : stretch;
+      stretch = archives.reachedByOneCorrect() <= log.last() ? 1 : stretch;
       if (wasLevel && !timeouts.distances().isLocal()) {
         levelAt = clock.now();
       }

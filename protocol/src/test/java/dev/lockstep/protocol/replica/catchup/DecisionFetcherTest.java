@@ -195,6 +195,36 @@ class DecisionFetcherTest {
     assertThat(fetcher.isOutOfReach()).isFalse();
   }
 
+  /** RULES 58. Replica 0 always claims to be ahead. */
+  @Test
+  void theTimeForATrickleDoublesUntilOneCorrectPeerIsReached() {
+    fetcher.start();
+    assertThat(periodsUntilATrickle()).isBetween(160, 165);
+    fetcher.onAdopted(0);
+    assertThat(periodsUntilATrickle()).isBetween(320, 325);
+
+    fetcher.onAdopted(0);
+    fetcher.onClaim(1, 0);
+    fetcher.onClaim(3, 0);
+    facts.advance(PartFixture.PERIOD);
+    fetcher.onTime();
+    assertThat(periodsUntilATrickle()).isBetween(160, 165);
+  }
+
+  private int periodsUntilATrickle() {
+    int periods = 0;
+    while (periods < 1000 && !fetcher.isTrickling()) {
+      for (int peer : facts.out.others()) {
+        fetcher.onClaim(peer, 1000);
+        fetcher.onFetched(peer, new Message.Fetched(1, 1, 500, 1000));
+      }
+      facts.advance(PartFixture.PERIOD);
+      fetcher.onTime();
+      periods++;
+    }
+    return periods;
+  }
+
   @Test
   void aSourceThatLeavesOutBodiesThatWereAskedForIsNotAskedAgain() {
     Batch batch =
