@@ -23,6 +23,7 @@ final class DiskLog implements VoteLog {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLog.class);
 
   private final int self;
+  private final int window;
   private final ReplicaLog log;
   private final EffectFiles effects;
   private long appended;
@@ -36,6 +37,7 @@ final class DiskLog implements VoteLog {
       DecisionSource repairsOrNull)
       throws IOException {
     this.self = self;
+    window = cluster.view().window();
     effects = EffectFiles.open(directory);
     LogMode mode =
         switch (durability) {
@@ -76,7 +78,8 @@ final class DiskLog implements VoteLog {
 
   @Override
   public StartState start(Checkpoint checkpoint) throws IOException {
-    StartState found = log.start(readableUpTo(checkpoint == null ? 0 : checkpoint.instance()));
+    StartState found =
+        log.start(readableUpTo(checkpoint == null ? 0 : checkpoint.instance()), window);
     if (log.loss() != null) {
       LOG.warn(
           "replica {}: its votes are lost ({}); it recovers from the other replicas"

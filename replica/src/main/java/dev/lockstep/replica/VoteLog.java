@@ -14,7 +14,7 @@ import java.util.List;
 interface VoteLog extends Closeable {
   /**
    * What an earlier process left; once, before anything else. Without the records of instances up
-   * to {@link #readableUpTo}.
+   * to {@link #readableUpTo}, but for recent votes that a state transfer has passed.
    *
    * @param checkpoint with which the replica starts, or null
    */

@@ -26,8 +26,10 @@ final class LogReads {
   /**
    * All records that are there, in their order, but those of instances up to {@code covered}. Of
    * the records that every segment begins with, only the first segment's are given.
+   *
+   * @param window votes on so many of the last covered instances are given, if they lack a decision
    */
-  List<Record> replay(long covered) throws IOException {
+  List<Record> replay(long covered, int window) throws IOException {
     List<Record> records = new ArrayList<>();
     NearbyFrames frames = new NearbyFrames();
     for (Segment segment : segments.values()) {
@@ -39,7 +41,7 @@ final class LogReads {
         boolean wanted =
             frame.type() == Frame.STANDING
                 ? isFirst
-                : frame.instance() == 0 || frame.instance() > covered;
+                : frame.instance() == 0 || isNeeded(frame.instance(), covered, window);
         Record record = wanted ? decode(segment, frame, cursor.payload(), frames) : null;
         if (record != null) {
           records.add(record);
@@ -47,6 +49,10 @@ final class LogReads {
       }
     }
     return records;
+  }
+
+  private boolean isNeeded(long instance, long covered, int window) {
+    return instance > covered || (instance > covered - window && index.find(instance) == null);
   }
 
   /** Null for a decision whose batch was dropped with an older segment. */

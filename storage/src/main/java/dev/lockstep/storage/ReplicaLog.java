@@ -303,13 +303,21 @@ public final class ReplicaLog implements Closeable {
    *     0; they are left out
    */
   public StartState start(long covered) throws IOException {
+    return start(covered, 0);
+  }
+
+  /**
+   * The same, with the votes on those of the last {@code window} covered instances that have no
+   * decision here. A state transfer has passed them, and peers may need their values.
+   */
+  public StartState start(long covered, int window) throws IOException {
     if (started) {
       throw new IllegalStateException("the log was started already");
     }
     if (Math.min(covered, index.first() - 1) > droppedVotes()) {
       repair.forgetDroppedVotes(); // a truncation would have dropped them too
     }
-    List<Record> records = fresh ? List.of() : reads.replay(covered);
+    List<Record> records = fresh ? List.of() : reads.replay(covered, window);
     started = true;
     thread.start();
     return new StartState(

@@ -102,7 +102,10 @@ final class Startup implements DeliveryListener {
     if (state.checkpoint() != null) {
       restore(state.checkpoint());
       // After a restore of the group, no member lacks what came before.
-      if (state.firstCovered() > 0 && genesis.isOfThisGeneration(log.last())) {
+      if (!genesis.isOfThisGeneration(log.last())) {
+        log.setLastPassed(0);
+      } else if (state.firstCovered() > 0) {
+        log.setLastPassed(state.firstCovered() - 1);
         runFrom = rule.firstServed(state.firstCovered(), log.last(), genesis.window());
         runTo = log.last();
       }
@@ -178,6 +181,14 @@ final class Startup implements DeliveryListener {
     highestVoted = Math.max(highestVoted, instance);
     if (instance > log.last()) {
       votes.computeIfAbsent(instance, any -> new ArrayList<>()).add(vote);
+    } else {
+      keepValue(vote);
+    }
+  }
+
+  private void keepValue(Record passed) {
+    if (passed instanceof Record.Wrote wrote) {
+      log.keepPassed(wrote.batch(), wrote.bodies());
     }
   }
 
@@ -191,6 +202,7 @@ final class Startup implements DeliveryListener {
         each.getValue().forEach(this::restore);
         next.remove();
       } else if (!voice.isTentative()) {
+        each.getValue().forEach(this::keepValue);
         next.remove(); // else a state below them may yet be taken up
       }
     }

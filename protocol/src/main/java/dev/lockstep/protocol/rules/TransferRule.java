@@ -31,6 +31,14 @@ public interface TransferRule {
   }
 
   /**
+   * Whether a replica that has installed a state still gives those of the last W decisions whose
+   * values it had. It does not report them gone, so a peer has no other way on (trace F92).
+   */
+  default boolean givesPassedDecisions() {
+    return true;
+  }
+
+  /**
    * Whether these members, who offer the same checkpoint, are enough to begin. Replicas take their
    * checkpoints at different instances, so one has to be.
    */

@@ -70,10 +70,25 @@ final class CatchUpMutants {
                   public long firstReported(long firstGivable, long firstAhead, boolean byzantine) {
                     return firstGivable;
                   }
+
+                  @Override
+                  public boolean givesPassedDecisions() {
+                    return false; // what it reports gone, it does not give
+                  }
                 })
             .onlyIn(
                 "UnverifiedAheadTest",
                 "few runs let a liar decide a window alone and then serve a state transfer"),
+        stalls("passed-values-dropped", "a state transfer drops recent values of a voter (F92)")
+            .in(
+                TransferRule.class,
+                new TransferRule() {
+                  @Override
+                  public boolean givesPassedDecisions() {
+                    return false;
+                  }
+                })
+            .onlyIn("PassedDecisionsTest", "it takes peers that restart as those of 0.4 do"),
         stalls(
                 "no-checkpoint-in-a-stall",
                 "a stalled group has nothing that confirms a state (F90)")

@@ -109,7 +109,7 @@ public final class DecisionServer {
     for (long t = Math.max(1, Math.max(from, peer.pushedUpTo) + 1);
         t <= lastFor(other) && peer.pushesLeft > 0 && mayHave(other);
         t++, peer.pushesLeft--) {
-      DecisionLog.Entry entry = log.entryOrNull(t);
+      DecisionLog.Entry entry = inMemoryOrNull(t);
       if (entry == null || peer.pushedBytes + entry.bytes() > PUSHED_BYTES) {
         return;
       }
@@ -117,6 +117,17 @@ public final class DecisionServer {
       send(other, entry, entry.bodies().stream().filter(Request::isShort).toList());
       peer.pushedUpTo = t;
     }
+  }
+
+  private DecisionLog.Entry inMemoryOrNull(long instance) {
+    DecisionLog.Entry entry = log.entryOrNull(instance);
+    return entry == null && rule.givesPassedDecisions() ? log.passedOrNull(instance) : entry;
+  }
+
+  private boolean isOnlyStored(long instance) {
+    return instance >= log.firstGivable()
+        ? instance < log.first()
+        : rule.givesPassedDecisions() && log.isPassedAndMayBeStored(instance);
   }
 
   private long lastFor(int other) {
@@ -192,7 +203,7 @@ public final class DecisionServer {
     int bytes = Math.max(1, Math.min(fetch.bytes(), BYTES));
     if (!mayHave(sender)) {
       out.count(Event.OVER_BUDGET, sender);
-    } else if (from <= to && from < log.first() && from >= log.firstGivable()) {
+    } else if (from <= to && isOnlyStored(from)) {
       long most = mostRead(sender);
       if (most > 0) {
         peer.reads.add(fetch);
@@ -205,7 +216,7 @@ public final class DecisionServer {
       long sent = 0;
       long t = from;
       for (; t <= to && mayHave(sender); t++) {
-        DecisionLog.Entry entry = log.entryOrNull(t);
+        DecisionLog.Entry entry = inMemoryOrNull(t);
         if (entry == null || (sent > 0 && sent + entry.bytes() > bytes)) {
           break;
         }

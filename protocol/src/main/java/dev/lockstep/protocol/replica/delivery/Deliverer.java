@@ -288,11 +288,24 @@ public final class Deliverer implements DeliveryListener {
     }
   }
 
+  private void keepValues(Slot passed) {
+    for (Batch value : passed.values.values()) {
+      if (pool.hasAllBodies(value)) {
+        log.keepPassed(value, pool.bodies(value));
+      }
+    }
+  }
+
   @Override
   public void onAdopted(long instance) {
     executing.clear();
     serviceBusySince = Long.MAX_VALUE;
-    window.copy().stream().filter(slot -> slot.instance <= instance).forEach(this::drop);
+    for (Slot slot : window.copy()) {
+      if (slot.instance <= instance) {
+        keepValues(slot);
+        drop(slot);
+      }
+    }
     window.onMoved();
     voice.onLowered(window.highest());
     pool.rebase(clock.now());
@@ -301,7 +314,10 @@ public final class Deliverer implements DeliveryListener {
 
   @Override
   public void onProved() {
-    window.takePassed().forEach(values::release);
+    for (Slot slot : window.takePassed()) {
+      keepValues(slot); // an earlier state that was given up may have passed it
+      values.release(slot);
+    }
     pool.restartTimers(clock.now());
     work.touchAll();
   }

@@ -48,6 +48,10 @@ public final class DecisionLog {
   private final Proof[] proofs;
   private final long budget;
   private final boolean stores;
+  private final PassedValues passed = new PassedValues();
+
+  /** Up to here a transferred state has replaced the decisions, so only some of them are here. */
+  private long lastPassed;
 
   /** Invariant: its length is a power of two, and it holds {@code [first, last]}. */
   private Entry[] ring = new Entry[64];
@@ -122,6 +126,33 @@ public final class DecisionLog {
     return instance < first || instance > last ? null : ring[index(instance)];
   }
 
+  /** A state has replaced the decisions up to this instance, and those after it are all here. */
+  public void setLastPassed(long instance) {
+    lastPassed = instance;
+  }
+
+  private boolean isPassed(long instance) {
+    return instance >= firstAhead() && instance <= lastPassed;
+  }
+
+  /** Keeps a value of an instance that a state has passed, as long as it is one of the last W. */
+  public void keepPassed(Batch batch, List<Request> bodies) {
+    if (isPassed(batch.instance())) {
+      passed.keep(batch, bodies);
+    }
+  }
+
+  /** The whole decision of an instance that a state has passed, if it is in memory, else null. */
+  public Entry passedOrNull(long instance) {
+    Certificate certificate = isPassed(instance) ? certificateOrNull(instance) : null;
+    return certificate == null ? null : passed.decisionOrNull(instance, certificate);
+  }
+
+  /** Whether a state has passed the instance, and only storage may have its decision. */
+  public boolean isPassedAndMayBeStored(long instance) {
+    return stores && isPassed(instance) && passedOrNull(instance) == null;
+  }
+
   /** The certificate if the instance is one of the last 2W, else null. */
   public Certificate certificateOrNull(long instance) {
     Proof proof = proofOrNull(instance);
@@ -157,6 +188,7 @@ public final class DecisionLog {
     Entry entry = Entry.of(batch, certificate, bodies);
     ring[index(last)] = entry;
     bytes += entry.bytes;
+    passed.dropBelow(firstAhead());
     long needed = stores ? last : firstAhead();
     uncoveredBytes += entry.bytes;
     while (bytes > (!stores && first > checkpoint ? budgetAfterCheckpoint() : budget)
@@ -192,12 +224,15 @@ public final class DecisionLog {
   }
 
   /**
-   * Goes on after a checkpoint; nothing before it is here.
+   * Goes on after a checkpoint. Of what came before it, only values of the last W instances stay.
    *
    * @param headers of the last instances, as many as there are of W
    * @param certificates of the same
    */
   public void restore(long instance, List<Digest> headers, List<Certificate> certificates) {
+    for (long t = Math.max(first, firstAhead()); t <= last; t++) {
+      passed.keep(ring[index(t)].batch, ring[index(t)].bodies);
+    }
     Arrays.fill(ring, null);
     Arrays.fill(proofs, null);
     bytes = 0;
@@ -205,6 +240,8 @@ public final class DecisionLog {
     checkpoint = instance;
     last = instance;
     first = instance + 1;
+    lastPassed = instance;
+    passed.dropBelow(firstAhead());
     for (int i = 0; i < headers.size(); i++) {
       long t = instance - headers.size() + 1 + i;
       proofs[(int) (t % proofs.length)] = new Proof(headers.get(i), certificates.get(i));

@@ -130,6 +130,41 @@ class DecisionLogTest {
     assertThat(log.entryOrNull(7)).isNotNull();
   }
 
+  /** Instances 1 to 3 are delivered, and then a state of instance 4 is installed. W is 3. */
+  private static DecisionLog passedByAState() {
+    DecisionLog log = new DecisionLog(3, 1, false);
+    for (int i = 1; i <= 3; i++) {
+      log.append(batch(i, i), certificate(batch(i, i), 0), List.of());
+    }
+    log.restore(
+        4,
+        List.of(Digest.ZERO, Digest.ZERO, Digest.ZERO),
+        List.of(
+            certificate(batch(2, 2), 0), certificate(batch(3, 3), 0), certificate(batch(4, 4), 1)));
+    return log;
+  }
+
+  /** Trace F92. */
+  @Test
+  void decisionsThatAStateHasPassedStayWhileTheyAreOfTheLastWindow() {
+    DecisionLog log = passedByAState();
+    assertThat(log.passedOrNull(1)).isNull();
+    assertThat(log.passedOrNull(2).batch()).isEqualTo(batch(2, 2));
+    log.append(batch(5, 5), certificate(batch(5, 5), 1), List.of());
+    assertThat(log.passedOrNull(2)).isNull();
+    assertThat(log.passedOrNull(3).batch()).isEqualTo(batch(3, 3));
+  }
+
+  @Test
+  void onlyTheCertifiedValueOfAPassedInstanceIsADecision() {
+    DecisionLog log = passedByAState();
+    log.keepPassed(batch(4, 99), List.of());
+    assertThat(log.passedOrNull(4)).isNull();
+    log.keepPassed(batch(4, 4), List.of());
+    assertThat(log.passedOrNull(4).batch()).isEqualTo(batch(4, 4));
+    assertThat(log.passedOrNull(4).certificate()).isEqualTo(certificate(batch(4, 4), 1));
+  }
+
   /** Each decision weighs 512 bytes. */
   private static void appendMebibytes(DecisionLog log, int count) {
     for (int i = 0; i < count * 2048; i++) {
