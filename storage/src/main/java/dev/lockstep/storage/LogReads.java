@@ -27,7 +27,8 @@ final class LogReads {
    * All records that are there, in their order, but those of instances up to {@code covered}. Of
    * the records that every segment begins with, only the first segment's are given.
    *
-   * @param window votes on so many of the last covered instances are given, if they lack a decision
+   * @param window values of so many of the last covered instances are given, if they lack a
+   *     decision
    */
   List<Record> replay(long covered, int window) throws IOException {
     List<Record> records = new ArrayList<>();
@@ -43,7 +44,8 @@ final class LogReads {
                 ? isFirst
                 : frame.instance() == 0 || isNeeded(frame.instance(), covered, window);
         Record record = wanted ? decode(segment, frame, cursor.payload(), frames) : null;
-        if (record != null) {
+        boolean isCovered = frame.instance() > 0 && frame.instance() <= covered;
+        if (isCovered ? record instanceof Record.Wrote : record != null) {
           records.add(record);
         }
       }

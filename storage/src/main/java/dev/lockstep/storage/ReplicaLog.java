@@ -307,8 +307,8 @@ public final class ReplicaLog implements Closeable {
   }
 
   /**
-   * The same, with the votes on those of the last {@code window} covered instances that have no
-   * decision here. A state transfer has passed them, and peers may need their values.
+   * The same, with the WROTE records of those of the last {@code window} covered instances that
+   * have no decision here. A state transfer has passed them, and peers may need their values.
    */
   public StartState start(long covered, int window) throws IOException {
     if (started) {

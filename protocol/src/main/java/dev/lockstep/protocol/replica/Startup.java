@@ -56,6 +56,9 @@ final class Startup implements DeliveryListener {
 
   private long runTo;
 
+  /** Where that run began before the first decision was delivered again. */
+  private long firstServed = 1;
+
   /** The highest instance that it voted on. */
   private long highestVoted;
 
@@ -108,6 +111,7 @@ final class Startup implements DeliveryListener {
         log.setLastPassed(state.firstCovered() - 1);
         runFrom = rule.firstServed(state.firstCovered(), log.last(), genesis.window());
         runTo = log.last();
+        firstServed = runFrom;
       }
     }
   }
@@ -116,6 +120,10 @@ final class Startup implements DeliveryListener {
   long restore(StartState state) {
     List<Record> records = state.records();
     replay(records);
+    long beforeRun = log.firstStored() - 1;
+    if (beforeRun >= firstServed && genesis.isOfThisGeneration(beforeRun)) {
+      log.setLastPassed(beforeRun); // a transferred state has left a gap in the log
+    }
     boolean lost = state.kind() == StartState.Kind.LOST;
     for (Record record : records) {
       if (record instanceof Record.Incarnation known) {

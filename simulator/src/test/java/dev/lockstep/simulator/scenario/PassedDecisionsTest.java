@@ -21,6 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Trace F92. A, B and D vote on a window that C misses, and B does not learn all its decisions. A
@@ -37,6 +38,7 @@ class PassedDecisionsTest {
   private final List<Call> calls = new ArrayList<>();
   private SimCluster cluster;
   private ScriptedClient alice;
+  private MessageRule cut;
 
   /** All cores share one set of rules. This is set while only A and D have a use for them. */
   private boolean followsRelease04;
@@ -63,8 +65,32 @@ class PassedDecisionsTest {
     assertThat(allAreAnswered()).isFalse();
   }
 
+  /** B goes back to its own state, with a gap in its log between that and the later decisions. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4})
+  void alsoIfThatOneRestartsBeforeTheStateIsConfirmed(int deliveredByB) {
+    start(SimCluster.withReplicas(4), Variant.standard(), 1);
+    final long top = Scenario.last(cluster) + WINDOW;
+    cluster.drop(said -> said.isFrom(D) && said.is(Message.Offers.class));
+    leaveBehindAndRestartTheOthers(deliveredByB);
+    cluster.runUntil(() -> cluster.replica(B).lastDelivered() == top, 3 * SECOND);
+    cluster.runFor(5_000);
+    assertThat(cluster.replica(B).count(Event.TRANSFER_INSTALLED)).isPositive();
+    assertThat(cluster.replica(B).count(Event.TRANSFER_DONE)).isZero();
+    loseD(true);
+
+    cluster.runUntil(this::allAreAnswered, 30 * SECOND);
+    cluster.finish();
+  }
+
   private void run(int deliveredByB, boolean restartsB) {
-    final MessageRule cut = cluster.isolate(C);
+    leaveBehindAndRestartTheOthers(deliveredByB);
+    cluster.runUntil(() -> cluster.replica(B).count(Event.TRANSFER_DONE) > 0, SECOND);
+    loseD(restartsB);
+  }
+
+  private void leaveBehindAndRestartTheOthers(int deliveredByB) {
+    cut = cluster.isolate(C);
     final long top = Scenario.last(cluster) + WINDOW;
     Scenario.serve(cluster, alice, deliveredByB);
     cluster.runFor(5_000);
@@ -80,13 +106,14 @@ class PassedDecisionsTest {
     restart(A);
     restart(D);
     unheard.stop();
-    cluster.runUntil(() -> cluster.replica(B).count(Event.TRANSFER_DONE) > 0, SECOND);
-    followsRelease04 = false;
+  }
 
+  private void loseD(boolean restartsB) {
+    followsRelease04 = false;
+    cluster.replica(D).crash();
     if (restartsB) {
       restart(B);
     }
-    cluster.replica(D).crash();
     cut.stop();
     calls.add(alice.submit(KvOperation.add(7, 1)));
   }

@@ -289,11 +289,7 @@ public final class Deliverer implements DeliveryListener {
   }
 
   private void keepValues(Slot passed) {
-    for (Batch value : passed.values.values()) {
-      if (pool.hasAllBodies(value)) {
-        log.keepPassed(value, pool.bodies(value));
-      }
-    }
+    passed.values.values().forEach(value -> log.keepPassed(value, pool.bodies(value)));
   }
 
   @Override

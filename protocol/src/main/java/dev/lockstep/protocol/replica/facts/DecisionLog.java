@@ -126,7 +126,7 @@ public final class DecisionLog {
     return instance < first || instance > last ? null : ring[index(instance)];
   }
 
-  /** A state has replaced the decisions up to this instance, and those after it are all here. */
+  /** Up to this instance some decisions may be missing, and those after it are all here. */
   public void setLastPassed(long instance) {
     lastPassed = instance;
   }
@@ -135,9 +135,13 @@ public final class DecisionLog {
     return instance >= firstAhead() && instance <= lastPassed;
   }
 
-  /** Keeps a value of an instance that a state has passed, as long as it is one of the last W. */
+  /**
+   * Keeps a value of an instance that a state has passed, as long as it is one of the last W.
+   *
+   * @param bodies those that are here; a value that lacks one is not kept
+   */
   public void keepPassed(Batch batch, List<Request> bodies) {
-    if (isPassed(batch.instance())) {
+    if (isPassed(batch.instance()) && bodies.size() == batch.references().size()) {
       passed.keep(batch, bodies);
     }
   }

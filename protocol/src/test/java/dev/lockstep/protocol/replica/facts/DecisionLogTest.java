@@ -3,10 +3,13 @@ package dev.lockstep.protocol.replica.facts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.Batch;
 import dev.lockstep.protocol.message.Certificate;
+import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.message.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -163,6 +166,21 @@ class DecisionLogTest {
     log.keepPassed(batch(4, 4), List.of());
     assertThat(log.passedOrNull(4).batch()).isEqualTo(batch(4, 4));
     assertThat(log.passedOrNull(4).certificate()).isEqualTo(certificate(batch(4, 4), 1));
+  }
+
+  /** A replica may vote for a value that a leader change has bound before it has the bodies. */
+  @Test
+  void aPassedValueIsOnlyKeptWithAllItsBodies() {
+    Request body =
+        new Request(Request.Kind.ORDERED, new ClientId(9, 1), 1, 1, Bytes.EMPTY, Bytes.EMPTY);
+    Batch value = new Batch(batch(1, 1).header(), List.of(body.reference()));
+    DecisionLog log = new DecisionLog(1, 1, true);
+    log.restore(1, List.of(Digest.ZERO), List.of(certificate(value, 0)));
+
+    log.keepPassed(value, List.of());
+    assertThat(log.passedOrNull(1)).isNull();
+    log.keepPassed(value, List.of(body));
+    assertThat(log.passedOrNull(1).bodies()).containsExactly(body);
   }
 
   /** Each decision weighs 512 bytes. */
