@@ -128,9 +128,19 @@ class LeasedGroupTest {
     try (RunningGroup group = leased("10s")) {
       assertThat(group.run("roll")).contains("waits 10 s");
 
-      group.run("down");
+      BftMapList writer = new BftMapList(group.clients("user", 1).get(0));
+      writer.put("register", List.of("first"));
+      int leader = group.leaderSeenBy(0);
+      int follower = (leader + 1) % 3;
+      group.kill(follower);
       group.up();
-      assertThat(folder.resolve("replica-2").resolve("replica.log"))
+      try {
+        signal(group, "STOP", leader); // a leader that is shut down gives up its lease
+        writer.put("register", List.of("second"));
+      } finally {
+        signal(group, "CONT", leader);
+      }
+      assertThat(folder.resolve("replica-" + follower).resolve("replica.log"))
           .content()
           .contains("waits for a lease");
     }
