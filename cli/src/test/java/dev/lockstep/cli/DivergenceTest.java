@@ -7,8 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.launch.Launcher;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +66,73 @@ class DivergenceTest extends GroupTest {
     group.ok("status @g");
     group.ok("down @g --replica 0");
     assertThat(Shop.highest(group)).isEqualTo(105);
+  }
+
+  /** Replica 1 runs {@code @faulty}, which mishandles a bid of 200. */
+  private void startWithOneFaultyReplica() throws Exception {
+    group.init("--replicas 3 --crash-only --store disk");
+    Shop.start(group, Shop.ANY_STEP);
+    Shop.build(group, "faulty", Shop.ANY_STEP + " if (x == 200) n++;");
+    group.ok("down @g --replica 1");
+    group.ok("up @g --classpath @faulty");
+  }
+
+  private void makeItDiverge() throws Exception {
+    try (ServiceProxy proxy = Shop.connect(group)) {
+      proxy.invokeOrderedAsync("200".getBytes(UTF_8));
+      awaitDiverged(1);
+    }
+  }
+
+  @Test
+  void aDivergedReplicaDoesNotReplaceASoundBackup() throws Exception {
+    startWithOneFaultyReplica();
+    long sound = group.json("backup @g/replica-1 @nightly").path("lastDecision").asLong();
+    makeItDiverge();
+    long instance = status(1).path("divergedAt").asLong();
+
+    assertThat(group.refused("backup @g/replica-1 @nightly"))
+        .contains("since instance " + instance, "another replica");
+    JsonNode kept = group.json("log verify @nightly");
+    assertThat(kept.path("lastDecision").asLong()).isEqualTo(sound);
+    assertThat(kept.path("divergedAt").asLong(-1)).isZero();
+
+    for (int run = 0; run < 2; run++) {
+      assertThat(group.json("backup @g/replica-1 @own").path("divergedAt").asLong())
+          .isEqualTo(instance);
+    }
+    assertThat(group.json("log verify @own").path("divergedAt").asLong()).isEqualTo(instance);
+    assertThat(group.ok("log verify @own")).contains("differed from others");
+    assertThat(group.json("backup @g/replica-0 @own").path("divergedAt").asLong(-1)).isZero();
+  }
+
+  /** Runs a command that finds no process of {@code up}. */
+  private String underSupervisor(String command) {
+    Launcher real = BackgroundProcesses.launcher;
+    InvocationHandler findsNothing =
+        (proxy, method, arguments) ->
+            method.getName().equals("find") ? Optional.empty() : method.invoke(real, arguments);
+    BackgroundProcesses.launcher =
+        (Launcher)
+            Proxy.newProxyInstance(
+                Launcher.class.getClassLoader(), new Class<?>[] {Launcher.class}, findsNothing);
+    try {
+      return group.ok(command);
+    } finally {
+      BackgroundProcesses.launcher = real;
+    }
+  }
+
+  @Test
+  void aSupervisedReplicaGetsTheCodeOfItsRepair() throws Exception {
+    startWithOneFaultyReplica();
+    makeItDiverge();
+    String said = underSupervisor("repair @g --classpath @v1");
+
+    group.ok("down @g --replica 1");
+    assertThat(group.ok("up @g")).doesNotContain("DIVERGED");
+    assertThat(Set.copyOf(group.json("status @g").findValuesAsText("fingerprint"))).hasSize(1);
+    assertThat(said).contains("Restart it now", "--classpath");
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.checkpoint.CheckpointHead;
 import dev.lockstep.protocol.view.Domains;
@@ -18,6 +19,7 @@ import dev.lockstep.storage.LogVerifier;
 import dev.lockstep.storage.rolling.RollingContent;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -198,5 +200,14 @@ public record Backup(
             ("%s holds the state after instance %d. An earlier release made it without a list of its files,"
                     + " so it cannot be checked whether its end is missing.")
                 .formatted(path, instance));
+  }
+
+  /** Prints a warning if the replica of a backup had diverged. */
+  static void warnOf(Divergence found, PrintWriter out) {
+    if (found.isFound()) {
+      out.printf(
+          "WARNING: its replica differed from others since instance %d. The group may have acknowledged other results.%n",
+          found.first());
+    }
   }
 }

@@ -76,6 +76,7 @@ public final class BackupCommand implements Callable<Integer> {
     try (BackupFolder out = new BackupFolder(target);
         VoucherRequest request = new VoucherRequest(data)) {
       Path work = out.begin(cluster);
+      out.requireNoWorse(found);
       if (!skipsVouchers && new LocalReplica(replica).checkpoint() > 0) {
         request.send(spec.commandLine().getErr());
       }
@@ -98,6 +99,8 @@ public final class BackupCommand implements Callable<Integer> {
       provenance = Provenance.of(work, views);
       provenance = provenance.isVouched() ? provenance : Provenance.nobody(request.reason());
       Backup.copyServiceFiles(work, replica, data, work);
+      found = found.and(DivergenceMarks.read(data)); // it may have diverged during the copy
+      out.requireNoWorse(found);
       DivergenceMarks.write(work.resolve(Backup.STATE), found);
       BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
       out.commit(made.lastDecision());
@@ -116,11 +119,11 @@ public final class BackupCommand implements Callable<Integer> {
               found.first())
           .flush();
     }
-    report(made, provenance);
+    report(made, provenance, found);
     return 0;
   }
 
-  private void report(StateCopy.Result made, Provenance provenance) {
+  private void report(StateCopy.Result made, Provenance provenance, Divergence found) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       Json.print(
@@ -137,7 +140,9 @@ public final class BackupCommand implements Callable<Integer> {
               "vouched",
               provenance.isVouched(),
               "vouchedBy",
-              provenance.members()));
+              provenance.members(),
+              "divergedAt",
+              found.first()));
     } else {
       print(out, made, "Copied to " + target);
     }

@@ -4,6 +4,8 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.DurableMove;
+import dev.lockstep.protocol.port.Divergence;
+import dev.lockstep.storage.DivergenceMarks;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -99,6 +101,22 @@ final class BackupFolder implements Closeable {
   /** The data folder of the earlier backup, if there is one. */
   Optional<Path> earlierState() {
     return earlier < 0 ? Optional.empty() : Optional.of(target.resolve(Backup.STATE));
+  }
+
+  /**
+   * Refuses to replace the earlier backup by one whose replica differs from others in a further
+   * respect. A service whose replies vary by design has that finding in all its backups.
+   */
+  void requireNoWorse(Divergence found) throws IOException {
+    if (earlier < 0) {
+      return;
+    }
+    Divergence kept = DivergenceMarks.read(target.resolve(Backup.STATE));
+    if ((found.state() > 0 && kept.state() == 0) || (found.isFound() && !kept.isFound())) {
+      throw new IOException(
+          "this replica differs from others since instance %d, so the backup in %s is kept; use another replica, or a new folder"
+              .formatted(found.first(), target));
+    }
   }
 
   /** The new backup is complete and durable, and reaches this instance. */

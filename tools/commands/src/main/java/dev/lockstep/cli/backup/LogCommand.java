@@ -8,8 +8,10 @@ import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ViewProofs;
 import dev.lockstep.protocol.ledger.ProvenViews;
+import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.DivergenceMarks;
 import dev.lockstep.storage.LogReader;
 import dev.lockstep.storage.LogVerifier;
 import java.io.IOException;
@@ -320,9 +322,11 @@ public final class LogCommand implements Callable<Integer> {
   private int verifyBackup() {
     Backup backup;
     Provenance provenance;
+    Divergence found;
     try {
       backup = Backup.open(folder);
       provenance = Provenance.of(folder, backup.views());
+      found = DivergenceMarks.read(folder.resolve(Backup.STATE));
     } catch (IOException e) {
       throw new CommandFailure(e.getMessage());
     }
@@ -339,10 +343,13 @@ public final class LogCommand implements Callable<Integer> {
               "vouched",
               provenance.isVouched(),
               "vouchedBy",
-              provenance.members()));
+              provenance.members(),
+              "divergedAt",
+              found.first()));
     } else {
       out.println(backup.describe());
       out.println(provenance.sentence());
+      Backup.warnOf(found, out);
     }
     out.flush();
     return 0;

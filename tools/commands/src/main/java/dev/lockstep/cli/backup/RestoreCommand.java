@@ -18,7 +18,6 @@ import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.GroupSession;
-import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -162,12 +161,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     out.println(saved.describe());
     sayOrigin(out, kept, provenance);
-    Divergence found = DivergenceMarks.read(backup.resolve(Backup.STATE));
-    if (found.isFound()) {
-      out.printf(
-          "WARNING: its replica differed from others since instance %d. The group may have acknowledged other results.%n",
-          found.first());
-    }
+    Backup.warnOf(DivergenceMarks.read(backup.resolve(Backup.STATE)), out);
     if (kept.instance() < saved.instance()) {
       out.printf(
           "WARNING: --until discards its instances %d to %d.%n", until + 1, saved.instance());

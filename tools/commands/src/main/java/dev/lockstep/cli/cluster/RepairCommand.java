@@ -11,6 +11,7 @@ import dev.lockstep.cli.options.ClusterArgument;
 import dev.lockstep.cli.options.Quantities;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.config.ServiceRecord;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.LocalProcesses;
 import dev.lockstep.launch.ProcessSpec;
@@ -19,6 +20,10 @@ import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.DivergedData;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileOwnerAttributeView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,19 +114,28 @@ public final class RepairCommand implements Callable<Integer> {
     }
     for (int i = 0; i < diverged.size(); i++) {
       LocalReplica replica = diverged.get(i);
-      if (own.contains(starts.get(i))) {
-        chosen.named().write(replica.data().orElseThrow());
-      }
+      record(chosen, replica.data().orElseThrow());
       DivergedData.markForRepair(replica.data().orElseThrow());
       if (own.contains(starts.get(i))) {
         start(replica, starts.get(i), processes);
       } else {
         say(
-            "replica %d: was not started by 'lockstep up'. Restart it now where it was started, and it recovers from the others"
+            "replica %d: was not started by 'lockstep up'. Restart it now where it was started, and it recovers from the others. If its command has --service or --classpath, correct them first"
                 .formatted(replica.id()));
       }
     }
     return 0;
+  }
+
+  /** The next start runs this service, unless its command names another. */
+  private static void record(ChosenService chosen, Path data) throws IOException {
+    chosen.named().write(data);
+    // Root may be asking on behalf of the replica's user.
+    Files.getFileAttributeView(
+            data.resolve(ServiceRecord.FILE),
+            FileOwnerAttributeView.class,
+            LinkOption.NOFOLLOW_LINKS)
+        .setOwner(Files.getOwner(data));
   }
 
   /** A diverged replica's own code may be the cause, so another replica is the better model. */
