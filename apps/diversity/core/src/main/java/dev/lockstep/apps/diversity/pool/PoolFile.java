@@ -95,7 +95,12 @@ public final class PoolFile {
     Map<String, Image> images = new LinkedHashMap<>();
     for (Value entry : list.list()) {
       entry.allowOnly("id", "built", "supported-until", "family", "parts");
-      String id = entry.get("id").text(ID, "up to 40 letters, digits, dots, '_' or '-'");
+      String id =
+          entry
+              .get("id")
+              .text(
+                  ID,
+                  "up to 40 letters, digits, dots, '_' or '-', beginning with a letter or digit");
       LocalDate built = entry.get("built").date();
       if (built.isAfter(today.plusDays(1))) { // the operator's time zone may be ahead of UTC
         throw entry.get("built").mustBe("today or earlier");
