@@ -69,10 +69,10 @@ class DivergenceTest extends GroupTest {
   }
 
   /** Replica 1 runs {@code @faulty}, which mishandles a bid of 200. */
-  private void startWithOneFaultyReplica() throws Exception {
+  private void startWithOneFaultyReplica(String mistake) throws Exception {
     group.init("--replicas 3 --crash-only --store disk");
     Shop.start(group, Shop.ANY_STEP);
-    Shop.build(group, "faulty", Shop.ANY_STEP + " if (x == 200) n++;");
+    Shop.build(group, "faulty", Shop.ANY_STEP + " if (x == 200) " + mistake);
     group.ok("down @g --replica 1");
     group.ok("up @g --classpath @faulty");
   }
@@ -84,9 +84,10 @@ class DivergenceTest extends GroupTest {
     }
   }
 
-  @Test
-  void aDivergedReplicaDoesNotReplaceASoundBackup() throws Exception {
-    startWithOneFaultyReplica();
+  @ParameterizedTest
+  @ValueSource(strings = {"n++;", "reply += 1;"})
+  void aDivergedReplicaDoesNotReplaceASoundBackup(String mistake) throws Exception {
+    startWithOneFaultyReplica(mistake);
     long sound = group.json("backup @g/replica-1 @nightly").path("lastDecision").asLong();
     makeItDiverge();
     long instance = status(1).path("divergedAt").asLong();
@@ -125,7 +126,7 @@ class DivergenceTest extends GroupTest {
 
   @Test
   void aSupervisedReplicaGetsTheCodeOfItsRepair() throws Exception {
-    startWithOneFaultyReplica();
+    startWithOneFaultyReplica("n++;");
     makeItDiverge();
     String said = underSupervisor("repair @g --classpath @v1");
 
@@ -151,14 +152,21 @@ class DivergenceTest extends GroupTest {
 
   @Test
   void repliesThatDifferByDesignAreOnlyReported() throws Exception {
-    group.init("--replicas 3 --crash-only");
-    Shop.build(group, "v1", "reply += host.replica();");
+    group.init("--replicas 3 --crash-only --store disk");
+    Shop.build(group, "v1", "if (x == 1) reply += host.replica();");
     group.ok("up @g --service shop.Shop --classpath @v1");
+    Shop.bid(group, 2);
+    TestGroup.await("it logs the bid", () -> group.run("backup @g/replica-0 @running").code() == 0);
+    group.ok("backup @g/replica-0 @stopped");
     try (ServiceProxy proxy = Shop.connect(group)) {
       proxy.invokeOrderedAsync(new byte[] {'1'});
       awaitDiverged(0, 1, 2);
     }
     assertThat(group.ok("status @g")).contains("3 of 3", "its replies at instance");
+
+    assertThat(group.json("backup @g/replica-0 @running").path("divergedAt").asLong()).isPositive();
+    group.ok("down @g --replica 0");
+    assertThat(group.json("backup @g/replica-0 @stopped").path("divergedAt").asLong()).isPositive();
   }
 
   @ParameterizedTest

@@ -67,6 +67,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
+    LocalReplica source = new LocalReplica(replica);
     ClusterConfig cluster = replica.cluster();
     Path data = LogCommand.data(replica);
     Divergence found = DivergenceMarks.read(data);
@@ -76,8 +77,8 @@ public final class BackupCommand implements Callable<Integer> {
     try (BackupFolder out = new BackupFolder(target);
         VoucherRequest request = new VoucherRequest(data)) {
       Path work = out.begin(cluster);
-      out.requireNoWorse(found);
-      if (!skipsVouchers && new LocalReplica(replica).checkpoint() > 0) {
+      out.requireNoWorse(found, source);
+      if (!skipsVouchers && source.checkpoint() > 0) {
         request.send(spec.commandLine().getErr());
       }
       Optional<Vouchers> vouchers = Vouchers.read(data);
@@ -100,7 +101,7 @@ public final class BackupCommand implements Callable<Integer> {
       provenance = provenance.isVouched() ? provenance : Provenance.nobody(request.reason());
       Backup.copyServiceFiles(work, replica, data, work);
       found = found.and(DivergenceMarks.read(data)); // it may have diverged during the copy
-      out.requireNoWorse(found);
+      out.requireNoWorse(found, source);
       DivergenceMarks.write(work.resolve(Backup.STATE), found);
       BackupManifest.write(work, replica.clusterFile(), made.lastDecision());
       out.commit(made.lastDecision());

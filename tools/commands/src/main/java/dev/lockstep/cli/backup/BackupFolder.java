@@ -1,5 +1,6 @@
 package dev.lockstep.cli.backup;
 
+import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReservedParameters;
@@ -105,14 +106,19 @@ final class BackupFolder implements Closeable {
 
   /**
    * Refuses to replace the earlier backup by one whose replica differs from others in a further
-   * respect. A service whose replies vary by design has that finding in all its backups.
+   * respect. Replies vary by design in some services, so they count only if the replica runs and
+   * calls itself unhealthy for them. Its store is the same as the others' in any case.
    */
-  void requireNoWorse(Divergence found) throws IOException {
+  void requireNoWorse(Divergence found, LocalReplica source) throws IOException {
     if (earlier < 0) {
       return;
     }
     Divergence kept = DivergenceMarks.read(target.resolve(Backup.STATE));
-    if ((found.state() > 0 && kept.state() == 0) || (found.isFound() && !kept.isFound())) {
+    boolean isWorse =
+        found.state() > 0
+            ? kept.state() == 0
+            : found.isFound() && !kept.isFound() && source.ask().divergence().isPresent();
+    if (isWorse) {
       throw new IOException(
           "this replica differs from others since instance %d, so the backup in %s is kept; use another replica, or a new folder"
               .formatted(found.first(), target));
