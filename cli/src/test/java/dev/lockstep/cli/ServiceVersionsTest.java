@@ -41,7 +41,7 @@ class ServiceVersionsTest extends GroupTest {
   void goingBackIsFreeBeforeTheSwitchAndRefusedAfterIt() throws Exception {
     start("--replicas 1");
     assertThat(group.refused("view @g upgrade-service 2 --force"))
-        .contains("replica 0 has version 1");
+        .contains("replica 0 has version 1", "supervisor");
     assertThat(group.refused("roll @g --classpath @only2")).contains("needs version 1");
     group.ok("roll @g --classpath @v2");
     Shop.bid(group, 106);

@@ -69,7 +69,7 @@ public final class DeployedVersions {
     boolean isQuorum = Quorum.isFormed(view, ready);
     if (!lacking.isEmpty() && !(isForced && isQuorum)) {
       throw new GroupException(
-          "nothing was changed, because every replica needs version %d of the service: %s. Deploy it with 'lockstep roll'%s"
+          "nothing was changed, because every replica needs version %d of the service: %s. Deploy it with 'lockstep roll' or through their supervisor%s"
               .formatted(
                   version,
                   String.join(", ", lacking),
