@@ -71,7 +71,11 @@ class DivergenceTest extends GroupTest {
   /** Replica 1 runs {@code @faulty}, which mishandles a bid of 200. */
   private void startWithOneFaultyReplica(String mistake) throws Exception {
     group.init("--replicas 3 --crash-only --store disk");
+    group.edit("g/cluster.yaml", text -> text.replace("period: 10000", "period: 10"));
     Shop.start(group, Shop.ANY_STEP);
+    for (int bid = 0; bid < 10; bid++) {
+      Shop.bid(group, bid);
+    }
     Shop.build(group, "faulty", Shop.ANY_STEP + " if (x == 200) " + mistake);
     group.ok("down @g --replica 1");
     group.ok("up @g --classpath @faulty");
@@ -94,6 +98,8 @@ class DivergenceTest extends GroupTest {
 
     assertThat(group.refused("backup @g/replica-1 @nightly"))
         .contains("since instance " + instance, "another replica");
+    group.ok("down @g --replica 1");
+    assertThat(group.refused("backup @g/replica-1 @nightly")).contains("another replica");
     JsonNode kept = group.json("log verify @nightly");
     assertThat(kept.path("lastDecision").asLong()).isEqualTo(sound);
     assertThat(kept.path("divergedAt").asLong(-1)).isZero();
@@ -105,6 +111,18 @@ class DivergenceTest extends GroupTest {
     assertThat(group.json("log verify @own").path("divergedAt").asLong()).isEqualTo(instance);
     assertThat(group.ok("log verify @own")).contains("differed from others");
     assertThat(group.json("backup @g/replica-0 @own").path("divergedAt").asLong(-1)).isZero();
+  }
+
+  @Test
+  void aSplitLedgerKeepsTheBackupFromWhichItCanGoOn() throws Exception {
+    group.init("--ledger --store disk");
+    Shop.start(group, Shop.ANY_STEP + " if (x == 200) reply += host.replica();");
+    group.ok("backup @g/replica-0 @nightly");
+    try (ServiceProxy proxy = Shop.connect(group)) {
+      proxy.invokeOrderedAsync("200".getBytes(UTF_8));
+      awaitDiverged(0, 1, 2, 3);
+    }
+    assertThat(group.refused("backup @g/replica-0 @nightly")).contains("is kept");
   }
 
   /** Runs a command that finds no process of {@code up}. */

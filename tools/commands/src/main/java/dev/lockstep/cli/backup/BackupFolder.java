@@ -1,12 +1,15 @@
 package dev.lockstep.cli.backup;
 
+import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.DurableMove;
+import dev.lockstep.launch.AdminClient;
 import dev.lockstep.protocol.port.Divergence;
 import dev.lockstep.storage.DivergenceMarks;
+import dev.lockstep.storage.Vouchers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -106,8 +109,7 @@ final class BackupFolder implements Closeable {
 
   /**
    * Refuses to replace the earlier backup by one whose replica differs from others in a further
-   * respect. Replies vary by design in some services, so they count only if the replica runs and
-   * calls itself unhealthy for them. Its store is the same as the others' in any case.
+   * respect.
    */
   void requireNoWorse(Divergence found, LocalReplica source) throws IOException {
     if (earlier < 0) {
@@ -117,12 +119,27 @@ final class BackupFolder implements Closeable {
     boolean isWorse =
         found.state() > 0
             ? kept.state() == 0
-            : found.isFound() && !kept.isFound() && source.ask().divergence().isPresent();
+            : found.isFound() && !kept.isFound() && repliesCount(source);
     if (isWorse) {
       throw new IOException(
           "this replica differs from others since instance %d, so the backup in %s is kept; use another replica, or a new folder"
               .formatted(found.first(), target));
     }
+  }
+
+  /**
+   * Whether replies that differ are a reason to keep the earlier backup. They vary by design in
+   * some services, which a running replica can tell, but never in a ledger. If the replica does not
+   * answer, a backup with vouchers is kept: the job that made it finds a running replica again.
+   */
+  private boolean repliesCount(LocalReplica source) throws IOException {
+    if (source.directory().cluster().parameters().containsKey(GroupExtension.LEDGER)) {
+      return true;
+    }
+    AdminClient.Answer answer = source.ask();
+    return answer.statusOrNull() == null
+        ? Vouchers.read(target.resolve(Backup.STATE)).isPresent()
+        : answer.divergence().isPresent();
   }
 
   /** The new backup is complete and durable, and reaches this instance. */
