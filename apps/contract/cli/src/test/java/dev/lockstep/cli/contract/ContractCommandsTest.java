@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -127,6 +128,7 @@ class ContractCommandsTest extends GroupTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"heap", "disk"})
+  @Timeout(600)
   void theTotalHoldsThroughFaultsAndTheAuditAgrees(String store) throws Exception {
     start("--ledger --parameter ledger.auditors=all --store " + store);
     group.ok("contract deployers @g --add client");
@@ -187,7 +189,9 @@ class ContractCommandsTest extends GroupTest {
     group.ok("down @g");
     group.ok("backup @g/replica-4 @backup");
     loseData(0, 2, 3, 4);
-    restore("@backup", "");
+    group.ok("restore @backup @g --forget-later-decisions");
+    // All four replicas interpret every call of the load again, side by side in this JVM.
+    group.ok("up @g --timeout 240");
     assertThat(group.ok("contract query @g " + token + TOTAL)).isEqualTo("{\"total\":3000}\n");
   }
 
