@@ -47,6 +47,9 @@ class SeparateMachinesAdviceTest extends GroupTest {
 
     assertThat(group.refused("status @g")).contains("view show");
     assertThat(group.refused("log list @m")).contains("m/replica-N").doesNotContain("init");
+    assertThat(group.refused("repair @m/replica-0"))
+        .contains("a replica's folder")
+        .doesNotContain("copy your group's");
     group.delete("m/cluster.yaml");
     assertThat(group.refused("up @m")).contains("copy your group's");
   }

@@ -265,7 +265,9 @@ public record ClusterDirectory(Path path, ClusterConfig cluster, KnownViews view
         path
             + " is not a cluster folder: it has no "
             + CLUSTER_FILE
-            + "; copy your group's there, or create a group with 'lockstep init'");
+            + (Files.exists(path.resolve(ReplicaDirectory.FILE))
+                ? "; it is a replica's folder, so give the folder that contains it"
+                : "; copy your group's there, or create a group with 'lockstep init'"));
     ClusterConfig read = ClusterFile.read(file);
     return new ClusterDirectory(path, read, KnownViews.in(path.resolve(KnownViews.FILE), read));
   }
