@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -152,6 +153,30 @@ class DivergenceTest extends GroupTest {
     assertThat(group.ok("up @g")).doesNotContain("DIVERGED");
     assertThat(Set.copyOf(group.json("status @g").findValuesAsText("fingerprint"))).hasSize(1);
     assertThat(said).contains("Restart it now", "--classpath");
+  }
+
+  @Test
+  void aRestartWithTheRightCodeLeadsToTheRepair() throws Exception {
+    group.init("--replicas 3 --crash-only");
+    Shop.start(group, Shop.ANY_STEP);
+    Shop.build(group, "faulty", Shop.ANY_STEP + " if (x == 200) n++;");
+    group.ok("down @g --replica 1");
+    group.ok("up @g --classpath @faulty");
+    makeItDiverge();
+    long instance = status(1).path("divergedAt").asLong();
+    group.ok("down @g --replica 1");
+    group.moveToMachine(1, "m");
+
+    assertThat(
+            List.of(
+                group.refused("up @m --classpath @v1"),
+                group.refused("replica @m/replica-1 --classpath @v1")))
+        .allSatisfy(
+            said -> assertThat(said).contains("since instance " + instance, "lockstep repair"));
+    assertThat(group.refused("repair @m --classpath @v1")).contains("code that it last ran");
+
+    group.ok("up @m");
+    assertThat(group.ok("repair @m --classpath @v1")).contains("replica 1: repaired");
   }
 
   @Test

@@ -41,6 +41,7 @@ final class EffectCheck {
   private final boolean signs;
   private final boolean signsOnlyReplies;
   private final boolean acceptsChanges;
+  private final long divergedAt;
   private final Consumer<String> onFatal;
   private final AtomicLong differences = new AtomicLong();
   private volatile @Nullable String warning;
@@ -55,6 +56,7 @@ final class EffectCheck {
    * Reads the service's code for its fingerprint.
    *
    * @param acceptedCode the fingerprint of the code that may change past results
+   * @param divergedAt the first instance that is known to differ from other replicas, or 0
    */
   EffectCheck(
       int self,
@@ -62,10 +64,12 @@ final class EffectCheck {
       Executable service,
       View.Mode mode,
       @Nullable String acceptedCode,
+      long divergedAt,
       Consumer<String> onFatal)
       throws IOException {
     this.self = self;
     this.files = files;
+    this.divergedAt = divergedAt;
     this.onFatal = onFatal;
     code = ServiceCode.of(service);
     signs = service instanceof Attesting && mode == View.Mode.BYZANTINE;
@@ -182,7 +186,14 @@ final class EffectCheck {
   }
 
   private String remedy(boolean isSigned) {
-    return "Run the earlier code, or make this code keep the results of old commands: what is new needs a new version of the service. "
+    String opening =
+        divergedAt > 0
+            ? "This replica differs from others since instance "
+                + divergedAt
+                + ". If a quorum of them agrees, keep them running, run this replica with its earlier code, and give their code to 'lockstep repair'. Otherwise run"
+            : "Run";
+    return opening
+        + " the earlier code, or make this code keep the results of old commands: what is new needs a new version of the service. "
         + (isSigned
             ? "The group signs its results, so a change cannot be accepted"
             : "To change the past on purpose, stop the group and start it with --accept-changed-results "

@@ -14,6 +14,7 @@ import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.CertifiedView;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.storage.DivergenceMarks;
 import dev.lockstep.storage.EffectFiles;
 import dev.lockstep.storage.EffectRecord;
 import dev.lockstep.storage.LogException;
@@ -215,13 +216,15 @@ public final class HistoryReplay {
         .backUpTo(to, settings.id());
   }
 
-  private OfflineReplica offline(Function<ServiceHost, ? extends Executable> service, Path copy) {
+  private OfflineReplica offline(Function<ServiceHost, ? extends Executable> service, Path copy)
+      throws IOException {
     return new OfflineReplica(
         ServiceReplica.hosting(
             cluster,
             settings.toBuilder().data(copy, Durability.MEMORY).build(),
             ReplicaCredentials.generate("replay"),
-            host -> (Executable & Recoverable) service.apply(host)));
+            host -> (Executable & Recoverable) service.apply(host)),
+        DivergenceMarks.read(data).first());
   }
 
   private static @Nullable EffectRecord newestRecord(Path folder) throws IOException {

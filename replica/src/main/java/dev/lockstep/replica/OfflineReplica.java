@@ -44,13 +44,15 @@ final class OfflineReplica {
 
   private final ServiceReplica.Builder given;
   private final int self;
+  private final long divergedAt;
   private final CommandMarker marker = CommandMarker.inMemory();
   private final BlockingQueue<ServiceWork.Result> results = new LinkedBlockingQueue<>();
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private Optional<String> warning = Optional.empty();
   private Runnable atEnd = () -> {};
 
-  OfflineReplica(ServiceReplica.Builder given) {
+  OfflineReplica(ServiceReplica.Builder given, long divergedAt) {
+    this.divergedAt = divergedAt;
     this.given = given;
     self = given.settings.id();
   }
@@ -80,7 +82,13 @@ final class OfflineReplica {
         (DiskLog) ReplicaStorage.log(given, null, ticket -> {}, nanos -> {}, failure::complete)) {
       EffectCheck check =
           new EffectCheck(
-              self, log.effects(), given.service, given.cluster.mode(), null, failure::complete);
+              self,
+              log.effects(),
+              given.service,
+              given.cluster.mode(),
+              null,
+              divergedAt,
+              failure::complete);
       CheckpointStore checkpoints = ReplicaStorage.checkpoints(given.cluster, given.settings);
       StoredState stored = ReplicaStorage.state(given, checkpoints);
       CheckpointThread segments =

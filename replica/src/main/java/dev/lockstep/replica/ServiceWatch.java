@@ -56,6 +56,7 @@ final class ServiceWatch {
                     given.service,
                     given.cluster.mode(),
                     given.acceptedCode,
+                    divergence.instance(),
                     onFatal))
             : Optional.empty();
     isUpgraded = given.settings.data().filter(CommandMarker::exists).isEmpty();

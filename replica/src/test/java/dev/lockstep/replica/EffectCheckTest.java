@@ -90,7 +90,8 @@ class EffectCheckTest {
   private EffectCheck run(First service, ServiceWork.Work... work) throws Exception {
     heard.clear();
     try (EffectFiles files = EffectFiles.open(data)) {
-      EffectCheck check = new EffectCheck(0, files, service, View.Mode.BYZANTINE, null, heard::add);
+      EffectCheck check =
+          new EffectCheck(0, files, service, View.Mode.BYZANTINE, null, 0, heard::add);
       ServiceExecutor executor =
           new ServiceExecutor(
               0,

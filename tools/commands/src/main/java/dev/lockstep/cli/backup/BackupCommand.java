@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
       "Back up the group's state from one replica's folder. The replica may be running.",
       "The backup holds the newest checkpoint, the decisions after it and the"
           + " chain of views, but no keys or votes. All certificates and the chain of"
-          + " decisions are verified. A running replica first has f+1 members sign its checkpoint; otherwise nobody vouches for the backup. 'lockstep log OUT verify' checks a backup at any time."
+          + " decisions are verified. A running replica first has f+1 members sign its checkpoint; otherwise nobody vouches for the backup. 'lockstep log verify OUT' checks a backup at any time."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,

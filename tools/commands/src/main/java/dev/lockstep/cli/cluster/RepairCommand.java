@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Give this folder's diverged replicas the state of the others.",
       "Remove the cause first. Each such replica is stopped, its data is moved to a folder diverged-data-N"
-          + " within its data folder, and it recovers as after a lost disk. The members that have not diverged must be running, and form a quorum."
+          + " within its data folder, and it recovers as after a lost disk. Under a supervisor, restart it yourself afterwards. The members that have not diverged must be running, and form a quorum."
     },
     sortOptions = false,
     mixinStandardHelpOptions = true,
@@ -120,7 +120,7 @@ public final class RepairCommand implements Callable<Integer> {
         start(replica, starts.get(i), processes);
       } else {
         say(
-            "replica %d: was not started by 'lockstep up'. Restart it now where it was started, and it recovers from the others. If its command has --service or --classpath, correct them first"
+            "replica %d: recovers from the others at its next start. Restart it now where it was started, since 'lockstep up' did not start it. If its command has --service or --classpath, correct them first"
                 .formatted(replica.id()));
       }
     }
@@ -180,7 +180,7 @@ public final class RepairCommand implements Callable<Integer> {
       }
     }
     throw new CommandFailure(
-        "nothing was changed: no replica here answers, so it is not known whether the others agree. Start it as it is first");
+        "nothing was changed: no replica here answers, so it is not known whether the others agree. First start it with the code that it last ran. If that code is gone, see 'Replicas that differ' in the manual");
   }
 
   private static void requireQuorum(View view, Set<Integer> diverged, List<Integer> sound) {
