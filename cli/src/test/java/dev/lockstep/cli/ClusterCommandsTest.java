@@ -213,6 +213,7 @@ class ClusterCommandsTest {
 
   @Test
   @Tag("slow")
+  @Timeout(300)
   void aBackupOfARunningClusterIsRestoredToAStoppedOne() throws Exception {
     init();
     Path yaml = cluster().resolve("cluster.yaml");
