@@ -120,10 +120,6 @@ class HostileTest {
   private void withstand(String name, Attackers attackers, BooleanSupplier noticed)
       throws Exception {
     measure(name, attackers, noticed);
-    assertServesInBoundedMemory();
-  }
-
-  private void assertServesInBoundedMemory() throws IOException {
     awaitOperations(load, 100);
     for (int id = 0; id < cluster.size(); id++) {
       ReplicaHandle replica = cluster.replica(id);
@@ -479,8 +475,10 @@ class HostileTest {
     new BftMapList(cluster.newClient()).set("large", List.of(entries));
     byte[] command = RecordedCommand.of(map -> map.get("large"));
     ClientCredentials client = cluster.newCredentials();
+    double unread = counted("lockstep_client_unread_total", "") + network("slow_reader_closed");
     long[] sequence = {0};
-    Attackers neverReading =
+    withstand(
+        "a client that never reads",
         () -> {
           RawClient connections = RawClient.of(cluster, client);
           List<Attack.Round> attackers = new ArrayList<>();
@@ -496,19 +494,7 @@ class HostileTest {
                 });
           }
           return Attack.start(attackers, connections);
-        };
-    withstand("a client that never reads", neverReading);
-
-    // Beside other clients its reads are throttled, and can take minutes to fill the send buffer.
-    judge();
-    DoubleSupplier noticed =
-        () -> counted("lockstep_client_unread_total", "") + network("slow_reader_closed");
-    double before = noticed.getAsDouble();
-    Attack attack = neverReading.start();
-    try (attack) {
-      Clusters.await("a full send buffer", () -> noticed.getAsDouble() > before);
-      load = Clusters.load("beside-a-full-buffer", cluster, CLIENTS);
-      assertServesInBoundedMemory();
-    }
+        },
+        () -> counted("lockstep_client_unread_total", "") + network("slow_reader_closed") > unread);
   }
 }
