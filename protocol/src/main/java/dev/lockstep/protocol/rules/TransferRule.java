@@ -39,6 +39,14 @@ public interface TransferRule {
   }
 
   /**
+   * Whether a source keeps the log after a checkpoint while the peer that fetched it asks only for
+   * offers, as it does while it installs, hashes or publishes the state (trace F93).
+   */
+  default boolean keepsLogThroughTransfer() {
+    return true;
+  }
+
+  /**
    * Whether these members, who offer the same checkpoint, are enough to begin. Replicas take their
    * checkpoints at different instances, so one has to be.
    */

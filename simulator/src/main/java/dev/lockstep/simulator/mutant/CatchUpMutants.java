@@ -158,6 +158,17 @@ final class CatchUpMutants {
                   }
                 })
             .huntedIn(FULL_BFT.withAdversary("bad-pieces")),
+        stalls("log-dropped-during-install", "a source drops the log while a peer installs (F93)")
+            .in(
+                TransferRule.class,
+                new TransferRule() {
+                  @Override
+                  public boolean keepsLogThroughTransfer() {
+                    return false;
+                  }
+                })
+            .onlyIn(
+                "SlowInstallTest", "the load of a drawn run ends, and then a transfer succeeds"),
         stalls("offers-of-all-awaited", "a dead member's offers are awaited each time (F86)")
             .in(
                 TransferRule.class,

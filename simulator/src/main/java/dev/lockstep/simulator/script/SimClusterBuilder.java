@@ -45,6 +45,7 @@ public final class SimClusterBuilder {
   private Set<String> ignored = Set.of();
   private int batch = 64;
   private int fsync = 50;
+  private int install = 20;
   private long seed = 1;
   private Timing timing = new Timing(100_000, 3, 25_000, 12_500, 0);
   private Budgets budgets = Budgets.defaults();
@@ -131,6 +132,12 @@ public final class SimClusterBuilder {
   /** Mean time of an fsync in microseconds, for scripts in which something happens meanwhile. */
   public SimClusterBuilder fsync(int micros) {
     fsync = micros;
+    return this;
+  }
+
+  /** The mean time that a service takes to install a transferred state. */
+  public SimClusterBuilder install(int micros) {
+    install = micros;
     return this;
   }
 
@@ -272,7 +279,7 @@ public final class SimClusterBuilder {
                 2,
                 0,
                 0,
-                20,
+                install,
                 false,
                 geography))
         .workload(

@@ -15,6 +15,8 @@ import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Gives checkpoints to those who ask: what there is, and pieces as the budget of each allows. */
 public final class CheckpointServer {
@@ -38,6 +40,9 @@ public final class CheckpointServer {
 
   /** Questions for pieces of each peer that wait for its budget. */
   private final PeerTable<ArrayDeque<FetchPiece>> waiting;
+
+  /** By peer, the instance of the last checkpoint that it fetched a piece of. */
+  private final Map<Integer, Long> lastFetched = new TreeMap<>();
 
   private int waitingCount;
   private long nextLook = Long.MAX_VALUE;
@@ -66,7 +71,7 @@ public final class CheckpointServer {
     if (!costs.charge(from, Cost.QUESTION)) {
       return;
     }
-    checkpoints.onSought();
+    checkpoints.onSought(lastFetched.getOrDefault(from, 0L));
     List<Message.Offer> offers = new ArrayList<>();
     for (KeptCheckpoint each : checkpoints.kept()) {
       if (each.instance <= views.lastInstanceOf(from)) {
@@ -119,6 +124,7 @@ public final class CheckpointServer {
       return;
     }
     checkpoints.onAsked(one);
+    lastFetched.put(to, one.instance);
     if (index == FetchPiece.MANIFEST) {
       charge(to, one, 1024 + 32L * one.manifest.size());
       out.send(to, new Message.ManifestOf(one.manifest, one.certificates));

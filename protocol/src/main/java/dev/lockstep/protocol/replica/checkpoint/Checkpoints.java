@@ -215,9 +215,17 @@ public final class Checkpoints implements DeliveryListener {
             loggedAtLast, kept.lastEntry().getValue().manifest.contentBytes());
   }
 
-  /** A peer is in a state transfer. */
-  void onSought() {
+  /**
+   * A peer is in a state transfer, so it still needs the log after the checkpoint that it fetched.
+   *
+   * @param fetched the instance of that checkpoint, or 0
+   */
+  void onSought(long fetched) {
     soughtAt = clock.now();
+    KeptCheckpoint taken = kept.get(fetched);
+    if (taken != null && rule.keepsLogThroughTransfer()) {
+      taken.onFollowed(clock.now(), pinnedMicros);
+    }
   }
 
   /** Whether one is under way; the next one has to wait. */
@@ -328,14 +336,17 @@ public final class Checkpoints implements DeliveryListener {
   }
 
   /**
-   * Somebody asks for decisions from here on: if it took the checkpoint before them, that stays,
-   * and with it the log, until its state is proved. Others take their checkpoints, and cut their
-   * logs, faster than a large state or its decisions travel.
+   * Somebody asks for decisions from here on: if it took a checkpoint before them, that stays, and
+   * with it the log, until it has passed the newest one. Others take their checkpoints, and cut
+   * their logs, faster than a large state or its decisions travel.
    */
   public void onFollowed(long from) {
     Map.Entry<Long, KeptCheckpoint> before = kept.lowerEntry(from);
     if (before != null) {
       before.getValue().onFollowed(clock.now(), pinnedMicros);
+      if (from <= kept.lastKey()) {
+        kept.firstEntry().getValue().onFollowed(clock.now(), pinnedMicros);
+      }
     }
   }
 

@@ -55,7 +55,7 @@ final class KeptCheckpoint {
     askedAt = nowMicros;
   }
 
-  /** Whoever takes it has it by now, and asks for a decision after it. */
+  /** Whoever takes it still needs the decisions after it. */
   void onFollowed(long nowMicros, long pinnedMicros) {
     if (nowMicros - askedAt < pinnedMicros) {
       askedAt = nowMicros;

@@ -87,6 +87,51 @@ class CheckpointsTest {
     assertThat(dropped()).contains("release 30, release 50, release 70").contains("release 10");
   }
 
+  /** Trace F93. A peer that installs a state asks only for offers. A liar may do so for ever. */
+  @Test
+  void theLogStaysForALimitedTimeWhileItsReaderAsksForOffers() {
+    parts.takeUpTo(30);
+    parts.server.onFetchPiece(3, new FetchPiece(10, 0));
+    repeatFor(50, () -> parts.server.onFetchOffers(3));
+    parts.takeUpTo(50);
+    assertThat(parts.facts.log.firstStored()).isEqualTo(11);
+    repeatFor(5, () -> parts.server.onFetchOffers(3));
+    parts.takeUpTo(70);
+    assertThat(parts.facts.log.firstStored()).isEqualTo(51);
+  }
+
+  @Test
+  void aPeerThatAsksForOffersKeepsOnlyWhatItReadLast() {
+    parts.takeUpTo(30);
+    parts.server.onFetchPiece(2, new FetchPiece(10, 0));
+    parts.server.onFetchPiece(3, new FetchPiece(10, 0));
+    parts.server.onFetchPiece(3, new FetchPiece(30, 0));
+    repeatFor(10, () -> parts.server.onFetchOffers(3));
+    parts.takeUpTo(70);
+    assertThat(parts.facts.log.firstStored()).isEqualTo(31);
+  }
+
+  /** The next truncation would drop everything up to the checkpoint that is now the newest. */
+  @Test
+  void theLogStaysUntilItsReaderHasPassedTheNewestCheckpoint() {
+    parts.takeUpTo(30);
+    parts.server.onFetchPiece(3, new FetchPiece(10, 0));
+    parts.takeUpTo(50);
+    repeatFor(10, () -> parts.server.onFollowed(50));
+    parts.takeUpTo(70);
+    assertThat(parts.facts.log.firstStored()).isEqualTo(11);
+    repeatFor(10, () -> parts.server.onFollowed(71));
+    parts.takeUpTo(90);
+    assertThat(parts.facts.log.firstStored()).isEqualTo(71);
+  }
+
+  private void repeatFor(int seconds, Runnable question) {
+    for (int i = 0; i < seconds; i++) {
+      parts.facts.at(parts.facts.clock.now() + 1_000_000);
+      question.run();
+    }
+  }
+
   /**
    * The answer for a state that was given up must not pass for one of another state that has
    * reached the same instance meanwhile.

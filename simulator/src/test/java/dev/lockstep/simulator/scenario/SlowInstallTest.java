@@ -1,0 +1,83 @@
+package dev.lockstep.simulator.scenario;
+
+import static dev.lockstep.simulator.scenario.Scenario.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.histories.KvOperation;
+import dev.lockstep.protocol.port.Event;
+import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
+import dev.lockstep.simulator.adversary.catalogue.Adversaries;
+import dev.lockstep.simulator.script.Call;
+import dev.lockstep.simulator.script.MessageRule;
+import dev.lockstep.simulator.script.ScriptedClient;
+import dev.lockstep.simulator.script.SimCluster;
+import dev.lockstep.simulator.script.SimClusterBuilder;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Trace F93. While C installs a state, it asks for neither pieces nor decisions. The others take
+ * several checkpoints meanwhile, and its source must still have the decisions after that state.
+ */
+class SlowInstallTest {
+  private static final int C = 2;
+
+  private SimCluster cluster;
+  private ScriptedClient alice;
+
+  @Test
+  void oneTransferIsEnough() {
+    returnUnderLoad(SimCluster.withReplicas(4));
+    assertLevelAfterOneTransfer();
+  }
+
+  @Test
+  void oneTransferIsEnoughInCrashMode() {
+    returnUnderLoad(SimCluster.withReplicas(3).crashMode());
+    assertLevelAfterOneTransfer();
+  }
+
+  @Test
+  void aLiarThatHoldsOldCheckpointsDoesNotPreventIt() {
+    returnUnderLoad(SimCluster.withReplicas(4).behaves(3, Adversaries.create("transfer-flood")));
+    assertThat(cluster.replica(C).lastDelivered()).isEqualTo(Scenario.last(cluster));
+    cluster.finish();
+  }
+
+  @Test
+  void itNeverCatchesUpIfTheSourceDropsTheLog() {
+    returnUnderLoad(
+        SimCluster.withReplicas(4)
+            .variant(Broken.mutant("log-dropped-during-install"))
+            .unchecked());
+    assertThat(cluster.replica(C).count(Event.TRANSFER_INSTALLED)).isGreaterThan(2);
+    assertThat(cluster.replica(C).lastDelivered()).isLessThan(Scenario.last(cluster));
+  }
+
+  private void returnUnderLoad(SimClusterBuilder builder) {
+    Budgets usual = Budgets.defaults();
+    Budgets noCache =
+        new Budgets(usual.peerRequests(), usual.peerBytes(), 1, usual.transferBytes());
+    cluster = builder.checkpoints(20, 64).budgets(noCache).install((int) (5 * SECOND)).start();
+    alice = Scenario.client(cluster, "alice");
+    MessageRule cut = cluster.isolate(C);
+    serveFor(3 * SECOND);
+    cut.stop();
+    serveFor(20 * SECOND);
+  }
+
+  private void serveFor(long micros) {
+    long end = cluster.now() + micros;
+    for (int i = 0; cluster.now() < end; i++) {
+      Call call = alice.submit(KvOperation.add(i % 40, 1));
+      cluster.runUntil(call::hasResult, 10 * SECOND);
+      cluster.runFor(SECOND / 40);
+    }
+  }
+
+  private void assertLevelAfterOneTransfer() {
+    assertThat(cluster.replica(C).count(Event.TRANSFER_INSTALLED)).isEqualTo(1);
+    assertThat(cluster.replica(C).count(Event.TRANSFER_DONE)).isEqualTo(1);
+    assertThat(cluster.replica(C).lastDelivered()).isEqualTo(Scenario.last(cluster));
+    cluster.finish();
+  }
+}
