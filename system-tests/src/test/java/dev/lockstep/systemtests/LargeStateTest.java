@@ -28,7 +28,7 @@ class LargeStateTest {
   private static final int VALUE_BYTES = 1_000;
   private static final long PERIOD = 2_000;
   private static final int WINDOW_SECONDS = 10;
-  private static final Duration PATIENCE = Duration.ofSeconds(240);
+  private static final Duration PATIENCE = Duration.ofSeconds(480);
 
   @TempDir Path folder;
 
@@ -86,7 +86,7 @@ class LargeStateTest {
   }
 
   @Test
-  @Timeout(900)
+  @Timeout(1500)
   void aWipedReplicaReturnsToAGigabyteUnderLoad() throws Exception {
     try (ProcessCluster cluster =
         ProcessCluster.builder(folder.resolve("cluster"), LargeKeyValueService.class)
@@ -127,6 +127,8 @@ class LargeStateTest {
       rate("four replicas again");
       running = false;
       assertThat(failures).isEmpty();
+      awaitEvents(replica, "transfer_installed", 1);
+      assertThat(events(replica, "transfer_installed")).as(replica.logTail()).isLessThan(2);
       for (int id = 0; id < cluster.size(); id++) {
         report(
             "replica %d: %d MB resident", id, cluster.replica(id).residentBytes().orElse(0L) >> 20);

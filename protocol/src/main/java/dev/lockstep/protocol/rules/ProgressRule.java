@@ -200,4 +200,12 @@ public interface ProgressRule {
   default boolean endsTrickle(long goneFor, long statusPeriod) {
     return goneFor > 160 * statusPeriod;
   }
+
+  /**
+   * How long a replica prefers slow decisions to a new transfer, after one of this duration. The
+   * backlog grows with that duration, and often only the state's source still has it (trace F94).
+   */
+  default long graceAfterTransfer(long duration) {
+    return 2 * duration;
+  }
 }

@@ -169,6 +169,17 @@ final class CatchUpMutants {
                 })
             .onlyIn(
                 "SlowInstallTest", "the load of a drawn run ends, and then a transfer succeeds"),
+        stalls("no-grace-after-transfer", "each pause of the source costs a new transfer (F94)")
+            .in(
+                ProgressRule.class,
+                new ProgressRule() {
+                  @Override
+                  public long graceAfterTransfer(long duration) {
+                    return 0;
+                  }
+                })
+            .onlyIn(
+                "SlowInstallTest", "the pauses of a drawn run end, and then a transfer succeeds"),
         stalls("offers-of-all-awaited", "a dead member's offers are awaited each time (F86)")
             .in(
                 TransferRule.class,

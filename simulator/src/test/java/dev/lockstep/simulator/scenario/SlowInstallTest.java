@@ -4,6 +4,7 @@ import static dev.lockstep.simulator.scenario.Scenario.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.histories.KvOperation;
+import dev.lockstep.protocol.message.Message;
 import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.simulator.adversary.catalogue.Adversaries;
@@ -53,7 +54,93 @@ class SlowInstallTest {
     assertThat(cluster.replica(C).lastDelivered()).isLessThan(Scenario.last(cluster));
   }
 
+  /** Trace F94. */
+  @Test
+  void aPauseOfTheOnlySourceCostsNoSecondTransfer() {
+    silenceSourceAfterInstall(SimCluster.withReplicas(4), SECOND);
+    assertLevelAfterOneTransfer();
+  }
+
+  @Test
+  void neitherDoesItOnceTheStateIsVerified() {
+    silenceSourceAfterInstall(SimCluster.withReplicas(3).crashMode(), SECOND);
+    assertLevelAfterOneTransfer();
+  }
+
+  @Test
+  void itCostsOneWithoutGrace() {
+    silenceSourceAfterInstall(
+        SimCluster.withReplicas(4).variant(Broken.mutant("no-grace-after-transfer")).unchecked(),
+        SECOND);
+    assertThat(cluster.replica(C).count(Event.TRANSFER_INSTALLED)).isEqualTo(2);
+  }
+
+  @Test
+  void aSourceThatStaysSilentIsReplaced() {
+    silenceSourceAfterInstall(SimCluster.withReplicas(4), 15 * SECOND);
+    assertThat(cluster.replica(C).count(Event.TRANSFER_INSTALLED)).isEqualTo(2);
+    assertThat(cluster.replica(C).lastDelivered()).isEqualTo(Scenario.last(cluster));
+    cluster.finish();
+  }
+
+  /** C itself holds back deliveries while it hashes its state. */
+  @Test
+  void aSlowHashDoesNotCountAgainstTheSource() {
+    int source = chooseSource(SimCluster.withReplicas(4));
+    MessageRule decisions =
+        cluster.hold(said -> said.isFrom(C) && said.is(Message.FetchDecisions.class));
+    serveUntilInstalled();
+    cluster.replica(C).stallDisk(5 * SECOND);
+    decisions.release();
+    serveFor(9 * SECOND / 2);
+    MessageRule silence = cluster.drop(said -> said.isFrom(source) && said.isTo(C));
+    serveFor(SECOND / 4);
+    silence.stop();
+    serveFor(10 * SECOND);
+    assertLevelAfterOneTransfer();
+  }
+
+  private void silenceSourceAfterInstall(SimClusterBuilder builder, long micros) {
+    int source = chooseSource(builder);
+    MessageRule silence =
+        cluster.drop(said -> said.isFrom(source) && said.isTo(C) && hasInstalled());
+    serveUntilInstalled();
+    serveFor(micros);
+    silence.stop();
+    serveFor(10 * SECOND);
+  }
+
+  private int chooseSource(SimClusterBuilder builder) {
+    fallBehind(builder);
+    MessageRule questions =
+        cluster.hold(
+            said ->
+                said.isFrom(C)
+                    && said.message() instanceof Message.FetchPiece fetch
+                    && fetch.instance() <= Scenario.last(cluster));
+    cluster.runUntil(() -> !questions.taken().isEmpty(), SECOND);
+    int source = questions.taken().get(0).to();
+    questions.release();
+    return source;
+  }
+
+  private void serveUntilInstalled() {
+    while (!hasInstalled()) {
+      assertThat(cluster.now()).isLessThan(20 * SECOND);
+      serveFor(1);
+    }
+  }
+
+  private boolean hasInstalled() {
+    return cluster.replica(C).count(Event.TRANSFER_INSTALLED) > 0;
+  }
+
   private void returnUnderLoad(SimClusterBuilder builder) {
+    fallBehind(builder);
+    serveFor(20 * SECOND);
+  }
+
+  private void fallBehind(SimClusterBuilder builder) {
     Budgets usual = Budgets.defaults();
     Budgets noCache =
         new Budgets(usual.peerRequests(), usual.peerBytes(), 1, usual.transferBytes());
@@ -62,7 +149,6 @@ class SlowInstallTest {
     MessageRule cut = cluster.isolate(C);
     serveFor(3 * SECOND);
     cut.stop();
-    serveFor(20 * SECOND);
   }
 
   private void serveFor(long micros) {

@@ -82,6 +82,16 @@ final class Archives {
     return false;
   }
 
+  /** Whether a peer had the decision when it last spoke, however long ago. */
+  boolean anybodyClaimed(long instance) {
+    for (int i = 0; i < archives.size(); i++) {
+      if (archives.at(i).first <= instance && instance <= archives.at(i).last) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Those who have delivered the instance and dropped its decision. */
   VoteSet droppedBy(long instance) {
     VoteSet dropped = views.installing().none();

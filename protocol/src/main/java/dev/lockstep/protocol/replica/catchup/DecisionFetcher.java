@@ -58,8 +58,6 @@ public final class DecisionFetcher implements DeliveryListener {
   /** How much longer than a single answer a whole range may take. */
   private static final int RANGE_PATIENCE = 4;
 
-  private static final int MOST_STRETCH = 64;
-
   /** What one peer was asked for. */
   private static final class Range {
     final long from;
@@ -94,7 +92,7 @@ public final class DecisionFetcher implements DeliveryListener {
   private final RequestPool pool;
   private final Timeouts timeouts;
   private final long fetchPeriodMicros;
-  private final long statusPeriodMicros;
+  private final CatchUpPatience catchUp;
   private final Sources sources;
   private final RangeTimes times = new RangeTimes();
   private final ProgressRule rule;
@@ -115,12 +113,6 @@ public final class DecisionFetcher implements DeliveryListener {
   private boolean wasLevel;
 
   private long deliveredAt;
-
-  /** When the next decision was last not known to be gone. */
-  private long inReachAt;
-
-  /** By how much the time for a trickle has grown since this replica was last level. */
-  private int stretch = 1;
 
   /** When no distant peer was ahead for the last time. */
   private long levelAt = Long.MIN_VALUE;
@@ -155,7 +147,7 @@ public final class DecisionFetcher implements DeliveryListener {
     this.timeouts = timeouts;
     this.rule = rule;
     this.fetchPeriodMicros = fetchPeriodMicros;
-    this.statusPeriodMicros = statusPeriodMicros;
+    catchUp = new CatchUpPatience(clock, rule, statusPeriodMicros);
     patienceMicros = 4 * fetchPeriodMicros;
     sources = new Sources(self, views, clock, patienceMicros);
     archives = new Archives(self, views, clock, sources, Peers.FRESH_PERIODS * statusPeriodMicros);
@@ -165,7 +157,7 @@ public final class DecisionFetcher implements DeliveryListener {
     nextLook = clock.now() + fetchPeriodMicros;
     // Nobody had a chance to send anything yet.
     deliveredAt = clock.now();
-    inReachAt = clock.now();
+    catchUp.onInReach();
   }
 
   public long nextDeadline() {
@@ -392,16 +384,15 @@ public final class DecisionFetcher implements DeliveryListener {
   }
 
   private boolean isStuck() {
-    return isDropped() && clock.now() - deliveredAt > patienceMicros;
+    long pause = clock.now() - deliveredAt;
+    return isDropped()
+        && pause > patienceMicros
+        && !(catchUp.toleratesPause(pause) && archives.anybodyClaimed(log.last() + 1));
   }
 
   /** Whether they have said so for a long time, whatever was delivered meanwhile. */
   public boolean isTrickling() {
-    return isDropped() && views.certified().byzantine() && isLongOutOfReach();
-  }
-
-  private boolean isLongOutOfReach() {
-    return rule.endsTrickle((clock.now() - inReachAt) / stretch, statusPeriodMicros);
+    return isDropped() && views.certified().byzantine() && catchUp.isOver();
   }
 
   private boolean isDropped() {
@@ -413,6 +404,11 @@ public final class DecisionFetcher implements DeliveryListener {
     return !archives.anybodyHas(log.last() + 1) && isStuck();
   }
 
+  /** A state took so long to fetch and install, which another one would take too. */
+  public void onTransferred(long micros) {
+    catchUp.onTransferred(micros);
+  }
+
   /** This replica goes on from somewhere else. */
   private void restart() {
     ranges.clear();
@@ -420,9 +416,7 @@ public final class DecisionFetcher implements DeliveryListener {
     sources.forgetQuestions();
     sources.pardonAll();
     deliveredAt = clock.now();
-    // The decisions after a large state are many, and may be slow although their source is correct.
-    stretch = isLongOutOfReach() ? Math.min(MOST_STRETCH, 2 * stretch) : stretch;
-    inReachAt = clock.now();
+    catchUp.onAdopted();
     catching = true;
     pump();
   }
@@ -443,14 +437,16 @@ public final class DecisionFetcher implements DeliveryListener {
 
   public void onTime() {
     if (!isDropped()) {
-      inReachAt = clock.now();
+      catchUp.onInReach();
     }
     boolean look = clock.now() >= nextLook;
     boolean expired = expire();
     if (look) {
       nextLook = clock.now() + fetchPeriodMicros;
       wasLevel = archives.highest() <= log.last();
-      stretch = archives.reachedByOneCorrect() <= log.last() ? 1 : stretch;
+      if (archives.reachedByOneCorrect() <= log.last()) {
+        catchUp.onLevel();
+      }
       if (wasLevel && !timeouts.distances().isLocal()) {
         levelAt = clock.now();
       }

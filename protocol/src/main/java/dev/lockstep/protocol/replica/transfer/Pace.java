@@ -20,6 +20,8 @@ final class Pace {
   /** When the candidate must be here, in microseconds. */
   private long dueAt;
 
+  private long begunAt;
+
   /**
    * @param patienceMicros how long a question may take
    */
@@ -33,8 +35,14 @@ final class Pace {
   void begin(Candidate candidate) {
     long seconds = Math.max(0, candidates.bytes(candidate)) / LEAST_RATE;
     long micros = BEGINNING * patienceMicros + Math.min(seconds, Integer.MAX_VALUE) * 1_000_000;
+    begunAt = clock.now();
     dueAt =
         clock.now() + (micros << Math.min(MOST_DOUBLINGS, candidates.failures(candidate.source())));
+  }
+
+  /** The microseconds since the candidate was first asked for. */
+  long elapsed() {
+    return clock.now() - begunAt;
   }
 
   /** Whether it should be here by now. A liar cannot stretch a transfer any further. */

@@ -74,10 +74,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
   private Candidate candidate;
   private boolean lastWasGone; // nobody had the last candidate any more
 
-  /**
-   * Highest instance delivered before the state became tentative: nothing below is ever taken
-   * (RULES 26).
-   */
+  /** The last delivery before the state became tentative: nothing below is taken (RULES 26). */
   private long floor;
 
   /** The newest view that was decided before the state became tentative. */
@@ -186,7 +183,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
       proof.begin();
       look("the decisions of others do not reach back");
     } else if (phases.is(Phase.PROVING)
-        && (decisions.isGone()
+        && (decisions.isGone() && !checkpoints.isTaking() // its hash may yet prove the state
             || decisions.isTrickling() && candidates.hasTrusted(peers.highestHeard()))) {
       giveUp("what comes after the state is gone, or comes too slowly");
     }
@@ -437,6 +434,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     proof.add(adoption.complete(), candidate.hash());
     phases.moveTo(Phase.PROVING, "the service has taken it up");
     patience.begin();
+    decisions.onTransferred(pace.elapsed());
     life.onAdopted(instance);
     evaluate();
   }

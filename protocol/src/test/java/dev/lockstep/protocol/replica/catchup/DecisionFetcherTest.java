@@ -211,6 +211,21 @@ class DecisionFetcherTest {
     assertThat(periodsUntilATrickle()).isBetween(160, 165);
   }
 
+  /** Trace F94. */
+  @Test
+  void aLongTransferAllowsALongCatchUpOnce() {
+    fetcher.start();
+    fetcher.onTransferred(400 * PartFixture.PERIOD);
+    fetcher.onAdopted(0);
+    assertThat(periodsUntilATrickle()).isBetween(800, 805);
+
+    fetcher.onClaim(1, 0);
+    fetcher.onClaim(3, 0);
+    facts.advance(PartFixture.PERIOD);
+    fetcher.onTime();
+    assertThat(periodsUntilATrickle()).isBetween(160, 165);
+  }
+
   private int periodsUntilATrickle() {
     int periods = 0;
     while (periods < 1000 && !fetcher.isTrickling()) {
