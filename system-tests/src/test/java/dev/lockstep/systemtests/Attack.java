@@ -2,6 +2,7 @@ package dev.lockstep.systemtests;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,6 +21,9 @@ final class Attack implements AutoCloseable {
       }
     }
   }
+
+  /** For a cluster to notice. Throttled reads may fill a send buffer of 64 MiB at only 1 MB/s. */
+  static final Duration PATIENCE = Duration.ofMinutes(4);
 
   private static final String NAME = "attack";
 

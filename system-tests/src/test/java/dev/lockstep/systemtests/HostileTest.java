@@ -19,7 +19,6 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -49,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The attackers run on the same machine as everything else and have as much of its processors as
  * they can get, so all that is asserted is that the cluster goes on; the figures are printed.
  */
-@Timeout(180)
+@Timeout(360)
 class HostileTest {
   private static final int CLIENTS = 12;
 
@@ -68,9 +67,6 @@ class HostileTest {
 
   private static final long SETTLING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long RESIDENT_BYTES_MOST = 900L << 20;
-
-  /** Throttled reads fill a send buffer of 64 MiB at about 1 MB/s on a slow machine. */
-  private static final Duration UNTIL_NOTICED = Duration.ofMinutes(4);
 
   @TempDir static Path folder;
 
@@ -157,7 +153,7 @@ class HostileTest {
         long began = System.nanoTime();
         during = during.plus(sample());
         share = (Attack.processorNanos() - used) / (double) (System.nanoTime() - began);
-        Clusters.await("the cluster notices: " + name, UNTIL_NOTICED, noticed);
+        Clusters.await("the cluster notices: " + name, Attack.PATIENCE, noticed);
         summary = attack.summary();
       }
       if (!besideFirst) {
@@ -473,7 +469,6 @@ class HostileTest {
 
   @Test
   @Tag("slow")
-  @Timeout(360)
   void clientThatNeverReadsItsReplies() throws Exception {
     String[] entries = new String[90];
     Arrays.fill(entries, "x".repeat(1000));
