@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class SlowInstallTest {
   private static final int C = 2;
 
+  private long installMicros = 5 * SECOND;
   private SimCluster cluster;
   private ScriptedClient alice;
 
@@ -87,16 +88,36 @@ class SlowInstallTest {
   @Test
   void aSlowHashDoesNotCountAgainstTheSource() {
     int source = chooseSource(SimCluster.withReplicas(4));
-    MessageRule decisions =
-        cluster.hold(said -> said.isFrom(C) && said.is(Message.FetchDecisions.class));
-    serveUntilInstalled();
-    cluster.replica(C).stallDisk(5 * SECOND);
-    decisions.release();
+    stallDiskAfterInstall(5 * SECOND);
     serveFor(9 * SECOND / 2);
     MessageRule silence = cluster.drop(said -> said.isFrom(source) && said.isTo(C));
     serveFor(SECOND / 4);
     silence.stop();
     serveFor(10 * SECOND);
+    assertLevelAfterOneTransfer();
+  }
+
+  @Test
+  void aSlowHashLeavesTimeForTheBacklog() {
+    installMicros = SECOND;
+    int source = chooseSource(SimCluster.withReplicas(4));
+    stallDiskAfterInstall(8 * SECOND);
+    serveFor(SECOND / 10);
+    MessageRule backlog =
+        cluster.drop(
+            said ->
+                said.isTo(C)
+                    && !said.is(Message.Status.class)
+                    && !said.is(Message.Fetched.class)
+                    && !said.is(Message.Offers.class));
+    MessageRule questions =
+        cluster.drop(said -> said.isTo(source) && said.is(Message.FetchDecisions.class));
+    serveFor(9 * SECOND);
+    assertThat(cluster.replica(C).count(Event.TRANSFER_DONE)).isEqualTo(1);
+    backlog.stop();
+    questions.stop();
+    serveFor(3 * SECOND);
+    assertThat(cluster.replica(C).count(Event.TRANSFER_BEGUN)).isEqualTo(1);
     assertLevelAfterOneTransfer();
   }
 
@@ -108,6 +129,14 @@ class SlowInstallTest {
     serveFor(micros);
     silence.stop();
     serveFor(10 * SECOND);
+  }
+
+  private void stallDiskAfterInstall(long micros) {
+    MessageRule decisions =
+        cluster.hold(said -> said.isFrom(C) && said.is(Message.FetchDecisions.class));
+    serveUntilInstalled();
+    cluster.replica(C).stallDisk(micros);
+    decisions.release();
   }
 
   private int chooseSource(SimClusterBuilder builder) {
@@ -144,7 +173,7 @@ class SlowInstallTest {
     Budgets usual = Budgets.defaults();
     Budgets noCache =
         new Budgets(usual.peerRequests(), usual.peerBytes(), 1, usual.transferBytes());
-    cluster = builder.checkpoints(20, 64).budgets(noCache).install((int) (5 * SECOND)).start();
+    cluster = builder.checkpoints(20, 64).budgets(noCache).install((int) installMicros).start();
     alice = Scenario.client(cluster, "alice");
     MessageRule cut = cluster.isolate(C);
     serveFor(3 * SECOND);

@@ -25,6 +25,9 @@ final class CatchUpPatience {
   /** The time that the last transfer has earned its source; 0 once this replica is level. */
   private long grace;
 
+  private long groupLast;
+  private long groupMovedAt;
+
   CatchUpPatience(Clock clock, ProgressRule rule, long statusPeriod) {
     this.clock = clock;
     this.rule = rule;
@@ -35,9 +38,16 @@ final class CatchUpPatience {
     inReachAt = clock.now();
   }
 
-  void onLevel() {
-    stretch = 1;
-    grace = 0;
+  /** Notes the last instance that f+1 peers have reached, and this replica's own. */
+  void onProgress(long ofGroup, long own) {
+    if (ofGroup > groupLast) {
+      groupLast = ofGroup;
+      groupMovedAt = clock.now();
+    }
+    if (ofGroup <= own) {
+      stretch = 1;
+      grace = 0;
+    }
   }
 
   void onTransferred(long duration) {
@@ -50,9 +60,13 @@ final class CatchUpPatience {
     onInReach();
   }
 
-  /** Whether deliveries no longer count as progress. */
+  /**
+   * Whether deliveries no longer count as progress. A group that stands still may need this
+   * replica, so it grants no grace.
+   */
   boolean isOver() {
-    return isLongOutOfReach() && clock.now() - inReachAt > grace;
+    boolean standsStill = rule.endsTrickle(clock.now() - groupMovedAt, statusPeriod);
+    return isLongOutOfReach() && (standsStill || clock.now() - inReachAt > grace);
   }
 
   /** Whether a source is still awaited after so long without a delivery. */

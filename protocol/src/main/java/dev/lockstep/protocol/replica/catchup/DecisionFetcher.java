@@ -404,7 +404,7 @@ public final class DecisionFetcher implements DeliveryListener {
     return !archives.anybodyHas(log.last() + 1) && isStuck();
   }
 
-  /** A state took so long to fetch and install, which another one would take too. */
+  /** The transfer of the installed state has taken so long, which another one would take too. */
   public void onTransferred(long micros) {
     catchUp.onTransferred(micros);
   }
@@ -444,9 +444,7 @@ public final class DecisionFetcher implements DeliveryListener {
     if (look) {
       nextLook = clock.now() + fetchPeriodMicros;
       wasLevel = archives.highest() <= log.last();
-      if (archives.reachedByOneCorrect() <= log.last()) {
-        catchUp.onLevel();
-      }
+      catchUp.onProgress(archives.reachedByOneCorrect(), log.last());
       if (wasLevel && !timeouts.distances().isLocal()) {
         levelAt = clock.now();
       }

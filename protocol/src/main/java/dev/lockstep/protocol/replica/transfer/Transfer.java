@@ -481,6 +481,7 @@ public final class Transfer implements DeliveryListener, DeliveryGate {
     if (voice.isHalted()) {
       return;
     }
+    decisions.onTransferred(pace.elapsed());
     end("it is proved");
     checkpoints.adopt(published);
     out.count(Event.TRANSFER_DONE);

@@ -217,7 +217,7 @@ class DecisionFetcherTest {
     fetcher.start();
     fetcher.onTransferred(400 * PartFixture.PERIOD);
     fetcher.onAdopted(0);
-    assertThat(periodsUntilATrickle()).isBetween(800, 805);
+    assertThat(periodsUntilATrickle(1)).isBetween(800, 805);
 
     fetcher.onClaim(1, 0);
     fetcher.onClaim(3, 0);
@@ -226,12 +226,26 @@ class DecisionFetcherTest {
     assertThat(periodsUntilATrickle()).isBetween(160, 165);
   }
 
+  /** A liar gives its state slowly, and then stops voting. */
+  @Test
+  void aLongTransferAllowsNoLongStallOfTheGroup() {
+    fetcher.start();
+    fetcher.onTransferred(400 * PartFixture.PERIOD);
+    fetcher.onAdopted(0);
+    assertThat(periodsUntilATrickle()).isBetween(160, 165);
+  }
+
   private int periodsUntilATrickle() {
+    return periodsUntilATrickle(0);
+  }
+
+  private int periodsUntilATrickle(long decisionsPerPeriod) {
     int periods = 0;
     while (periods < 1000 && !fetcher.isTrickling()) {
       for (int peer : facts.out.others()) {
-        fetcher.onClaim(peer, 1000);
-        fetcher.onFetched(peer, new Message.Fetched(1, 1, 500, 1000));
+        long last = 1000 + periods * decisionsPerPeriod;
+        fetcher.onClaim(peer, last);
+        fetcher.onFetched(peer, new Message.Fetched(1, 1, 500, last));
       }
       facts.advance(PartFixture.PERIOD);
       fetcher.onTime();
