@@ -184,6 +184,7 @@ final class Inbox implements MessageHandler {
     parts.peers.onStatus(from, status);
     parts.clocks.onTold(from, status.clockMicros());
     parts.fetcher.onClaim(from, status.lastDelivered());
+    parts.checkpointServer.onStatus(from, status.lastDelivered());
     parts.returns.onHeard(from);
     parts.stops.onStatus(from, status);
     parts.status.onStatus(from, status);
@@ -192,7 +193,6 @@ final class Inbox implements MessageHandler {
   @Override
   public void onFetchDecisions(int from, Message.FetchDecisions fetch) {
     parts.server.onFetch(from, fetch);
-    parts.checkpointServer.onFollowed(fetch.from());
   }
 
   @Override

@@ -39,8 +39,8 @@ public interface TransferRule {
   }
 
   /**
-   * Whether a source keeps the log after a checkpoint while the peer that fetched it asks only for
-   * offers, as it does while it installs, hashes or publishes the state (trace F93).
+   * Whether a source keeps the log after a checkpoint while the peer that fetched it installs the
+   * state and catches up (trace F93).
    */
   default boolean keepsLogThroughTransfer() {
     return true;

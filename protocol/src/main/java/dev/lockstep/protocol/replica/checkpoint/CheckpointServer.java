@@ -15,8 +15,6 @@ import dev.lockstep.protocol.view.ViewHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Gives checkpoints to those who ask: what there is, and pieces as the budget of each allows. */
 public final class CheckpointServer {
@@ -40,9 +38,6 @@ public final class CheckpointServer {
 
   /** Questions for pieces of each peer that wait for its budget. */
   private final PeerTable<ArrayDeque<FetchPiece>> waiting;
-
-  /** By peer, the instance of the last checkpoint that it fetched a piece of. */
-  private final Map<Integer, Long> lastFetched = new TreeMap<>();
 
   private int waitingCount;
   private long nextLook = Long.MAX_VALUE;
@@ -71,7 +66,7 @@ public final class CheckpointServer {
     if (!costs.charge(from, Cost.QUESTION)) {
       return;
     }
-    checkpoints.onSought(lastFetched.getOrDefault(from, 0L));
+    checkpoints.onSought(from);
     List<Message.Offer> offers = new ArrayList<>();
     for (KeptCheckpoint each : checkpoints.kept()) {
       if (each.instance <= views.lastInstanceOf(from)) {
@@ -123,8 +118,7 @@ public final class CheckpointServer {
       out.send(to, new Message.Piece(fetch.instance(), index, Bytes.EMPTY));
       return;
     }
-    checkpoints.onAsked(one);
-    lastFetched.put(to, one.instance);
+    checkpoints.onFetched(to, one);
     if (index == FetchPiece.MANIFEST) {
       charge(to, one, 1024 + 32L * one.manifest.size());
       out.send(to, new Message.ManifestOf(one.manifest, one.certificates));
@@ -148,9 +142,9 @@ public final class CheckpointServer {
     one.onGiven(to, bytes);
   }
 
-  /** See {@link Checkpoints#onFollowed}. */
-  public void onFollowed(long from) {
-    checkpoints.onFollowed(from);
+  /** The peer says how far it is, and so whether it still needs the log that is held for it. */
+  public void onStatus(int from, long lastDelivered) {
+    checkpoints.onStatus(from, lastDelivered);
   }
 
   /** Storage read a piece for a peer. */

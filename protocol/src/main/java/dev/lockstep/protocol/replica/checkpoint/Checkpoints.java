@@ -21,7 +21,6 @@ import dev.lockstep.protocol.state.CheckpointSchedule;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewHistory;
 import java.util.Collection;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -60,6 +59,7 @@ public final class Checkpoints implements DeliveryListener {
   private final int pieceBytes;
   private final long pinnedMicros;
   private final ExtraCheckpoints extra;
+  private final LogHolds holds;
   private final TreeMap<Long, KeptCheckpoint> kept = new TreeMap<>();
 
   /** The instance at which one is being taken, or 0. */
@@ -120,6 +120,7 @@ public final class Checkpoints implements DeliveryListener {
     this.rule = rule;
     this.pieceBytes = pieceBytes;
     this.pinnedMicros = pinnedMicros;
+    holds = new LogHolds(clock, pinnedMicros);
     extra = new ExtraCheckpoints(this, views, log, peers, clock);
   }
 
@@ -215,17 +216,10 @@ public final class Checkpoints implements DeliveryListener {
             loggedAtLast, kept.lastEntry().getValue().manifest.contentBytes());
   }
 
-  /**
-   * A peer is in a state transfer, so it still needs the log after the checkpoint that it fetched.
-   *
-   * @param fetched the instance of that checkpoint, or 0
-   */
-  void onSought(long fetched) {
+  /** A peer is in a state transfer. */
+  void onSought(int peer) {
+    holds.onTransferring(peer);
     soughtAt = clock.now();
-    KeptCheckpoint taken = kept.get(fetched);
-    if (taken != null && rule.keepsLogThroughTransfer()) {
-      taken.onFollowed(clock.now(), pinnedMicros);
-    }
   }
 
   /** Whether one is under way; the next one has to wait. */
@@ -332,22 +326,21 @@ public final class Checkpoints implements DeliveryListener {
 
   /** Somebody takes this one. */
   void onAsked(KeptCheckpoint one) {
-    one.onAsked(clock.now(), pinnedMicros);
+    boolean isSurplus = kept.size() > KEPT && one.instance == kept.firstKey();
+    one.onAsked(clock.now(), pinnedMicros, isSurplus);
   }
 
-  /**
-   * Somebody asks for decisions from here on: if it took a checkpoint before them, that stays, and
-   * with it the log, until it has passed the newest one. Others take their checkpoints, and cut
-   * their logs, faster than a large state or its decisions travel.
-   */
-  public void onFollowed(long from) {
-    Map.Entry<Long, KeptCheckpoint> before = kept.lowerEntry(from);
-    if (before != null) {
-      before.getValue().onFollowed(clock.now(), pinnedMicros);
-      if (from <= kept.lastKey()) {
-        kept.firstEntry().getValue().onFollowed(clock.now(), pinnedMicros);
-      }
+  /** The peer takes this one, and will need the log after it. */
+  void onFetched(int peer, KeptCheckpoint one) {
+    onAsked(one);
+    if (rule.keepsLogThroughTransfer()) {
+      holds.onFetched(peer, one.instance, one.pinDeadline(pinnedMicros));
     }
+  }
+
+  /** The peer says how far it is. */
+  void onStatus(int peer, long lastDelivered) {
+    holds.onStatus(peer, !kept.isEmpty() && lastDelivered < kept.lastKey());
   }
 
   /** Keeps the newest ones, and before them the oldest if somebody takes that. */
@@ -364,7 +357,7 @@ public final class Checkpoints implements DeliveryListener {
       storage.releaseCheckpoint(needless.instance);
     }
     if (kept.size() >= KEPT) {
-      truncate(kept.firstKey() + 1);
+      truncate(Math.min(kept.firstKey() + 1, holds.firstNeeded()));
     }
   }
 

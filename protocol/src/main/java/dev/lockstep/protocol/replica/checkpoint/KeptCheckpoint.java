@@ -24,7 +24,7 @@ final class KeptCheckpoint {
   /** How many of its bytes each peer was given. */
   private final Map<Integer, Long> given = new HashMap<>();
 
-  /** When somebody asked last for a piece of it, or for what follows it; in microseconds. */
+  /** When somebody asked last for a piece of it, in microseconds. */
   private long askedAt = Long.MIN_VALUE / 2;
 
   /** When somebody asked for it first after nobody had for long, in microseconds. */
@@ -47,19 +47,16 @@ final class KeptCheckpoint {
     return given.getOrDefault(peer, 0L) >= manifest.bytes();
   }
 
-  /** Somebody takes it. */
-  void onAsked(long nowMicros, long pinnedMicros) {
-    if (nowMicros - askedAt >= pinnedMicros) {
+  /**
+   * Somebody takes it.
+   *
+   * @param isSurplus whether only its pin keeps it; then its time never starts again (trace F95)
+   */
+  void onAsked(long nowMicros, long pinnedMicros, boolean isSurplus) {
+    if (!isSurplus && nowMicros - askedAt >= pinnedMicros) {
       pinnedSince = nowMicros;
     }
     askedAt = nowMicros;
-  }
-
-  /** Whoever takes it still needs the decisions after it. */
-  void onFollowed(long nowMicros, long pinnedMicros) {
-    if (nowMicros - askedAt < pinnedMicros) {
-      askedAt = nowMicros;
-    }
   }
 
   /**
@@ -67,7 +64,11 @@ final class KeptCheckpoint {
    * It may take a second for each megabyte and {@link #MOST_PINNED} times what it may be silent.
    */
   boolean isPinned(long nowMicros, long pinnedMicros) {
-    return nowMicros - askedAt < pinnedMicros
-        && nowMicros - pinnedSince < MOST_PINNED * pinnedMicros + manifest.bytes();
+    return nowMicros - askedAt < pinnedMicros && nowMicros < pinDeadline(pinnedMicros);
+  }
+
+  /** When the pin ends at the latest, in microseconds. */
+  long pinDeadline(long pinnedMicros) {
+    return pinnedSince + MOST_PINNED * pinnedMicros + manifest.bytes();
   }
 }

@@ -70,7 +70,7 @@ class CheckpointsTest {
   }
 
   /**
-   * Who has taken it needs the decisions after it to prove its state: both stay while it asks for
+   * Who has taken it needs the decisions after it to prove its state: they stay while it lacks
    * them, however many checkpoints are taken meanwhile. But not for ever.
    */
   @Test
@@ -80,7 +80,7 @@ class CheckpointsTest {
     long next = 50;
     for (; parts.facts.log.firstStored() == 11; next += 20) {
       parts.facts.at(parts.facts.clock.now() + 5_000_000);
-      checkpoints.onFollowed(11);
+      checkpoints.onStatus(3, 10);
       parts.takeUpTo(next);
     }
     assertThat(next).isBetween(200L, 300L);
@@ -117,12 +117,48 @@ class CheckpointsTest {
     parts.takeUpTo(30);
     parts.server.onFetchPiece(3, new FetchPiece(10, 0));
     parts.takeUpTo(50);
-    repeatFor(10, () -> parts.server.onFollowed(50));
+    repeatFor(10, () -> parts.server.onStatus(3, 49));
     parts.takeUpTo(70);
     assertThat(parts.facts.log.firstStored()).isEqualTo(11);
-    repeatFor(10, () -> parts.server.onFollowed(71));
+    repeatFor(10, () -> parts.server.onStatus(3, 70));
     parts.takeUpTo(90);
     assertThat(parts.facts.log.firstStored()).isEqualTo(71);
+  }
+
+  @Test
+  void aPeerThatInstallsDoesNotDisplaceTheCheckpointThatAnotherFetches() {
+    parts.takeUpTo(30);
+    parts.server.onFetchPiece(3, new FetchPiece(10, 0));
+    dropped();
+    repeatFor(10, () -> parts.server.onFetchOffers(3));
+    parts.server.onFetchPiece(2, new FetchPiece(30, 0));
+    parts.takeUpTo(70);
+    assertThat(dropped()).isEqualTo("release 10");
+  }
+
+  @Test
+  void theLogOutlastsAPauseOfItsReaderButNotItsDeath() {
+    parts.takeUpTo(30);
+    parts.server.onFetchPiece(3, new FetchPiece(10, 0));
+    parts.server.onStatus(3, 10);
+    parts.facts.advance(20_000_000);
+    parts.takeUpTo(50);
+    assertThat(parts.facts.log.firstStored()).isEqualTo(11);
+    parts.facts.advance(10_000_000);
+    parts.takeUpTo(70);
+    assertThat(parts.facts.log.firstStored()).isEqualTo(51);
+  }
+
+  /** Trace F95. */
+  @Test
+  void aLiarGainsNoTimeByPausingBetweenItsQuestions() {
+    parts.takeUpTo(30);
+    for (long next = 50; next <= 170; next += 20) {
+      parts.facts.advance(10_000_000);
+      parts.server.onFetchPiece(3, new FetchPiece(10, 0));
+      parts.takeUpTo(next);
+    }
+    assertThat(parts.facts.log.firstStored()).isEqualTo(151);
   }
 
   private void repeatFor(int seconds, Runnable question) {
