@@ -65,7 +65,10 @@ public record Condition(Code code, String message) {
     TIME_AHEAD(Severity.WARNING, "Nothing. The group's time converges by itself."),
     RESULTS_VARY(Severity.WARNING, "Make the service deterministic, or implement VaryingReplies."),
     CERTIFICATE_EXPIRING(Severity.WARNING, "Renew it with 'lockstep client-cert'."),
-    SERVICE_WARNING(Severity.WARNING, "See that application's page of the manual.");
+    SERVICE_WARNING(Severity.WARNING, "See that application's page of the manual."),
+    TRANSFER_REPEATS(
+        Severity.WARNING,
+        "Reduce the writes until it is ready, and check its disk, CPU and network.");
 
     private final Severity severity;
     private final String remedy;

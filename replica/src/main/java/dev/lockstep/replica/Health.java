@@ -32,7 +32,8 @@ final class Health {
           Code.TOO_FEW_VOTERS,
           Code.MEMBER_UNAVAILABLE,
           Code.LINK_BROKEN,
-          Code.LINK_POOR);
+          Code.LINK_POOR,
+          Code.TRANSFER_REPEATS);
 
   private final int self;
   private final MemberWatch members;
@@ -43,6 +44,7 @@ final class Health {
   private final Streak probing = new Streak();
   private final Streak unexecuted = new Streak();
   private final Lag lag = new Lag(System::nanoTime);
+  private final TransferAttempts attempts = new TransferAttempts();
   private final Set<Code> logged = new TreeSet<>();
 
   Health(int self, MemberWatch members, VoteLog log, DiskProbe probe, ServiceWatch service) {
@@ -70,6 +72,8 @@ final class Health {
     probing.lookAt(probe.awaited());
     unexecuted.lookAt(core.inspect().executing());
     lag.look(core.lastDelivered(), members.highestHeard(core), counts(conditions));
+    boolean isNear = members.highestHeard(core) - core.lastDelivered() < Lag.NEAR;
+    attempts.look(core.status().transfer(), isNear && counts(conditions));
     Set<Code> codes = conditions.stream().map(Condition::code).collect(Collectors.toSet());
     // The peers see the other conditions for themselves.
     boolean isFaulty =
@@ -104,6 +108,9 @@ final class Health {
     List<Condition> all = new ArrayList<>(ofState(now).stream().toList());
     Optional<String> behind = lag.reason(now.lag(), !now.hasRightClock());
     behind.map(Code.BEHIND::because).ifPresent(all::add);
+    if (now.state() == ReplicaStatus.State.TRANSFERRING || behind.isPresent()) {
+      attempts.reason().map(Code.TRANSFER_REPEATS::because).ifPresent(all::add);
+    }
     // The peers' clocks seem slow while their heartbeats queue behind the decisions that it
     // fetches.
     if (now.clockRemarkOrNull() != null && behind.isEmpty()) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Lag {
   /** After its start, a replica must come this near once: a rollout then stops the next one. */
-  private static final int NEAR = 32;
+  static final int NEAR = 32;
 
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(5);
