@@ -335,6 +335,7 @@ public final class Checkpoints implements DeliveryListener {
     onAsked(one);
     if (rule.keepsLogThroughTransfer()) {
       holds.onFetched(peer, one.instance, one.pinDeadline(pinnedMicros));
+      log.setFirstHeld(Math.min(log.firstHeld(), one.instance + 1));
     }
   }
 
@@ -357,7 +358,8 @@ public final class Checkpoints implements DeliveryListener {
       storage.releaseCheckpoint(needless.instance);
     }
     if (kept.size() >= KEPT) {
-      truncate(Math.min(kept.firstKey() + 1, holds.firstNeeded()));
+      log.setFirstHeld(holds.firstNeeded());
+      truncate(Math.min(kept.firstKey() + 1, log.firstHeld()));
     }
   }
 

@@ -73,6 +73,9 @@ public final class DecisionLog {
 
   private long checkpointBytes;
 
+  /** The oldest decision that a peer needs after the checkpoint that it has fetched. */
+  private long firstHeld = Long.MAX_VALUE;
+
   /** What was appended since a checkpoint was last begun. */
   private long uncoveredBytes;
 
@@ -195,12 +198,29 @@ public final class DecisionLog {
     passed.dropBelow(firstAhead());
     long needed = stores ? last : firstAhead();
     uncoveredBytes += entry.bytes;
-    while (bytes > (!stores && first > checkpoint ? budgetAfterCheckpoint() : budget)
-        && first < needed) {
+    while (bytes > budgetFrom(first) && first < needed) {
       bytes -= ring[index(first)].bytes;
       ring[index(first)] = null;
       first++;
     }
+  }
+
+  private long budgetFrom(long instance) {
+    boolean followsCheckpoint = instance > checkpoint || instance >= firstHeld;
+    return !stores && followsCheckpoint ? budgetAfterCheckpoint() : budget;
+  }
+
+  /** What {@link #setFirstHeld} was last given, or {@link Long#MAX_VALUE}. */
+  public long firstHeld() {
+    return firstHeld;
+  }
+
+  /**
+   * Peers need the decisions from here on (trace F93). Without storage, these share the budget of
+   * those after the newest checkpoint.
+   */
+  public void setFirstHeld(long instance) {
+    firstHeld = instance;
   }
 
   private long budgetAfterCheckpoint() {

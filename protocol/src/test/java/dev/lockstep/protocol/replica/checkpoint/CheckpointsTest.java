@@ -149,6 +149,17 @@ class CheckpointsTest {
     assertThat(parts.facts.log.firstStored()).isEqualTo(51);
   }
 
+  @Test
+  void theLogInMemoryLearnsWhenAHoldBeginsAndEnds() {
+    parts.takeUpTo(30);
+    parts.server.onFetchPiece(3, new FetchPiece(10, 0));
+    parts.server.onFetchPiece(2, new FetchPiece(30, 0));
+    assertThat(parts.facts.log.firstHeld()).isEqualTo(11);
+    parts.facts.advance(10_000_000);
+    parts.takeUpTo(50);
+    assertThat(parts.facts.log.firstHeld()).isEqualTo(Long.MAX_VALUE);
+  }
+
   /** Trace F95. */
   @Test
   void aLiarGainsNoTimeByPausingBetweenItsQuestions() {

@@ -208,4 +208,21 @@ class DecisionLogTest {
     appendMebibytes(log, 1);
     assertThat(log.firstGivable()).as("memory stays bounded").isGreaterThan(checkpoint + 1);
   }
+
+  /** Trace F93. */
+  @Test
+  void withoutStorageAPeerHoldsOlderDecisionsWithinTheSameBound() {
+    DecisionLog log = new DecisionLog(1, 1, false);
+    log.setFirstHeld(1);
+    appendMebibytes(log, 15);
+    long checkpoint = log.last();
+    log.onCheckpoint(checkpoint, 100);
+    appendMebibytes(log, 1);
+    assertThat(log.firstGivable()).isOne();
+    appendMebibytes(log, 1);
+    assertThat(log.firstGivable()).isEqualTo(2049);
+    log.setFirstHeld(Long.MAX_VALUE);
+    appendMebibytes(log, 1);
+    assertThat(log.firstGivable()).isEqualTo(checkpoint + 1);
+  }
 }
