@@ -24,7 +24,7 @@ final class TransferAttempts {
     if (hasCaughtUp) {
       instance = 0;
       attempts = 0;
-    } else if (transfer.instance() > instance) {
+    } else if (transfer.instance() != 0 && transfer.instance() != instance) {
       instance = transfer.instance();
       attempts = before + 1;
     }

@@ -21,6 +21,12 @@ class TransferAttemptsTest {
   }
 
   @Test
+  void aLiarsHighOfferDoesNotStopTheCount() {
+    fetch(Long.MAX_VALUE, 10, 20, 30);
+    assertThat(attempts.reason()).isPresent();
+  }
+
+  @Test
   void attemptsAddUpUntilTheReplicaHasCaughtUp() {
     fetch(10, 20, 30);
     attempts.look(TransferStatus.NONE, false);
