@@ -262,6 +262,9 @@ class ClusterCommandsTest {
     assertThat(run("kv", dir(), "put", "key", "after").code).isZero();
     assertThat(run("kv", dir(), "get", "key").out).contains("after");
 
+    // A running replica would write to the file, or repair it, while the test changes it.
+    assertThat(run("down", dir()).code).isZero();
+    assertThat(run("log", cluster().resolve("replica-1").toString(), "verify").code).isZero();
     Path segment = cluster().resolve("replica-1/data/log-0000000001.seg");
     byte[] bytes = Files.readAllBytes(segment);
     bytes[700] ^= 1;
