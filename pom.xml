@@ -119,6 +119,7 @@
 
     <accp.version>2.5.0</accp.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
@@ -496,6 +497,11 @@
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
         <version>3.55.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.jsqlparser</groupId>

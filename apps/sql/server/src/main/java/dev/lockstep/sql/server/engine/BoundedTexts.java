@@ -71,6 +71,7 @@ public final class BoundedTexts {
     }
     int count = Math.max(0, times);
     check((long) text.length() * count);
+    AllocationMeter.beforeArray(text.length() * count, Character.BYTES);
     return text.repeat(count);
   }
 
@@ -143,16 +144,28 @@ public final class BoundedTexts {
     StringBuilder result = new StringBuilder();
     try {
       Matcher matcher = Pattern.compile(pattern, flags(flags)).matcher(text);
+      long references = by.chars().filter(each -> each == '$').count();
       while (matcher.find()) {
+        AllocationMeter.charge(
+            (by.length() + references * longestGroup(matcher)) * Character.BYTES);
         matcher.appendReplacement(result, by);
         check(result.length());
       }
+      AllocationMeter.beforeArray(text.length(), Character.BYTES);
       return matcher.appendTail(result).toString();
     } catch (PatternSyntaxException e) {
       throw DbException.getJdbcSQLException(ErrorCode.LIKE_ESCAPE_ERROR_1, pattern);
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
       throw DbException.getJdbcSQLException(ErrorCode.LIKE_ESCAPE_ERROR_1, by);
     }
+  }
+
+  private static int longestGroup(Matcher matcher) {
+    int longest = 0;
+    for (int group = 0; group <= matcher.groupCount(); group++) {
+      longest = Math.max(longest, matcher.end(group) - matcher.start(group));
+    }
+    return longest;
   }
 
   private static int flags(String letters) throws SQLException {

@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server.engine;
 
+import dev.lockstep.sql.message.SqlDescription;
 import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
@@ -29,6 +30,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class H2Engine extends JdbcEngine {
   private static final Logger LOG = LoggerFactory.getLogger(H2Engine.class);
+
+  static {
+    if (!H2Agent.install()) {
+      LOG.warn("a query on H2 can fill this heap; start Java with -javaagent:lockstep.jar");
+    }
+  }
 
   /** {@code org.h2.engine.Constants.TRANSACTION_SNAPSHOT}. */
   private static final int SNAPSHOT_ISOLATION = 6;
@@ -244,7 +251,8 @@ public final class H2Engine extends JdbcEngine {
         cancelled = false;
       }
       try {
-        return super.execute(sql, parameters, maxRows, keys);
+        return H2Statements.run(
+            connection(), sql, () -> super.execute(sql, parameters, maxRows, keys));
       } catch (SQLException e) {
         if (ended() && e.getErrorCode() == ErrorCode.LOCK_TIMEOUT_1) {
           throw new SQLException(
@@ -256,6 +264,12 @@ public final class H2Engine extends JdbcEngine {
       } finally {
         ended();
       }
+    }
+
+    /** H2 computes constant expressions while it prepares a statement. */
+    @Override
+    public SqlDescription describe(String sql) throws SQLException {
+      return H2Statements.run(connection(), sql, () -> super.describe(sql));
     }
 
     /** Whether it was cancelled; this thread is not interrupted any more by that. */

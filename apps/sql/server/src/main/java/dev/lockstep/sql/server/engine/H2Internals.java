@@ -2,6 +2,7 @@ package dev.lockstep.sql.server.engine;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.ref.Reference;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -16,6 +17,7 @@ import org.h2.index.Cursor;
 import org.h2.mvstore.type.DataType;
 import org.h2.schema.Sequence;
 import org.h2.util.DateTimeUtils;
+import org.h2.util.SmallLRUCache;
 import org.h2.value.ValueTimestampTimeZone;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ final class H2Internals {
       field(SessionLocal.class, "commandStartOrEnd", Instant.class);
 
   private static final VarHandle RANDOM = field(SessionLocal.class, "random", Random.class);
+
+  private static final VarHandle PLANS =
+      field(SessionLocal.class, "queryCache", SmallLRUCache.class);
 
   // Sequence.modify would check the cache size, which overflows for INCREMENT BY -1.
   private static final VarHandle BASE = field(Sequence.class, "baseValue", long.class);
@@ -48,6 +53,8 @@ final class H2Internals {
 
   private static final Field MERGE_ORDER =
       finalField("org.h2.mvstore.tx.TransactionMap$RepeatableIterator", "keyType");
+
+  private static final Field STRING_CACHE = finalField("org.h2.util.StringUtils", "softCache");
 
   private H2Internals() {}
 
@@ -90,6 +97,26 @@ final class H2Internals {
       return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
           .findVarHandle(owner, name, type);
     } catch (ReflectiveOperationException e) {
+      throw otherVersion(e);
+    }
+  }
+
+  /** Empties a session's own caches of plans. A closed connection has no session. */
+  static void dropPlans(@Nullable SessionLocal session) {
+    if (session != null) {
+      PLANS.set(session, (SmallLRUCache<?, ?>) null);
+      session.clearViewIndexCache();
+      session.getViewIndexCache(true).clear(); // that of derived tables
+    }
+  }
+
+  /** Unlike H2's own {@code clearCache}, this is safe while statements run. */
+  static void clearStringCache() {
+    try {
+      if (STRING_CACHE.get(null) instanceof Reference<?> cache) {
+        cache.clear();
+      }
+    } catch (IllegalAccessException e) {
       throw otherVersion(e);
     }
   }

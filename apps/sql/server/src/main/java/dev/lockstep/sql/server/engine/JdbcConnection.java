@@ -362,6 +362,15 @@ final class JdbcConnection {
     }
   }
 
+  /** Closes the prepared statements with this text. */
+  void forget(String sql) {
+    for (Key key : List.copyOf(prepared.keySet())) {
+      if (key.sql.equals(sql)) {
+        close(prepared.remove(key));
+      }
+    }
+  }
+
   private void closeStatements() {
     prepared.values().forEach(JdbcConnection::close);
     prepared.clear();

@@ -1,6 +1,5 @@
 package dev.lockstep.sql.server.engine;
 
-import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SqlColumn;
 import dev.lockstep.sql.message.SqlRows;
 import java.math.BigDecimal;
@@ -22,9 +21,6 @@ import java.util.UUID;
 
 /** Results of JDBC as values that are the same on every replica. */
 final class JdbcRows {
-  /** Results larger than this are refused: they are held whole, several times. */
-  static final long RESULT_BYTES_MAX = 32L << 20;
-
   /** The types whose values stay objects where the others are text. */
   private static final Set<String> EXACT =
       Set.of("bool", "bytea", "oid", "int2", "int4", "int8", "smallserial", "serial", "bigserial");
@@ -77,24 +73,17 @@ final class JdbcRows {
   static SqlRows read(ResultSet results, List<SqlColumn> columns, boolean offsets, boolean asText)
       throws SQLException {
     List<Object[]> rows = new ArrayList<>();
-    long bytes = 0;
+    ResultSize size = new ResultSize();
     while (results.next()) {
-      Object[] row = row(results, columns, offsets, asText);
-      bytes += ResultHash.encoded(row).length;
-      if (bytes > RESULT_BYTES_MAX) {
-        throw new SQLException(
-            "the result has more than "
-                + (RESULT_BYTES_MAX >> 20)
-                + " MiB; ask for it in parts, with LIMIT or a condition on the key",
-            "54000");
-      }
+      Object[] row = row(results, columns, offsets, asText, size);
+      size.addRow(row);
       rows.add(row);
     }
     return new SqlRows(columns, rows);
   }
 
   private static Object[] row(
-      ResultSet results, List<SqlColumn> columns, boolean offsets, boolean asText)
+      ResultSet results, List<SqlColumn> columns, boolean offsets, boolean asText, ResultSize size)
       throws SQLException {
     Object[] row = new Object[columns.size()];
     for (int i = 0; i < row.length; i++) {
@@ -102,13 +91,19 @@ final class JdbcRows {
           asText && !EXACT.contains(columns.get(i).typeName())
               ? results.getString(i + 1)
               : value(
-                  results, i + 1, columns.get(i).jdbcType(), columns.get(i).typeName(), offsets);
+                  results,
+                  i + 1,
+                  columns.get(i).jdbcType(),
+                  columns.get(i).typeName(),
+                  offsets,
+                  size);
+      size.addValue(row[i]);
     }
     return row;
   }
 
   private static Object value(
-      ResultSet results, int index, int type, String typeName, boolean offsets)
+      ResultSet results, int index, int type, String typeName, boolean offsets, ResultSize size)
       throws SQLException {
     Object value =
         switch (type) {
@@ -132,7 +127,7 @@ final class JdbcRows {
           case Types.TIMESTAMP -> timestamp(results, index, typeName);
           case Types.TIMESTAMP_WITH_TIMEZONE ->
               offsets ? results.getObject(index, OffsetDateTime.class) : utc(results, index);
-          case Types.ARRAY -> array(results.getArray(index), offsets);
+          case Types.ARRAY -> array(results.getArray(index), offsets, size);
           default ->
               typeName.equalsIgnoreCase("uuid")
                   ? results.getObject(index, UUID.class)
@@ -177,7 +172,7 @@ final class JdbcRows {
   }
 
   /** Not by {@link Array#getArray}, with which H2 would make Java objects of a client's bytes. */
-  private static Object array(Array array, boolean offsets) throws SQLException {
+  private static Object array(Array array, boolean offsets, ResultSize size) throws SQLException {
     if (array == null) {
       return null;
     }
@@ -185,7 +180,10 @@ final class JdbcRows {
     try (ResultSet each = array.getResultSet()) {
       while (each.next()) {
         ResultSetMetaData of = each.getMetaData();
-        elements.add(value(each, 2, of.getColumnType(2), of.getColumnTypeName(2), offsets));
+        Object element =
+            value(each, 2, of.getColumnType(2), of.getColumnTypeName(2), offsets, size);
+        size.addValue(element);
+        elements.add(element);
       }
     }
     return elements.toArray();

@@ -61,6 +61,24 @@ class H2EngineTest extends EngineContract {
     }
   }
 
+  /** H2's plan keeps the rows of the last round, and would answer with them. */
+  @Test
+  void aRecursiveQueryThatFailedFailsAgain() throws SQLException {
+    String query =
+        "WITH RECURSIVE r (n) AS (SELECT 3 UNION ALL SELECT n - n / n FROM r) SELECT n FROM r";
+    engine.define("", "CREATE VIEW down AS " + query);
+    for (int i = 0; i < 4; i++) {
+      EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
+      try {
+        assertThatThrownBy(() -> run(transaction, "SELECT n FROM down"))
+            .isInstanceOfSatisfying(
+                SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("22012"));
+      } finally {
+        transaction.rollback();
+      }
+    }
+  }
+
   /** H2 ends a database in this way when a write fails. Its file then lacks the latest commits. */
   @Test
   void aDatabaseThatHasEndedIsNotOpenedAgain(@TempDir Path folder) throws Exception {
