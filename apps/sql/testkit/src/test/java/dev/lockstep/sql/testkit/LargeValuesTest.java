@@ -9,6 +9,7 @@ import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.client.SqlVariant;
 import dev.lockstep.sql.server.engine.H2Agent;
+import dev.lockstep.sql.server.engine.H2Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -25,9 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Queries that would fill the heap within a few rows, in a JVM that then exits as a replica does.
- */
+/** Statements that would fill the heap, in a JVM that then exits as a replica does. */
 @Timeout(330)
 class LargeValuesTest {
   private static final String ROWS = " FROM t, SYSTEM_RANGE(1, 4000)";
@@ -62,18 +61,24 @@ class LargeValuesTest {
   }
 
   @Test
-  void theyFailAndTheReplicaGoesOn() throws Exception {
-    runWith("-Xmx192m -XX:+UseParallelGC -XX:MaxNewSize=64m");
+  void queriesFailAndTheReplicaGoesOn() throws Exception {
+    runWith("-Xmx192m -XX:+UseParallelGC -XX:MaxNewSize=64m", "queries");
+  }
+
+  @Test
+  @Tag("slow")
+  void anAutoCommitChangeMayWriteMoreThanTheHeapHolds() throws Exception {
+    runWith("-Xmx384m -XX:+UseParallelGC -XX:MaxNewSize=32m", "change");
   }
 
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"-Xmx256m -XX:+UseG1GC", "-Xmx768m -XX:+UseParallelGC"})
-  void alsoWithOtherHeaps(String options) throws Exception {
-    runWith(options);
+  void queriesFailWithOtherHeapsToo(String options) throws Exception {
+    runWith(options, "queries");
   }
 
-  private void runWith(String options) throws Exception {
+  private void runWith(String options, String scenario) throws Exception {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
     manifest.getMainAttributes().putValue("Premain-Class", H2Agent.class.getName());
@@ -84,6 +89,7 @@ class LargeValuesTest {
     command.addAll(List.of(options.split(" ")));
     command.addAll(List.of("-javaagent:" + agent, "-XX:+ExitOnOutOfMemoryError"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), getClass().getName()));
+    command.addAll(List.of(folder.toString(), scenario));
     Path log = folder.resolve("log");
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -95,35 +101,52 @@ class LargeValuesTest {
     }
   }
 
-  public static void main(String[] arguments) throws SQLException {
-    try (LocalSqlCluster cluster = LocalSqlCluster.builder().size(1, 0).start()) {
+  public static void main(String[] arguments) throws Exception {
+    H2Engine engine = H2Engine.inFile(Path.of(arguments[0], "lockstep"));
+    try (LocalSqlCluster cluster =
+        LocalSqlCluster.builder().size(1, 0).engine(id -> engine).start()) {
       SqlSession session =
           cluster
-              .newClient(new SqlClientSettings(SqlVariant.OPTIMISED, 60_000, 60_000, 16))
+              .newClient(new SqlClientSettings(SqlVariant.OPTIMISED, 120_000, 120_000, 16))
               .openSession();
-      run(session, "CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR)");
-      run(session, "INSERT INTO t VALUES (1, REPEAT('x', 3000000))");
-      assertThat(value(session, "SELECT MAX(LENGTH(s || x)) FROM t, SYSTEM_RANGE(1, 100)"))
-          .as("a query that makes more garbage than the heap holds")
-          .isEqualTo(3_000_003L);
-      long before = usedMib();
-      for (String query : QUERIES) {
-        System.out.printf("%.150s%n", query);
-        assertRefused(session, query);
-        assertThat(usedMib()).as("its memory is free again").isLessThan(before + 16);
+      if (arguments[1].equals("queries")) {
+        query(session);
+      } else {
+        change(session);
       }
-      for (int i = 10; i < 20; i++) {
-        assertThat(value(session, "SELECT LENGTH(v) FROM (SELECT s || " + i + " v FROM t)"))
-            .isEqualTo(3_000_002L);
-      }
-      assertThat(usedMib()).as("queries that fit leave nothing behind").isLessThan(before + 16);
-      assertRefused(session, "UPDATE t SET s = (" + QUERIES.get(0) + ")");
-      session.setAutoCommit(false);
-      run(session, "DELETE FROM t");
-      assertRefused(session, QUERIES.get(0));
-      assertThat(value(session, "SELECT LENGTH(s) FROM t")).isEqualTo(3_000_000L);
       assertThat(cluster.endings()).isEmpty();
     }
+  }
+
+  private static void change(SqlSession session) throws SQLException {
+    run(session, "CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR)");
+    run(session, "INSERT INTO t SELECT x, '' FROM SYSTEM_RANGE(1, 100000)");
+    run(session, "UPDATE t SET s = LPAD(id, 4000)");
+    assertThat(value(session, "SELECT MIN(LENGTH(s)) FROM t")).isEqualTo(4000L);
+  }
+
+  private static void query(SqlSession session) throws SQLException {
+    run(session, "CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR)");
+    run(session, "INSERT INTO t VALUES (1, REPEAT('x', 3000000))");
+    assertThat(value(session, "SELECT MAX(LENGTH(s || x)) FROM t, SYSTEM_RANGE(1, 100)"))
+        .as("a query that makes more garbage than the heap holds")
+        .isEqualTo(3_000_003L);
+    long before = usedMib();
+    for (String query : QUERIES) {
+      System.out.printf("%.150s%n", query);
+      assertRefused(session, query);
+      assertThat(usedMib()).as("its memory is free again").isLessThan(before + 16);
+    }
+    for (int i = 10; i < 20; i++) {
+      assertThat(value(session, "SELECT LENGTH(v) FROM (SELECT s || " + i + " v FROM t)"))
+          .isEqualTo(3_000_002L);
+    }
+    assertThat(usedMib()).as("queries that fit leave nothing behind").isLessThan(before + 16);
+    assertRefused(session, "UPDATE t SET s = (" + QUERIES.get(0) + ")");
+    session.setAutoCommit(false);
+    run(session, "DELETE FROM t");
+    assertRefused(session, QUERIES.get(0));
+    assertThat(value(session, "SELECT LENGTH(s) FROM t")).isEqualTo(3_000_000L);
   }
 
   private static long usedMib() {

@@ -22,7 +22,7 @@ public final class AllocationMeter {
   private boolean refused;
   private long uncheckedBytes;
 
-  /** Prepares or executes a client's statement. */
+  /** Prepares or executes a client's statement, or goes through the rows that it wrote. */
   interface Call<T> {
     T run() throws SQLException;
   }

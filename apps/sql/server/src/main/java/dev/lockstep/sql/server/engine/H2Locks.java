@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,12 +30,29 @@ import org.jspecify.annotations.NullMarked;
 final class H2Locks {
   private final SessionLocal session;
   private final Set<RowLock> locks = new HashSet<>();
+  private final Map<Table, String> names = new HashMap<>();
+  private final Map<ConstraintReferential, Difference> removedParents = new LinkedHashMap<>();
+  private final Map<ConstraintReferential, Difference> addedChildren = new LinkedHashMap<>();
 
   H2Locks(SessionLocal session) {
     this.session = session;
   }
 
-  Set<RowLock> found() {
+  Set<RowLock> found() throws SQLException {
+    removedParents.forEach(
+        (reference, removed) -> {
+          String name = nameOf(reference);
+          removed
+              .byKey
+              .keySet()
+              .forEach(key -> locks.add(new RowLock(name, key, RowLock.Mode.UPDATE)));
+        });
+    for (Map.Entry<ConstraintReferential, Difference> each : addedChildren.entrySet()) {
+      String name = nameOf(each.getKey());
+      for (Value[] added : each.getValue().byKey.values()) {
+        locks.add(new RowLock(name, parentKey(each.getKey(), added), RowLock.Mode.REFERENCE));
+      }
+    }
     return locks;
   }
 
@@ -45,55 +62,56 @@ final class H2Locks {
         Arrays.stream(values).map(Value::getString).collect(Collectors.joining("\0")));
   }
 
-  /** Adds the locks for the old and the new versions of the rows that were written to a table. */
-  void add(TableInfo info, List<Row> before, List<Row> after) throws SQLException {
+  /** Takes the old (-1) or the new (1) version of a written row. Only its keys are kept. */
+  void add(TableInfo info, Row row, int sign) {
     Table table =
         session.getDatabase().getSchema(info.schema()).getTableOrView(session, info.name());
-    Column[] key =
-        info.primaryKey().isEmpty()
-            ? table.getColumns()
-            : info.primaryKey().stream().map(table::getColumn).toArray(Column[]::new);
-    before.forEach(
-        row ->
-            locks.add(
-                new RowLock(
-                    info.qualified(), keyOf(values(row, key)), RowLock.Mode.NO_KEY_UPDATE)));
+    if (sign < 0) {
+      Column[] key =
+          info.primaryKey().isEmpty()
+              ? table.getColumns()
+              : info.primaryKey().stream().map(table::getColumn).toArray(Column[]::new);
+      String name = names.computeIfAbsent(table, any -> info.qualified());
+      locks.add(new RowLock(name, keyOf(values(row, key)), RowLock.Mode.NO_KEY_UPDATE));
+    }
     for (Constraint constraint : table.getConstraints()) {
       if (constraint instanceof ConstraintReferential reference
           && reference.getTable().getCheckForeignKeyConstraints()
           && reference.getRefTable().getCheckForeignKeyConstraints()) {
-        add(table, reference, before, after);
+        if (reference.getRefTable() == table) {
+          removedParents
+              .computeIfAbsent(reference, any -> new Difference())
+              .add(values(row, columns(reference.getRefColumns())), sign < 0);
+        }
+        if (reference.getTable() == table) {
+          addedChildren
+              .computeIfAbsent(reference, any -> new Difference())
+              .add(values(row, columns(reference.getColumns())), sign > 0);
+        }
       }
     }
   }
 
-  private void add(Table table, ConstraintReferential reference, List<Row> before, List<Row> after)
-      throws SQLException {
-    String name =
-        reference.getSQL(HasSQL.DEFAULT_SQL_FLAGS) + " of " + H2Catalog.name(reference.getTable());
-    if (reference.getRefTable() == table) {
-      for (long removed : onlyIn(before, after, columns(reference.getRefColumns())).keySet()) {
-        locks.add(new RowLock(name, removed, RowLock.Mode.UPDATE));
-      }
-    }
-    if (reference.getTable() == table) {
-      for (Value[] added : onlyIn(after, before, columns(reference.getColumns())).values()) {
-        locks.add(new RowLock(name, parentKey(reference, added), RowLock.Mode.REFERENCE));
-      }
-    }
+  private static String nameOf(ConstraintReferential reference) {
+    return reference.getSQL(HasSQL.DEFAULT_SQL_FLAGS)
+        + " of "
+        + H2Catalog.name(reference.getTable());
   }
 
-  /** The values without null that some rows have in the columns, and others do not. */
-  private static Map<Long, Value[]> onlyIn(List<Row> rows, List<Row> others, Column[] columns) {
-    Map<Long, Value[]> found = new HashMap<>();
-    for (Row row : rows) {
-      Value[] values = values(row, columns);
-      if (!Arrays.asList(values).contains(ValueNull.INSTANCE)) {
-        found.put(keyOf(values), values);
+  /** The values without null that the included rows have, and the excluded ones do not. */
+  private static final class Difference {
+    private final Map<Long, Value[]> byKey = new HashMap<>();
+    private final Set<Long> excluded = new HashSet<>();
+
+    void add(Value[] values, boolean included) {
+      long key = keyOf(values);
+      if (!included) {
+        excluded.add(key);
+        byKey.remove(key);
+      } else if (!excluded.contains(key) && !Arrays.asList(values).contains(ValueNull.INSTANCE)) {
+        byKey.put(key, values);
       }
     }
-    others.forEach(row -> found.remove(keyOf(values(row, columns))));
-    return found;
   }
 
   /** Read from the parent, because equal values may be written differently, as 1 and 1.0 are. */

@@ -7,16 +7,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.h2.engine.SessionLocal;
 import org.h2.mvstore.tx.Transaction;
-import org.h2.mvstore.tx.TransactionStore;
 import org.h2.result.Row;
 import org.h2.schema.Sequence;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** A transaction's part of {@link H2Control}. Written rows are read from H2's undo log. */
 @NullMarked
 final class H2TransactionControl extends RowWriter implements TransactionControl {
+  /** About what is kept of each written row: its key and its lock. */
+  private static final int BYTES_PER_ROW = 128;
+
   private final H2Control control;
   private final SessionLocal session;
   private final H2Values values;
@@ -62,56 +61,69 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
   }
 
   @Override
-  public Recording stopRecording(int bytesMax) {
-    Transaction transaction = session.getTransaction();
-    Map<String, TableInfo> tables = control.layout().byMap();
-    Map<String, Map<Object, Object>> before = rowsAtStart();
+  public Recording stopRecording(int bytesMax) throws SQLException {
     Collector collector = new Collector(bytesMax);
-    before.forEach(
-        (map, rows) -> {
-          TableInfo table = Objects.requireNonNull(tables.get(map));
-          var current = transaction.openMap(map);
-          rows.forEach(
-              (key, old) -> {
-                collector.add(table, old, -1);
-                collector.add(table, current.getImmediate(key), 1);
-              });
+    return AllocationMeter.metered(
+        () -> {
+          forEachVersion(collector::add);
+          return new Recording(
+              collector.checksum, collector.bytesLeft < 0 ? null : collector.changes);
         });
-    return new Recording(collector.checksum, collector.bytesLeft < 0 ? null : collector.changes);
-  }
-
-  /** By map and key, what the rows that were written or locked were when the recording began. */
-  private Map<String, Map<Object, Object>> rowsAtStart() {
-    Map<String, TableInfo> tables = control.layout().byMap();
-    // The log is read backwards, so the last entry for a row holds what it was at the start.
-    Map<String, Map<Object, Object>> before = new HashMap<>();
-    for (Iterator<TransactionStore.Change> log = session.getTransaction().getChanges(recordingFrom);
-        log.hasNext(); ) {
-      TransactionStore.Change change = log.next();
-      if (tables.containsKey(change.mapName)) {
-        before
-            .computeIfAbsent(change.mapName, name -> new HashMap<>())
-            .put(change.key, change.value);
-      }
-    }
-    return before;
   }
 
   @Override
   public Set<RowLock> locks(@Nullable RowChanges changes) throws SQLException {
     H2Locks locks = new H2Locks(session);
-    for (Map.Entry<String, Map<Object, Object>> map : rowsAtStart().entrySet()) {
-      var current = session.getTransaction().openMap(map.getKey());
-      locks.add(
-          Objects.requireNonNull(control.layout().byMap().get(map.getKey())),
-          rows(map.getValue().values().stream()),
-          rows(map.getValue().keySet().stream().map(current::getImmediate)));
-    }
-    return locks.found();
+    return AllocationMeter.metered(
+        () -> {
+          forEachVersion(locks::add);
+          return locks.found();
+        });
   }
 
-  private static List<Row> rows(Stream<?> versions) {
-    return versions.filter(Row.class::isInstance).map(Row.class::cast).toList();
+  /** Takes a row as it was when the recording began, with the sign -1, or as it is, with 1. */
+  private interface VersionConsumer {
+    void accept(TableInfo table, Row row, int sign);
+  }
+
+  /**
+   * Visits the rows that were written or locked one by one, as together they may exceed the heap.
+   */
+  private void forEachVersion(VersionConsumer consumer) {
+    Transaction transaction = session.getTransaction();
+    Map<String, TableInfo> tables = control.layout().byMap();
+    Map<Map.Entry<String, Object>, Integer> entriesLeft = new HashMap<>();
+    transaction
+        .getChanges(recordingFrom)
+        .forEachRemaining(
+            change -> {
+              if (tables.containsKey(change.mapName)) {
+                AllocationMeter.charge(BYTES_PER_ROW);
+                entriesLeft.merge(Map.entry(change.mapName, change.key), 1, Integer::sum);
+              }
+            });
+    // The log is read backwards, so the last entry for a row holds what it was at the start.
+    transaction
+        .getChanges(recordingFrom)
+        .forEachRemaining(
+            change -> {
+              TableInfo table = tables.get(change.mapName);
+              if (table == null
+                  || entriesLeft.computeIfPresent(
+                          Map.entry(change.mapName, change.key),
+                          (row, left) -> left == 1 ? null : left - 1)
+                      != null) {
+                return;
+              }
+              AllocationMeter.charge(BYTES_PER_ROW);
+              if (change.value instanceof Row before) {
+                consumer.accept(table, before, -1);
+              }
+              if (transaction.openMap(change.mapName).getImmediate(change.key)
+                  instanceof Row after) {
+                consumer.accept(table, after, 1);
+              }
+            });
   }
 
   private static final class Collector {
@@ -123,22 +135,19 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
       bytesLeft = bytesMax;
     }
 
-    void add(TableInfo table, @Nullable Object version, int sign) {
-      if (version instanceof Row row) {
-        List<Object> stored = new ArrayList<>();
-        for (int i = 0; i < table.columns().size(); i++) {
-          if (!table.columns().get(i).computed()) {
-            stored.add(H2Values.kept(row.getValue(i)));
-          }
+    void add(TableInfo table, Row row, int sign) {
+      List<Object> stored = new ArrayList<>();
+      for (int i = 0; i < table.columns().size(); i++) {
+        if (!table.columns().get(i).computed()) {
+          stored.add(H2Values.kept(row.getValue(i)));
         }
-        byte[] encoded = ResultHash.encoded(stored.toArray());
-        checksum +=
-            sign
-                * (ByteBuffer.wrap(ResultHash.digest(encoded)).getLong() ^ table.name().hashCode());
-        bytesLeft -= encoded.length + RowChanges.ROW_OVERHEAD_BYTES;
-        if (bytesLeft >= 0) {
-          changes.count(table.qualified(), encoded, sign);
-        }
+      }
+      byte[] encoded = ResultHash.encoded(stored.toArray());
+      checksum +=
+          sign * (ByteBuffer.wrap(ResultHash.digest(encoded)).getLong() ^ table.name().hashCode());
+      bytesLeft -= encoded.length + RowChanges.ROW_OVERHEAD_BYTES;
+      if (bytesLeft >= 0) {
+        changes.count(table.qualified(), encoded, sign);
       }
     }
   }
