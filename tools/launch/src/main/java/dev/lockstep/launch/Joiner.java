@@ -11,6 +11,9 @@ import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,10 +118,26 @@ public final class Joiner {
     return id;
   }
 
-  /** The host of a replica that runs here, else of one whose folder is here, else of any. */
-  private static String localHost(ClusterDirectory directory, List<ReplicaDirectory> here)
+  /**
+   * The host of a replica that runs here, else of one whose folder is here, else of one with an
+   * address of this machine.
+   */
+  static String localHost(ClusterDirectory directory, List<ReplicaDirectory> here)
       throws IOException {
-    int like = here.isEmpty() ? directory.group().get(0).id() : here.get(0).settings().id();
+    if (here.isEmpty()) {
+      for (ClusterConfig.Member member : directory.group()) {
+        String host =
+            Contact.of(directory.view().anyOrNull(member.id()), directory.cluster()).host();
+        if (isThisMachine(host)) {
+          return host;
+        }
+      }
+      throw new GroupException(
+          "the new replica would start on this machine, but no replica's folder or address is here;"
+              + " add it with 'view add --host HOST' and 'view promote', and use 'view remove' for"
+              + " one that it replaces");
+    }
+    int like = here.get(0).settings().id();
     for (ReplicaDirectory replica : here) {
       if (AdminClient.status(replica).statusOrNull() != null) {
         like = replica.settings().id();
@@ -126,6 +145,19 @@ public final class Joiner {
       }
     }
     return Contact.of(directory.view().anyOrNull(like), directory.cluster()).host();
+  }
+
+  private static boolean isThisMachine(String host) throws IOException {
+    try {
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+          return true;
+        }
+      }
+      return false;
+    } catch (UnknownHostException e) {
+      return false;
+    }
   }
 
   /** Its folder, opened without its keys. */
