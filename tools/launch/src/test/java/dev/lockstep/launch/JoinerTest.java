@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.config.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,9 +21,12 @@ class JoinerTest {
 
   private String hostOfJoiner(String lastHost) throws IOException {
     List<String> hosts = List.of("203.0.113.1", "203.0.113.2", "203.0.113.3", lastHost);
-    ClusterConfig cluster =
-        ClusterConfig.builder("test").hosts(ClusterKeys.generate(4), hosts, 7000).build();
-    return Joiner.localHost(new ClusterDirectory(folder, cluster), List.of());
+    ClusterKeys keys = ClusterKeys.generate(4);
+    ClusterConfig cluster = ClusterConfig.builder("test").hosts(keys, hosts, 7000).build();
+    ClusterDirectory directory =
+        ClusterDirectory.create(
+            folder.resolve("g"), cluster, keys, Durability.DURABLE, (data, digest, id) -> {});
+    return Joiner.localHost(directory, List.of());
   }
 
   @Test
