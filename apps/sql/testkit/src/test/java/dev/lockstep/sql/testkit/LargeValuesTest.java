@@ -48,6 +48,7 @@ class LargeValuesTest {
           "SELECT UPPER(COALESCE(s, 'y' || x))" + ROWS,
           "SELECT s || x FROM t, SYSTEM_RANGE(1, 12)",
           "SELECT LISTAGG(s) WITHIN GROUP (ORDER BY x)" + ROWS,
+          "SELECT LISTAGG(s, '€') WITHIN GROUP (ORDER BY x)" + ROWS,
           "SELECT ARRAY_AGG(s ORDER BY x)" + ROWS,
           "SELECT LENGTH(CAST(ARRAY_AGG(s ORDER BY x) AS VARCHAR))" + ROWS,
           "SELECT s" + ", s".repeat(1000) + " FROM t");

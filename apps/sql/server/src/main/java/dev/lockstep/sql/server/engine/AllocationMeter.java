@@ -134,13 +134,14 @@ public final class AllocationMeter {
   }
 
   private static StringBuilder beforeAppend(StringBuilder builder, long characters) {
-    beforeGrowth(builder.capacity(), builder.length() + characters, Character.BYTES);
+    // Most characters take one byte. The margin in check() covers those that take two.
+    beforeGrowth(builder.capacity(), builder.length() + characters);
     return builder;
   }
 
-  private static void beforeGrowth(long capacity, long length, int elementBytes) {
+  private static void beforeGrowth(long capacity, long length) {
     if (length > capacity) {
-      charge(Math.max(length, 2 * capacity) * elementBytes);
+      charge(Math.max(length, 2 * capacity));
     }
   }
 
@@ -156,13 +157,13 @@ public final class AllocationMeter {
 
     @Override
     public synchronized void write(int value) {
-      beforeGrowth(buf.length, count + 1L, Byte.BYTES);
+      beforeGrowth(buf.length, count + 1L);
       super.write(value);
     }
 
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) {
-      beforeGrowth(buf.length, (long) count + length, Byte.BYTES);
+      beforeGrowth(buf.length, (long) count + length);
       super.write(bytes, offset, length);
     }
   }

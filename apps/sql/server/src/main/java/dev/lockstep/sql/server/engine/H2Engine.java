@@ -5,6 +5,7 @@ import dev.lockstep.sql.message.SqlParameter;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -114,6 +115,7 @@ public final class H2Engine extends JdbcEngine {
   Connection administrate() throws SQLException {
     Connection connection = connect(url + SETTINGS_OF_ADMINISTRATOR, "REPLICA");
     storeOrNull = H2Control.sessionOf(connection).getDatabase().getStore().getMvStore();
+    H2Internals.writeBeforeRelease(storeOrNull);
     return connection;
   }
 
@@ -159,7 +161,9 @@ public final class H2Engine extends JdbcEngine {
       return FailureKind.CONFLICT;
     } else if (code == ErrorCode.LOCK_TIMEOUT_1) {
       return FailureKind.LOCKED;
-    } else if (code == ErrorCode.STATEMENT_WAS_CANCELED) {
+    } else if (code == ErrorCode.STATEMENT_WAS_CANCELED
+        || hasCause(failure, ClosedByInterruptException.class)) {
+      // An interrupt closes the temporary file of a large result, but never that of the database.
       return FailureKind.CANCELLED;
     } else if (code == ErrorCode.OUT_OF_MEMORY) {
       return FailureKind.EXHAUSTED;

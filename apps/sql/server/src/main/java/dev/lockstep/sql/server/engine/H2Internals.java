@@ -11,9 +11,12 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Random;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.h2.api.DatabaseEventListener;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
+import org.h2.mvstore.FileStore;
+import org.h2.mvstore.MVStore;
 import org.h2.mvstore.type.DataType;
 import org.h2.schema.Sequence;
 import org.h2.util.DateTimeUtils;
@@ -55,6 +58,9 @@ final class H2Internals {
       finalField("org.h2.mvstore.tx.TransactionMap$RepeatableIterator", "keyType");
 
   private static final Field STRING_CACHE = finalField("org.h2.util.StringUtils", "softCache");
+
+  private static final VarHandle CHUNK_WRITER =
+      field(FileStore.class, "bufferSaveExecutor", ThreadPoolExecutor.class);
 
   private H2Internals() {}
 
@@ -118,6 +124,17 @@ final class H2Internals {
       }
     } catch (IllegalAccessException e) {
       throw otherVersion(e);
+    }
+  }
+
+  /**
+   * Has the thread that serializes pages write them too, before it releases them. H2 reads the
+   * length of a page of megabytes from the file, even if the page still waits to be written.
+   */
+  static void writeBeforeRelease(MVStore store) {
+    FileStore<?> file = store.getFileStore();
+    if (file != null && CHUNK_WRITER.get(file) instanceof ThreadPoolExecutor writer) {
+      writer.shutdown(); // H2 then waits for its queue, and runs further tasks in the caller
     }
   }
 

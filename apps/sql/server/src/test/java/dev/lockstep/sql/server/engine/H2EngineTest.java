@@ -79,6 +79,35 @@ class H2EngineTest extends EngineContract {
     }
   }
 
+  @Test
+  void aQueryThatIsCancelledOnItsTemporaryFileEndsNoDatabase(@TempDir Path folder)
+      throws Exception {
+    try (H2Engine engine = H2Engine.inFile(folder.resolve("lockstep"))) {
+      engine.clear();
+      EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
+      Thread.currentThread().interrupt(); // as cancel() does
+      try {
+        assertThatThrownBy(() -> run(transaction, "SELECT x FROM SYSTEM_RANGE(1, 5000000)"))
+            .isInstanceOfSatisfying(
+                SQLException.class,
+                e -> assertThat(engine.kindOf(e)).isEqualTo(FailureKind.CANCELLED));
+      } finally {
+        Thread.interrupted();
+      }
+      assertThat(run(transaction, "SELECT 1").isQuery()).isTrue();
+    }
+  }
+
+  @Test
+  void longValuesCanBeReadWhileTheyAreWritten(@TempDir Path folder) throws Exception {
+    try (H2Engine engine = H2Engine.inFile(folder.resolve("lockstep"))) {
+      engine.clear();
+      engine.define("", "CREATE TABLE b (id INT PRIMARY KEY, s VARCHAR)");
+      String insert = "INSERT INTO b SELECT x, SPACE(3000000) FROM SYSTEM_RANGE(1, 100)";
+      assertThat(run(engine.begin("", Engine.Patience.SHORT), insert).updateCount()).isEqualTo(100);
+    }
+  }
+
   /** H2 ends a database in this way when a write fails. Its file then lacks the latest commits. */
   @Test
   void aDatabaseThatHasEndedIsNotOpenedAgain(@TempDir Path folder) throws Exception {
