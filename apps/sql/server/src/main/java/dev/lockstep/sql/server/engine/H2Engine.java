@@ -1,9 +1,5 @@
 package dev.lockstep.sql.server.engine;
 
-import dev.lockstep.sql.message.SqlDescription;
-import dev.lockstep.sql.message.SqlParameter;
-import dev.lockstep.sql.message.SqlResult;
-import dev.lockstep.sql.message.SqlStatement;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
@@ -40,9 +36,6 @@ public final class H2Engine extends JdbcEngine {
 
   /** {@code org.h2.engine.Constants.TRANSACTION_SNAPSHOT}. */
   private static final int SNAPSHOT_ISOLATION = 6;
-
-  private static final int LONG_PATIENCE_MILLIS = 4_000;
-  private static final int SHORT_PATIENCE_MILLIS = 200;
 
   private static final Set<Integer> FATAL =
       Set.of(
@@ -178,7 +171,7 @@ public final class H2Engine extends JdbcEngine {
   }
 
   /** Another transaction found a deadlock and chose this one to end, which was not waiting then. */
-  private static boolean isVictim(SQLException failure) {
+  static boolean isVictim(SQLException failure) {
     return failure.getCause() instanceof MVStoreException store
         && store.getErrorCode() == DataUtils.ERROR_TRANSACTION_ILLEGAL_STATE;
   }
@@ -194,158 +187,7 @@ public final class H2Engine extends JdbcEngine {
 
   @Override
   public EngineTransaction begin(String schema, Patience patience) throws SQLException {
-    H2Transaction first = new H2Transaction(this, take());
-    try {
-      first.start(schema, patience);
-      if (patience == Patience.LONG) {
-        first.twin = new H2Transaction(this, take());
-        first.twin.start(schema, Patience.SHORT);
-      }
-      return first;
-    } catch (SQLException e) {
-      first.rollback();
-      throw e;
-    }
-  }
-
-  /**
-   * When H2 finds a conflict it rolls the transaction back and forgets its snapshot. So a second
-   * one is begun together with the first, for the case that the order wants the transaction after
-   * all.
-   *
-   * <p>While it waits for a lock, H2 looks at nothing but an interrupt. To wait again and again for
-   * a short time would do harm: a transaction of which a statement has failed, be it in waiting, is
-   * not waited for any more by others, who then try without a pause, and without end.
-   */
-  private static final class H2Transaction extends JdbcTransaction {
-    private static final String START = "lockstep_start";
-    private H2Transaction twin;
-
-    /** H2 has rolled it back; what is done on the connection now belongs to another one. */
-    private boolean lost;
-
-    // Guarded by this.
-    private Thread executingOrNull;
-    private boolean cancelled;
-
-    H2Transaction(JdbcEngine engine, JdbcConnection connection) {
-      super(engine, connection);
-    }
-
-    void start(String schema, Patience patience) throws SQLException {
-      startIn(schema);
-      waitForLocks(patience == Patience.LONG ? LONG_PATIENCE_MILLIS : SHORT_PATIENCE_MILLIS);
-      connection().run("SELECT 1");
-      connection().run("SAVEPOINT " + START);
-    }
-
-    private void waitForLocks(int millis) throws SQLException {
-      connection().run("SET LOCK_TIMEOUT " + millis);
-    }
-
-    @Override
-    public SqlResult execute(
-        String sql, List<SqlParameter> parameters, int maxRows, SqlStatement.Keys keys)
-        throws SQLException {
-      if (lost) {
-        throw new SQLException("H2 has ended the transaction because of a conflict", "40001");
-      }
-      synchronized (this) {
-        executingOrNull = Thread.currentThread();
-        cancelled = false;
-      }
-      try {
-        return H2Statements.run(
-            connection(), sql, () -> super.execute(sql, parameters, maxRows, keys));
-      } catch (SQLException e) {
-        if (ended() && e.getErrorCode() == ErrorCode.LOCK_TIMEOUT_1) {
-          throw new SQLException(
-              "cancelled while waiting for a lock", "57014", ErrorCode.STATEMENT_WAS_CANCELED, e);
-        }
-        int code = e.getErrorCode();
-        lost = code == ErrorCode.DEADLOCK_1 || code == ErrorCode.CONCURRENT_UPDATE_1 || isVictim(e);
-        throw e;
-      } finally {
-        ended();
-      }
-    }
-
-    /** H2 computes constant expressions while it prepares a statement. */
-    @Override
-    public SqlDescription describe(String sql) throws SQLException {
-      return H2Statements.run(connection(), sql, () -> super.describe(sql));
-    }
-
-    /** Whether it was cancelled; this thread is not interrupted any more by that. */
-    private synchronized boolean ended() {
-      if (executingOrNull != null && cancelled) {
-        Thread.interrupted();
-      }
-      executingOrNull = null;
-      return cancelled;
-    }
-
-    @Override
-    public void cancel() {
-      synchronized (this) {
-        cancelled = true;
-        if (executingOrNull != null) {
-          executingOrNull.interrupt();
-        }
-      }
-      super.cancel();
-    }
-
-    @Override
-    public void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException {
-      connection().forEachRow(table.select(Dialect.H2), H2Values::kept, consumer);
-    }
-
-    @Override
-    public void hurry() throws SQLException {
-      waitForLocks(SHORT_PATIENCE_MILLIS);
-    }
-
-    @Override
-    public void rewind() throws SQLException {
-      if (lost) {
-        throw new SQLException("H2 has ended the transaction because of a conflict", "40001");
-      }
-      connection().run("ROLLBACK TO SAVEPOINT " + START);
-      chooseFirstSchema();
-    }
-
-    @Override
-    boolean isIntact() {
-      return !lost;
-    }
-
-    @Override
-    public EngineTransaction undisturbed() {
-      H2Transaction other = twin;
-      twin = null;
-      rollback();
-      return other;
-    }
-
-    @Override
-    public void commit() throws SQLException {
-      super.commit();
-      endTwin();
-    }
-
-    @Override
-    public void rollback() {
-      super.rollback();
-      endTwin();
-    }
-
-    private void endTwin() {
-      if (twin != null) {
-        twin.rollback();
-        twin = null;
-      }
-    }
+    return H2Transaction.begin(this, schema, patience);
   }
 
   @Override
