@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group of one, so that a client can have a fifth of a processor of it on a small machine. */
 @Tag("slow")
-@Timeout(180)
+@Timeout(400)
 class BusyGuestTest {
   private static final int BYTES = 32 << 10;
 

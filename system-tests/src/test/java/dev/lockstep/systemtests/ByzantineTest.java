@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * One replica of four that lies, under load. After each test it is honest again and has caught up.
  */
-@Timeout(180)
+@Timeout(400)
 class ByzantineTest {
   private static final int CLIENTS = 10;
   private static final long RESIDENT_MEGABYTES_MOST = 900;

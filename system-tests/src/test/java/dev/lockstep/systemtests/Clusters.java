@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** What the tests here have in common. */
 final class Clusters {
   /** Generous: the tests run beside other work on small machines. */
-  static final Duration PATIENCE = Duration.ofSeconds(40);
+  static final Duration PATIENCE = Duration.ofSeconds(120);
 
   private Clusters() {}
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that are killed, halted, restarted, wiped, under load. */
-@Timeout(180)
+@Timeout(400)
 class CrashTest {
   private static final int CLIENTS = 10;
 

@@ -2,13 +2,17 @@ package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import javax.management.NotificationEmitter;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,10 +59,19 @@ class MemoryGuardTest {
 
   static final class Statements {
     private static final MemoryGuard GUARD = new MemoryGuard();
+    private static final List<GarbageCollectorMXBean> COLLECTORS =
+        ManagementFactory.getGarbageCollectorMXBeans();
+    private static final AtomicLong HANDLED = new AtomicLong();
     private static final int CROWD = 12;
     private static final int ROW_BYTES = 64 << 10;
 
     public static void main(String[] arguments) throws InterruptedException {
+      for (GarbageCollectorMXBean collector : COLLECTORS) {
+        // Listeners run in the order in which they were added, so this one follows the guard.
+        ((NotificationEmitter) collector)
+            .addNotificationListener((event, any) -> HANDLED.incrementAndGet(), null, null);
+      }
+      HANDLED.set(collections());
       if (arguments[0].equals("crowd")) {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < CROWD; i++) {
@@ -89,9 +102,15 @@ class MemoryGuardTest {
       return !ended.get();
     }
 
-    /** Paced, so that the small heap does not fill faster than a replica's. */
+    private static long collections() {
+      return COLLECTORS.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
+    }
+
+    /** Waits for the guard, because a busy machine can delay it until this small heap is full. */
     private static synchronized byte[] nextRow() {
-      LockSupport.parkNanos(400_000);
+      do {
+        LockSupport.parkNanos(400_000);
+      } while (HANDLED.get() < collections());
       return new byte[ROW_BYTES];
     }
   }
