@@ -13,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,10 +20,11 @@ import java.util.Map;
 
 /**
  * The rows of a database in one order, the same on all replicas: tables by schema and name, rows by
- * their primary key. Rows of tables without one are sorted here, in memory.
+ * their primary key. Rows of tables without one are sorted here.
  */
 final class Dump {
   private static final int ROW_BYTES_MAX = 1 << 30;
+  private static final long SORT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
   private Dump() {}
 
@@ -51,10 +50,10 @@ final class Dump {
         transaction.forEachRow(table, row -> give(sink, ResultHash.encoded(row)));
         return;
       }
-      List<byte[]> all = new ArrayList<>();
-      transaction.forEachRow(table, row -> all.add(ResultHash.encoded(row)));
-      all.sort(Arrays::compareUnsigned);
-      all.forEach(row -> give(sink, row));
+      try (ExternalSort sort = new ExternalSort(SORT_BYTES_MAX)) {
+        transaction.forEachRow(table, row -> give(sort::add, ResultHash.encoded(row)));
+        sort.drain(sink);
+      }
     } catch (SinkFailed e) {
       throw e.failure;
     }
@@ -138,7 +137,8 @@ final class Dump {
       try {
         rows(transaction, table, row -> digest.update(sha256().digest(row)));
       } catch (IOException e) {
-        throw new IllegalStateException("nothing is written here", e);
+        throw new SQLException(
+            "cannot sort " + table.name() + " in a temporary file: " + e.getMessage(), "58030", e);
       }
       report
           .append(table.schema())

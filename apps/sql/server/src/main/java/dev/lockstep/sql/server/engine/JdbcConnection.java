@@ -224,13 +224,19 @@ final class JdbcConnection {
       throws SQLException {
     try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
       running = statement;
-      statement.setFetchSize(1000);
+      statement.setFetchSize(RowBatches.FETCH_ROWS_MIN);
+      long longestRow = 0;
       try (ResultSet results = statement.executeQuery()) {
         int columns = results.getMetaData().getColumnCount();
         while (results.next()) {
           Object[] row = new Object[columns];
           for (int i = 0; i < columns; i++) {
             row[i] = reader.read(results, i + 1);
+          }
+          long bytes = RowBatches.bytesOf(row);
+          if (bytes > longestRow) {
+            longestRow = bytes;
+            results.setFetchSize(RowBatches.fetchSize(longestRow));
           }
           consumer.accept(row);
         }

@@ -18,6 +18,7 @@ abstract class JdbcLoader implements Engine.Loader {
   private TableInfo table;
   private PreparedStatement insert;
   private int waiting;
+  private long waitingBytes;
 
   JdbcLoader(Connection connection) {
     this.connection = connection;
@@ -58,10 +59,16 @@ abstract class JdbcLoader implements Engine.Loader {
       }
     }
     insert.addBatch();
-    if (++waiting == BATCH_ROWS) {
-      insert.executeBatch();
-      waiting = 0;
+    waitingBytes += RowBatches.bytesOf(kept);
+    if (++waiting == BATCH_ROWS || waitingBytes > RowBatches.BYTES_MAX) {
+      executeBatch();
     }
+  }
+
+  private void executeBatch() throws SQLException {
+    insert.executeBatch();
+    waiting = 0;
+    waitingBytes = 0;
   }
 
   private String columnsAndValues(TableInfo of) {
@@ -81,8 +88,7 @@ abstract class JdbcLoader implements Engine.Loader {
   private void flush() throws SQLException {
     if (insert != null) {
       if (waiting > 0) {
-        insert.executeBatch();
-        waiting = 0;
+        executeBatch();
       }
       insert.close();
       insert = null;
