@@ -81,6 +81,7 @@ final class Immediate {
       TransactionRun run =
           new TransactionRun(
               database, transaction, schema, circumstances, TransactionRun.Role.ORDERED);
+      run.runner().allowLockEscalation();
       StepResult result = run.next(step, this::draw);
       SqlFailure late = result.failureOrNull() == null ? run.finish() : null;
       result = late == null ? result : new StepResult.Failed(late);

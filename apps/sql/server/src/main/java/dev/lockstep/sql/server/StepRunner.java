@@ -66,6 +66,7 @@ final class StepRunner {
   private long checksum;
   private boolean changed;
   private boolean unguarded;
+  private boolean escalatesLocks;
 
   /** The session's, for the present step. */
   private Map<String, String> settings = Map.of();
@@ -84,6 +85,11 @@ final class StepRunner {
   /** The remaining steps are executed where the commit is ordered. */
   void enterOrder() {
     role = TransactionRun.Role.ORDERED;
+  }
+
+  /** For a step that nobody has tried before the order: its row locks might not fit the heap. */
+  void allowLockEscalation() {
+    escalatesLocks = database.isVersion4();
   }
 
   /** Of all rows that it has written. */
@@ -115,7 +121,9 @@ final class StepRunner {
 
   /** Notes the locks that go with the rows which were just recorded or applied. */
   private void wrote(@Nullable RowChanges changes) throws SQLException {
-    if (database.isVersion3()) {
+    if (escalatesLocks) {
+      took(transaction.control().escalatedLocks(changes));
+    } else if (database.isVersion3()) {
       took(transaction.control().locks(changes));
     }
   }

@@ -17,6 +17,8 @@ import org.h2.api.ErrorCode;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.db.Store;
+import org.h2.mvstore.tx.TransactionStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,7 @@ public final class H2Engine extends JdbcEngine {
   /** The database's store from the first connection of its administrator on. */
   private volatile MVStore storeOrNull;
 
+  private volatile TransactionStore transactionsOrNull;
   private volatile boolean closed;
 
   private H2Engine(String url) {
@@ -107,7 +110,9 @@ public final class H2Engine extends JdbcEngine {
 
   Connection administrate() throws SQLException {
     Connection connection = connect(url + SETTINGS_OF_ADMINISTRATOR, "REPLICA");
-    storeOrNull = H2Control.sessionOf(connection).getDatabase().getStore().getMvStore();
+    Store store = H2Control.sessionOf(connection).getDatabase().getStore();
+    storeOrNull = store.getMvStore();
+    transactionsOrNull = store.getTransactionStore();
     H2Internals.writeBeforeRelease(storeOrNull);
     return connection;
   }
@@ -187,6 +192,9 @@ public final class H2Engine extends JdbcEngine {
 
   @Override
   public EngineTransaction begin(String schema, Patience patience) throws SQLException {
+    if (transactionsOrNull != null) {
+      H2Internals.wrapCommitCounter(transactionsOrNull);
+    }
     return H2Transaction.begin(this, schema, patience);
   }
 

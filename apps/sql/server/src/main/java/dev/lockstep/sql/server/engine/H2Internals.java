@@ -12,20 +12,24 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Random;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.h2.api.DatabaseEventListener;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.mvstore.FileStore;
+import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
+import org.h2.mvstore.tx.TransactionStore;
 import org.h2.mvstore.type.DataType;
 import org.h2.schema.Sequence;
 import org.h2.util.DateTimeUtils;
 import org.h2.util.SmallLRUCache;
 import org.h2.value.ValueTimestampTimeZone;
+import org.h2.value.VersionedValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The private fields of H2 that Lockstep sets. Check them when H2's version changes. */
+/** The private fields of H2 that Lockstep uses. Check them when H2's version changes. */
 @NullMarked
 final class H2Internals {
   private static final VarHandle TIME =
@@ -61,6 +65,20 @@ final class H2Internals {
 
   private static final VarHandle CHUNK_WRITER =
       field(FileStore.class, "bufferSaveExecutor", ThreadPoolExecutor.class);
+
+  private static final VarHandle UNDO_LOGS =
+      field(TransactionStore.class, "undoLogs", MVMap[].class);
+
+  private static final String UNDO_RECORD = "org.h2.mvstore.tx.Record";
+  private static final Field UNDO_MAP = finalField(UNDO_RECORD, "mapId");
+  private static final Field UNDO_KEY = finalField(UNDO_RECORD, "key");
+  private static final Field UNDO_VALUE = finalField(UNDO_RECORD, "oldValue");
+
+  private static final VarHandle COMMITTING =
+      field(TransactionStore.class, "committingTransactions", AtomicReference.class);
+
+  private static final Field COMMIT_COUNTER =
+      finalField("org.h2.mvstore.tx.VersionedBitSet", "version");
 
   private H2Internals() {}
 
@@ -135,6 +153,39 @@ final class H2Internals {
     FileStore<?> file = store.getFileStore();
     if (file != null && CHUNK_WRITER.get(file) instanceof ThreadPoolExecutor writer) {
       writer.shutdown(); // H2 then waits for its queue, and runs further tasks in the caller
+    }
+  }
+
+  /** The undo log of a session's transaction, by the ids of its operations. */
+  @SuppressWarnings("unchecked")
+  static MVMap<Long, ?> undoLog(SessionLocal session) {
+    TransactionStore store = session.getDatabase().getStore().getTransactionStore();
+    return ((MVMap<Long, ?>[]) UNDO_LOGS.get(store))[session.getTransaction().getId()];
+  }
+
+  /** Reads a value of an {@link #undoLog}. H2's public view of it lacks the operation's id. */
+  static H2UndoLog.Entry undoEntry(Object value) {
+    try {
+      return new H2UndoLog.Entry(
+          UNDO_MAP.getInt(value), UNDO_KEY.get(value), (VersionedValue<?>) UNDO_VALUE.get(value));
+    } catch (IllegalAccessException e) {
+      throw otherVersion(e);
+    }
+  }
+
+  /**
+   * H2 casts its counter of commits to an int, and fails them once that overflows. The counter only
+   * orders the recovery of a file, which a replica never opens again, so it may start over. If a
+   * concurrent commit undoes that, the next call repeats it.
+   */
+  static void wrapCommitCounter(TransactionStore store) {
+    Object committing = ((AtomicReference<?>) COMMITTING.get(store)).get();
+    try {
+      if (COMMIT_COUNTER.getLong(committing) > Integer.MAX_VALUE / 2) {
+        COMMIT_COUNTER.setLong(committing, 0);
+      }
+    } catch (IllegalAccessException e) {
+      throw otherVersion(e);
     }
   }
 

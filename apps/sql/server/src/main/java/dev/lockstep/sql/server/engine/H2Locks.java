@@ -1,11 +1,14 @@
 package dev.lockstep.sql.server.engine;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.h2.api.ErrorCode;
@@ -50,7 +53,8 @@ final class H2Locks {
     for (Map.Entry<ConstraintReferential, Difference> each : addedChildren.entrySet()) {
       String name = nameOf(each.getKey());
       for (Value[] added : each.getValue().byKey.values()) {
-        locks.add(new RowLock(name, parentKey(each.getKey(), added), RowLock.Mode.REFERENCE));
+        long key = parentKey(each.getKey(), added).orElseThrow(H2Locks::noParent);
+        locks.add(new RowLock(name, key, RowLock.Mode.REFERENCE));
       }
     }
     return locks;
@@ -64,8 +68,7 @@ final class H2Locks {
 
   /** Takes the old (-1) or the new (1) version of a written row. Only its keys are kept. */
   void add(TableInfo info, Row row, int sign) {
-    Table table =
-        session.getDatabase().getSchema(info.schema()).getTableOrView(session, info.name());
+    Table table = tableOf(info);
     if (sign < 0) {
       Column[] key =
           info.primaryKey().isEmpty()
@@ -74,22 +77,76 @@ final class H2Locks {
       String name = names.computeIfAbsent(table, any -> info.qualified());
       locks.add(new RowLock(name, keyOf(values(row, key)), RowLock.Mode.NO_KEY_UPDATE));
     }
+    for (ConstraintReferential reference : checkedReferences(table)) {
+      if (reference.getRefTable() == table) {
+        removedParents
+            .computeIfAbsent(reference, any -> new Difference())
+            .add(values(row, columns(reference.getRefColumns())), sign < 0);
+      }
+      if (reference.getTable() == table) {
+        addedChildren
+            .computeIfAbsent(reference, any -> new Difference())
+            .add(values(row, columns(reference.getColumns())), sign > 0);
+      }
+    }
+  }
+
+  /**
+   * In place of {@link #add}: locks the row's table and its foreign keys whole. Only the keys of
+   * rows without a parent are kept, so that {@link #found} fails for them.
+   */
+  void addTable(TableInfo info, Row row, int sign) {
+    Table table = tableOf(info);
+    if (sign < 0) {
+      locks.add(new RowLock(info.qualified(), RowLock.WHOLE, RowLock.Mode.NO_KEY_UPDATE));
+    }
+    for (ConstraintReferential reference : checkedReferences(table)) {
+      if (sign < 0 && reference.getRefTable() == table) {
+        locks.add(new RowLock(nameOf(reference), RowLock.WHOLE, RowLock.Mode.UPDATE));
+      }
+      if (sign > 0 && reference.getTable() == table) {
+        locks.add(new RowLock(nameOf(reference), RowLock.WHOLE, RowLock.Mode.REFERENCE));
+        Value[] key = values(row, columns(reference.getColumns()));
+        if (!hasNull(key) && parentKey(reference, key).isEmpty()) {
+          addedChildren.computeIfAbsent(reference, any -> new Difference()).add(key, true);
+        }
+      }
+    }
+  }
+
+  /** Whether {@link #addTable} has met a row without a parent. */
+  boolean hasOrphans() {
+    return !addedChildren.isEmpty();
+  }
+
+  /** A second pass after {@link #addTable}: a key that an old version had needs no parent. */
+  void excuseOrphan(TableInfo info, Row row, int sign) {
+    addedChildren.forEach(
+        (reference, orphans) -> {
+          if (sign < 0 && reference.getTable() == tableOf(info)) {
+            orphans.byKey.remove(keyOf(values(row, columns(reference.getColumns()))));
+          }
+        });
+  }
+
+  private Table tableOf(TableInfo info) {
+    return session.getDatabase().getSchema(info.schema()).getTableOrView(session, info.name());
+  }
+
+  private static List<ConstraintReferential> checkedReferences(Table table) {
+    List<ConstraintReferential> references = new ArrayList<>();
     for (Constraint constraint : table.getConstraints()) {
       if (constraint instanceof ConstraintReferential reference
           && reference.getTable().getCheckForeignKeyConstraints()
           && reference.getRefTable().getCheckForeignKeyConstraints()) {
-        if (reference.getRefTable() == table) {
-          removedParents
-              .computeIfAbsent(reference, any -> new Difference())
-              .add(values(row, columns(reference.getRefColumns())), sign < 0);
-        }
-        if (reference.getTable() == table) {
-          addedChildren
-              .computeIfAbsent(reference, any -> new Difference())
-              .add(values(row, columns(reference.getColumns())), sign > 0);
-        }
+        references.add(reference);
       }
     }
+    return references;
+  }
+
+  private static boolean hasNull(Value[] values) {
+    return Arrays.asList(values).contains(ValueNull.INSTANCE);
   }
 
   private static String nameOf(ConstraintReferential reference) {
@@ -108,14 +165,14 @@ final class H2Locks {
       if (!included) {
         excluded.add(key);
         byKey.remove(key);
-      } else if (!excluded.contains(key) && !Arrays.asList(values).contains(ValueNull.INSTANCE)) {
+      } else if (!excluded.contains(key) && !hasNull(values)) {
         byKey.put(key, values);
       }
     }
   }
 
   /** Read from the parent, because equal values may be written differently, as 1 and 1.0 are. */
-  private long parentKey(ConstraintReferential reference, Value[] values) throws SQLException {
+  private OptionalLong parentKey(ConstraintReferential reference, Value[] values) {
     Column[] columns = columns(reference.getRefColumns());
     Row wanted = reference.getRefTable().getTemplateRow();
     for (int i = 0; i < columns.length; i++) {
@@ -130,11 +187,15 @@ final class H2Locks {
               each ->
                   session.areEqual(
                       parent.getValue(each.getColumnId()), wanted.getValue(each.getColumnId())))) {
-        return keyOf(values(parent, columns));
+        return OptionalLong.of(keyOf(values(parent, columns)));
       }
     }
-    // While one session cascades through a foreign key, H2 skips its check in all sessions.
-    throw new SQLException("a new row has no parent", "40001", ErrorCode.CONCURRENT_UPDATE_1);
+    return OptionalLong.empty();
+  }
+
+  /** While one session cascades through a foreign key, H2 skips its check in all sessions. */
+  private static SQLException noParent() {
+    return new SQLException("a new row has no parent", "40001", ErrorCode.CONCURRENT_UPDATE_1);
   }
 
   private static Column[] columns(IndexColumn[] indexed) {

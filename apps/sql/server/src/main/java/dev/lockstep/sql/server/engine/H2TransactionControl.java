@@ -6,13 +6,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.h2.engine.SessionLocal;
-import org.h2.mvstore.tx.Transaction;
 import org.h2.result.Row;
 import org.h2.schema.Sequence;
 import org.jspecify.annotations.NullMarked;
@@ -21,13 +19,14 @@ import org.jspecify.annotations.Nullable;
 /** A transaction's part of {@link H2Control}. Written rows are read from H2's undo log. */
 @NullMarked
 final class H2TransactionControl extends RowWriter implements TransactionControl {
-  /** About what is kept of each written row: its key and its lock. */
-  private static final int BYTES_PER_ROW = 128;
+  /** Part of the SQL rules, because it decides which transactions conflict. */
+  private static final int ROW_LOCKS_MAX = 100_000;
 
   private final H2Control control;
   private final SessionLocal session;
   private final H2Values values;
   private long recordingFrom;
+  private long recordedRows;
 
   H2TransactionControl(JdbcConnection connection, H2Control control) {
     super(connection);
@@ -65,7 +64,8 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
     Collector collector = new Collector(bytesMax);
     return AllocationMeter.metered(
         () -> {
-          forEachVersion(collector::add);
+          recorded().forEachVersion(collector::add);
+          recordedRows = Math.max(collector.oldRows, collector.newRows);
           return new Recording(
               collector.checksum, collector.bytesLeft < 0 ? null : collector.changes);
         });
@@ -76,66 +76,45 @@ final class H2TransactionControl extends RowWriter implements TransactionControl
     H2Locks locks = new H2Locks(session);
     return AllocationMeter.metered(
         () -> {
-          forEachVersion(locks::add);
+          recorded().forEachVersion(locks::add);
           return locks.found();
         });
   }
 
-  /** Takes a row as it was when the recording began, with the sign -1, or as it is, with 1. */
-  private interface VersionConsumer {
-    void accept(TableInfo table, Row row, int sign);
+  @Override
+  public Set<RowLock> escalatedLocks(@Nullable RowChanges changes) throws SQLException {
+    if (recordedRows <= ROW_LOCKS_MAX) {
+      return locks(changes);
+    }
+    H2Locks locks = new H2Locks(session);
+    recorded().forEachVersion(locks::addTable);
+    if (locks.hasOrphans()) {
+      recorded().forEachVersion(locks::excuseOrphan);
+    }
+    return locks.found();
   }
 
-  /**
-   * Visits the rows that were written or locked one by one, as together they may exceed the heap.
-   */
-  private void forEachVersion(VersionConsumer consumer) {
-    Transaction transaction = session.getTransaction();
-    Map<String, TableInfo> tables = control.layout().byMap();
-    Map<Map.Entry<String, Object>, Integer> entriesLeft = new HashMap<>();
-    transaction
-        .getChanges(recordingFrom)
-        .forEachRemaining(
-            change -> {
-              if (tables.containsKey(change.mapName)) {
-                AllocationMeter.charge(BYTES_PER_ROW);
-                entriesLeft.merge(Map.entry(change.mapName, change.key), 1, Integer::sum);
-              }
-            });
-    // The log is read backwards, so the last entry for a row holds what it was at the start.
-    transaction
-        .getChanges(recordingFrom)
-        .forEachRemaining(
-            change -> {
-              TableInfo table = tables.get(change.mapName);
-              if (table == null
-                  || entriesLeft.computeIfPresent(
-                          Map.entry(change.mapName, change.key),
-                          (row, left) -> left == 1 ? null : left - 1)
-                      != null) {
-                return;
-              }
-              AllocationMeter.charge(BYTES_PER_ROW);
-              if (change.value instanceof Row before) {
-                consumer.accept(table, before, -1);
-              }
-              if (transaction.openMap(change.mapName).getImmediate(change.key)
-                  instanceof Row after) {
-                consumer.accept(table, after, 1);
-              }
-            });
+  private H2UndoLog recorded() {
+    return new H2UndoLog(session, control.layout().byMap(), recordingFrom);
   }
 
   private static final class Collector {
     private final RowChanges changes = new RowChanges();
     private long bytesLeft;
     private long checksum;
+    private long oldRows;
+    private long newRows;
 
     Collector(int bytesMax) {
       bytesLeft = bytesMax;
     }
 
     void add(TableInfo table, Row row, int sign) {
+      if (sign < 0) {
+        oldRows++;
+      } else {
+        newRows++;
+      }
       List<Object> stored = new ArrayList<>();
       for (int i = 0; i < table.columns().size(); i++) {
         if (!table.columns().get(i).computed()) {

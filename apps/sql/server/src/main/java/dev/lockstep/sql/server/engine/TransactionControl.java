@@ -48,6 +48,11 @@ public interface TransactionControl {
         "the engine does not support version 3 of the SQL rules");
   }
 
+  /** Like {@link #locks} after a recording, but very many rows may lock their tables whole. */
+  default Set<RowLock> escalatedLocks(@Nullable RowChanges changes) throws SQLException {
+    return locks(changes);
+  }
+
   /**
    * What PostgreSQL makes of a statement with parameters of these types. Nothing is executed. Only
    * under version 3 of the SQL rules.

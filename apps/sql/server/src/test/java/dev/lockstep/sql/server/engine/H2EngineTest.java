@@ -1,12 +1,16 @@
 package dev.lockstep.sql.server.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.h2.api.ErrorCode;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
@@ -77,6 +81,32 @@ class H2EngineTest extends EngineContract {
         transaction.rollback();
       }
     }
+  }
+
+  @Test
+  void itGoesOnAfterABillionCommits(@TempDir Path folder) throws Exception {
+    try (H2Engine engine = H2Engine.inFile(folder.resolve("lockstep"))) {
+      engine.clear();
+      engine.define("", "CREATE TABLE n (id INT)");
+      try (Connection connection = engine.administrate()) {
+        Object store =
+            H2Control.sessionOf(connection).getDatabase().getStore().getTransactionStore();
+        Object commits =
+            ((AtomicReference<?>) field(store, "committingTransactions").get(store)).get();
+        field(commits, "version").setLong(commits, Integer.MAX_VALUE - 100);
+      }
+      for (int i = 0; i < 1000; i++) {
+        EngineTransaction transaction = engine.begin("", Engine.Patience.SHORT);
+        run(transaction, "INSERT INTO n VALUES (1)");
+        assertThatCode(transaction::commit).as("commit %d", i).doesNotThrowAnyException();
+      }
+    }
+  }
+
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
   }
 
   @Test
