@@ -8,16 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.lockstep.sql.client.SqlClientSettings;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.client.SqlVariant;
-import dev.lockstep.sql.server.engine.H2Agent;
 import dev.lockstep.sql.server.engine.H2Engine;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import org.h2.util.StringUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statements that would fill the heap, in a JVM that then exits as a replica does. */
-@Timeout(330)
+@Timeout(ReplicaJvm.TIMEOUT_SECONDS + 30)
 class LargeValuesTest {
   private static final String ROWS = " FROM t, SYSTEM_RANGE(1, 4000)";
   private static final List<String> QUERIES =
@@ -63,43 +57,14 @@ class LargeValuesTest {
 
   @Test
   void queriesFailAndTheReplicaGoesOn() throws Exception {
-    runWith("-Xmx192m -XX:+UseParallelGC -XX:MaxNewSize=64m", "queries");
-  }
-
-  @Test
-  @Tag("slow")
-  void anAutoCommitChangeMayWriteMoreThanTheHeapHolds() throws Exception {
-    runWith("-Xmx384m -XX:+UseParallelGC -XX:MaxNewSize=32m", "change");
+    ReplicaJvm.run(getClass(), folder, "-Xmx192m -XX:+UseParallelGC -XX:MaxNewSize=64m");
   }
 
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"-Xmx256m -XX:+UseG1GC", "-Xmx768m -XX:+UseParallelGC"})
   void queriesFailWithOtherHeapsToo(String options) throws Exception {
-    runWith(options, "queries");
-  }
-
-  private void runWith(String options, String scenario) throws Exception {
-    Manifest manifest = new Manifest();
-    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-    manifest.getMainAttributes().putValue("Premain-Class", H2Agent.class.getName());
-    Path agent = folder.resolve("agent.jar");
-    new JarOutputStream(Files.newOutputStream(agent), manifest).close();
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of(options.split(" ")));
-    command.addAll(List.of("-javaagent:" + agent, "-XX:+ExitOnOutOfMemoryError"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), getClass().getName()));
-    command.addAll(List.of(folder.toString(), scenario));
-    Path log = folder.resolve("log");
-    Process process =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      boolean succeeded = process.waitFor(300, TimeUnit.SECONDS) && process.exitValue() == 0;
-      assertThat(succeeded).as(Files.readString(log)).isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
+    ReplicaJvm.run(getClass(), folder, options);
   }
 
   public static void main(String[] arguments) throws Exception {
@@ -110,20 +75,10 @@ class LargeValuesTest {
           cluster
               .newClient(new SqlClientSettings(SqlVariant.OPTIMISED, 120_000, 120_000, 16))
               .openSession();
-      if (arguments[1].equals("queries")) {
-        query(session);
-      } else {
-        change(session);
-      }
+      query(session);
+      sort(session);
       assertThat(cluster.endings()).isEmpty();
     }
-  }
-
-  private static void change(SqlSession session) throws SQLException {
-    run(session, "CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR)");
-    run(session, "INSERT INTO t SELECT x, '' FROM SYSTEM_RANGE(1, 100000)");
-    run(session, "UPDATE t SET s = LPAD(id, 4000)");
-    assertThat(value(session, "SELECT MIN(LENGTH(s)) FROM t")).isEqualTo(4000L);
   }
 
   private static void query(SqlSession session) throws SQLException {
@@ -148,6 +103,16 @@ class LargeValuesTest {
     run(session, "DELETE FROM t");
     assertRefused(session, QUERIES.get(0));
     assertThat(value(session, "SELECT LENGTH(s) FROM t")).isEqualTo(3_000_000L);
+  }
+
+  /** In H2's file for sorted results, rows that compare as equal become copies of one. */
+  private static void sort(SqlSession session) throws SQLException {
+    session.setAutoCommit(true);
+    run(session, "CREATE TABLE a (id INT PRIMARY KEY, s VARCHAR_IGNORECASE(1), v VARCHAR)");
+    run(session, "INSERT INTO a SELECT x, CASEWHEN(x > 40, 'a', 'A'), '' FROM SYSTEM_RANGE(1, 80)");
+    run(session, "UPDATE a SET v = SPACE(100000)");
+    run(session, "CREATE TABLE sorted AS SELECT s, v FROM a ORDER BY s");
+    assertThat(value(session, "SELECT COUNT(*) FROM sorted WHERE ASCII(s) = 65")).isEqualTo(40L);
   }
 
   private static long usedMib() {

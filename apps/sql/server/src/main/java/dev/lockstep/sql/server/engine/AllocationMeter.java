@@ -42,6 +42,10 @@ public final class AllocationMeter {
     METERS.get().hasRoom = hasRoom;
   }
 
+  static boolean isLimited() {
+    return METERS.get().hasRoom != null;
+  }
+
   /** Collects all garbage, including the recent strings of any length that H2 holds softly. */
   public static void collectGarbage() {
     H2Internals.clearStringCache();
@@ -54,6 +58,7 @@ public final class AllocationMeter {
     meter.inStatement = true;
     meter.refused = false;
     meter.uncheckedBytes = 0;
+    Throwable cause = null;
     try {
       T result = call.run();
       if (!meter.refused) {
@@ -63,10 +68,16 @@ public final class AllocationMeter {
       if (!meter.refused) {
         throw e;
       }
+      cause = e;
     } finally {
       meter.inStatement = false;
     }
-    throw new SQLException("no memory for the statement", "53200", ErrorCode.OUT_OF_MEMORY);
+    SQLException failure =
+        new SQLException("no memory for the statement", "53200", ErrorCode.OUT_OF_MEMORY);
+    if (cause != null) {
+      failure.addSuppressed(cause); // as a cause it would count for H2Engine.kindOf
+    }
+    throw failure;
   }
 
   /** Counts an allocation of this thread. */

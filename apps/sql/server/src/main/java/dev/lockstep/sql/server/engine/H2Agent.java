@@ -5,8 +5,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Java agent that connects H2 to the {@link AllocationMeter}. The manifest of {@code
- * lockstep.jar} names it. It does nothing in a process that opens no {@link H2Engine}.
+ * The Java agent that connects H2 to the {@link AllocationMeter} and the {@link H2Buffers}. The
+ * manifest of {@code lockstep.jar} names it. It does nothing in a process that opens no {@link
+ * H2Engine}.
  */
 @NullMarked
 public final class H2Agent {

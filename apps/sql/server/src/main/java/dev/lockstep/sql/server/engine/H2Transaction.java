@@ -122,7 +122,12 @@ final class H2Transaction extends JdbcTransaction {
 
   @Override
   public void forEachRow(TableInfo table, RowConsumer consumer) throws SQLException {
-    connection().forEachRow(table.select(Dialect.H2), H2Values::kept, consumer);
+    H2Buffers.setDumping(true);
+    try {
+      connection().forEachRow(table.select(Dialect.H2), H2Values::kept, consumer);
+    } finally {
+      H2Buffers.setDumping(false);
+    }
   }
 
   @Override

@@ -14,14 +14,21 @@ import org.objectweb.asm.Handle;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds calls of the {@link AllocationMeter} where H2 computes values: at each new array, string and
  * growing buffer. H2 has no memory limit of its own, and looks for a cancellation only every 128
- * rows. The calls change no result.
+ * rows. It also applies the {@link H2BufferHooks}. The calls change no result.
  */
 @NullMarked
 final class H2Transformer implements ClassFileTransformer {
+  private static final Logger LOG = LoggerFactory.getLogger(H2Transformer.class);
+
+  /** Read here, because a class that {@link #transform} loads would pass through it again. */
+  private static final Set<String> BUFFERING = H2BufferHooks.CLASSES;
+
   private static final Pattern METERED =
       Pattern.compile("org/h2/(expression/.*|value/.*|util/json/.*|util/(String|IO|)Utils)");
   private static final String METER = Type.getInternalName(AllocationMeter.class);
@@ -52,21 +59,31 @@ final class H2Transformer implements ClassFileTransformer {
       byte[] classFile) {
     if (!AllocationMeter.class.getClassLoader().equals(loader)
         || className == null
-        || !METERED.matcher(className).matches()) {
+        || !(METERED.matcher(className).matches() || BUFFERING.contains(className))) {
       return null;
     }
-    ClassReader reader = new ClassReader(classFile);
-    ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
-    reader.accept(
-        new ClassVisitor(Opcodes.ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String name, String descriptor, String signature, String[] exceptions) {
-            return new Metering(super.visitMethod(access, name, descriptor, signature, exceptions));
-          }
-        },
-        0);
-    return writer.toByteArray();
+    try {
+      ClassReader reader = new ClassReader(classFile);
+      ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
+      reader.accept(
+          BUFFERING.contains(className) ? new H2BufferHooks(writer, className) : metering(writer),
+          0);
+      return writer.toByteArray();
+    } catch (RuntimeException e) {
+      // The JVM would load the class unchanged without a word.
+      LOG.warn("H2 can fill this heap, because the agent cannot change {}", className, e);
+      return null;
+    }
+  }
+
+  private static ClassVisitor metering(ClassVisitor next) {
+    return new ClassVisitor(Opcodes.ASM9, next) {
+      @Override
+      public MethodVisitor visitMethod(
+          int access, String name, String descriptor, String signature, String[] exceptions) {
+        return new Metering(super.visitMethod(access, name, descriptor, signature, exceptions));
+      }
+    };
   }
 
   /** Adds no branch and no variable, so the stack map frames stay valid. */
@@ -103,6 +120,10 @@ final class H2Transformer implements ClassFileTransformer {
       String method = name + descriptor.substring(0, descriptor.indexOf(')') + 1);
       if (owner.equals(BUILDER) && APPENDS.contains(method)) {
         callMeter(name, "(L" + BUILDER + ";" + descriptor.substring(1));
+        return;
+      }
+      if (owner.equals("org/h2/util/StringUtils") && name.equals("cache")) {
+        super.visitMethodInsn(opcode, H2BufferHooks.BUFFERS, name, descriptor, false);
         return;
       }
       if ((owner.equals(BUILDER) || owner.equals(STREAM)) && method.equals("<init>(I)")) {

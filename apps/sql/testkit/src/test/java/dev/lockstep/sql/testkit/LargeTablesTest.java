@@ -1,0 +1,131 @@
+package dev.lockstep.sql.testkit;
+
+import static dev.lockstep.sql.testkit.SessionContract.run;
+import static dev.lockstep.sql.testkit.SessionContract.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.sql.client.SqlClientSettings;
+import dev.lockstep.sql.client.SqlSession;
+import dev.lockstep.sql.client.SqlVariant;
+import dev.lockstep.sql.server.engine.Engine;
+import dev.lockstep.sql.server.engine.H2Engine;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.io.FileFilter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Work that no replica may refuse must finish on a table that is larger than the heap. */
+@Timeout(ReplicaJvm.TIMEOUT_SECONDS + 30)
+class LargeTablesTest {
+  private static final String COLLECTOR = " -XX:+UseParallelGC -XX:MaxNewSize=24m";
+  private static final String RESTART = "checkpoint and restart";
+  private static final String DELETE = "DELETE FROM t WHERE id > 1";
+  private static final int ROWS_PER_INSERT = 20_000;
+
+  @TempDir Path folder;
+
+  @Test
+  void longValuesAreWrittenAndIndexed() throws Exception {
+    ReplicaJvm.run(
+        getClass(), folder, "-Xmx112m" + COLLECTOR, "2000", "50000", "CREATE INDEX ON t (id)");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"200, 1000000", "500000, 8"})
+  void autoCommitChangesAndDefinitionsFinish(String rows, String length) throws Exception {
+    ReplicaJvm.run(
+        getClass(),
+        folder,
+        "-Xmx192m" + COLLECTOR,
+        rows,
+        length,
+        "ALTER TABLE t ADD PRIMARY KEY (id)",
+        "ALTER TABLE t ADD COLUMN parent INT",
+        "CREATE TABLE parent (id INT PRIMARY KEY)",
+        "INSERT INTO parent VALUES (1)",
+        "ALTER TABLE t ADD FOREIGN KEY (parent) REFERENCES parent",
+        "UPDATE t SET parent = 1",
+        RESTART,
+        DELETE);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTableWithoutAKeyIsCheckpointedAndLoaded(boolean postgres) throws Exception {
+    String options = "-Xmx192m -Dpostgres=" + postgres + COLLECTOR;
+    ReplicaJvm.run(getClass(), folder, options, "400", "500000", "CREATE INDEX ON t (id)", RESTART);
+  }
+
+  /** Takes a folder, the number of rows, the length of their texts, and the steps. */
+  public static void main(String[] arguments) throws Exception {
+    Path folder = Path.of(arguments[0]);
+    long rows = Long.parseLong(arguments[1]);
+    long length = Long.parseLong(arguments[2]);
+    try (LocalSqlCluster cluster =
+        LocalSqlCluster.builder()
+            .size(1, 0)
+            .checkpointPeriod(400)
+            .folder(Files.createDirectory(folder.resolve("group")))
+            .engine(id -> engineIn(folder))
+            .start()) {
+      SqlSession session =
+          cluster
+              .newClient(new SqlClientSettings(SqlVariant.OPTIMISED, 300_000, 300_000, 16))
+              .openSession();
+      run(session, "CREATE TABLE t (id INT NOT NULL, s VARCHAR)");
+      for (long done = 0; done < rows; done += ROWS_PER_INSERT) {
+        run(
+            session,
+            "INSERT INTO t SELECT x, '' FROM GENERATE_SERIES(%d, %d) r (x)"
+                .formatted(done + 1, Math.min(rows, done + ROWS_PER_INSERT)));
+      }
+      String text = "LPAD(CAST(id AS VARCHAR), " + length + ")";
+      run(session, "UPDATE t SET s = " + text);
+      for (String step : List.of(arguments).subList(3, arguments.length)) {
+        System.out.println(step);
+        if (step.equals(RESTART)) {
+          awaitCheckpoint(session, folder.resolve("group/replica-0"), rows * length);
+          cluster.stop(0);
+          cluster.restart(0);
+        } else {
+          run(session, step);
+        }
+        assertThat(value(session, "SELECT COUNT(*) FROM t WHERE s = " + text))
+            .isEqualTo(step.equals(DELETE) ? 1 : rows);
+      }
+      assertThat(cluster.endings()).isEmpty();
+    }
+  }
+
+  /** The cluster's own method waits for two, but a large state is checkpointed seldom. */
+  private static void awaitCheckpoint(SqlSession session, Path data, long bytes) throws Exception {
+    FileFilter withRows = file -> file.getName().endsWith(".ckpt") && file.length() > bytes;
+    while (data.toFile().listFiles(withRows).length == 0) {
+      run(session, "SELECT pg_advisory_unlock(1)");
+      run(session, "SELECT pg_try_advisory_lock(1)");
+      Thread.sleep(20);
+    }
+  }
+
+  private static Engine engineIn(Path folder) {
+    try {
+      return Boolean.getBoolean("postgres")
+          ? PostgresServer.start(folder.resolve("postgres"), 0).engine()
+          : H2Engine.inFile(folder.resolve("lockstep"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
