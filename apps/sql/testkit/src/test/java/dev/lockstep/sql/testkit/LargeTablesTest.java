@@ -35,9 +35,14 @@ class LargeTablesTest {
   @TempDir Path folder;
 
   @Test
-  void longValuesAreWrittenAndIndexed() throws Exception {
+  void longValuesAreWrittenCopiedAndIndexed() throws Exception {
     ReplicaJvm.run(
-        getClass(), folder, "-Xmx112m" + COLLECTOR, "2000", "50000", "CREATE INDEX ON t (id)");
+        getClass(),
+        folder,
+        "-Xmx112m" + COLLECTOR,
+        "2000",
+        "50000",
+        "ALTER TABLE t ADD COLUMN n INT UNIQUE");
   }
 
   @Tag("slow")

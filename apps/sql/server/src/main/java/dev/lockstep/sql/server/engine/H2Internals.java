@@ -219,6 +219,7 @@ final class H2Internals {
   /** The same for a definition, within which H2 commits. Nothing else may run meanwhile. */
   static void executeFrozen(Statement statement, EngineControl.Change change) throws SQLException {
     SessionLocal session = H2Control.sessionOf(statement.getConnection());
+    Thread defining = Thread.currentThread();
     freeze(session, change.timeMicros(), change.seed());
     session
         .getDatabase()
@@ -226,6 +227,10 @@ final class H2Internals {
             new DatabaseEventListener() {
               @Override
               public void setProgress(int state, String name, long done, long total) {
+                if (state == STATE_STATEMENT_START && Thread.currentThread().equals(defining)) {
+                  // ALTER TABLE copies the rows with a nested, unsorted INSERT ... SELECT.
+                  H2Buffers.setDumping(name.startsWith("INSERT INTO "));
+                }
                 COMMAND_START.set(
                     session, Instant.EPOCH.plus(change.timeMicros(), ChronoUnit.MICROS));
               }
@@ -233,6 +238,7 @@ final class H2Internals {
     try {
       statement.execute(change.sql());
     } finally {
+      H2Buffers.setDumping(false);
       session.getDatabase().setEventListener(null);
     }
   }
