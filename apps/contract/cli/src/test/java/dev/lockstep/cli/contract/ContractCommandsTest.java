@@ -219,7 +219,8 @@ class ContractCommandsTest extends GroupTest {
                             : 0)));
       }
       while (exhausted.get() < 40) {
-        group.ok("contract execute @g " + hostile + " \"t\"");
+        // It waits behind ten endless calls, which four replicas run side by side in this JVM.
+        group.ok("contract execute @g --timeout 120 " + hostile + " \"t\"");
       }
       stop.set(true);
       loads.forEach(CompletableFuture::join);
