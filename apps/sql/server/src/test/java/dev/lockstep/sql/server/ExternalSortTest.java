@@ -1,8 +1,12 @@
 package dev.lockstep.sql.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,5 +33,24 @@ class ExternalSortTest {
     }
     expected.sort(Arrays::compareUnsigned);
     assertThat(sorted).containsExactlyElementsOf(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, -1, -2, Integer.MAX_VALUE})
+  void damageAnywhereInARunIsNoticed(int garbage) throws Exception {
+    Field runs = ExternalSort.class.getDeclaredField("runs");
+    runs.setAccessible(true);
+    byte[] row = {9, 8, 7, 6, 5, 4};
+    for (int position = 0; position < Integer.BYTES + row.length; position++) {
+      try (ExternalSort sort = new ExternalSort(0)) {
+        sort.add(row);
+        FileChannel run = (FileChannel) ((List<?>) runs.get(sort)).get(0);
+        run.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, garbage), position);
+
+        assertThatThrownBy(() -> sort.drain(sorted -> {}))
+            .isInstanceOf(IOException.class)
+            .hasMessageContaining("damaged");
+      }
+    }
   }
 }
