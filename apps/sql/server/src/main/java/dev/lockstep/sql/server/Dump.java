@@ -126,7 +126,8 @@ final class Dump {
   }
 
   /** One line for each table: its name, a tab, and the digest of its rows. */
-  static String report(EngineTransaction transaction, List<TableInfo> tables) throws SQLException {
+  static String report(EngineTransaction transaction, List<TableInfo> tables)
+      throws IOException, SQLException {
     StringBuilder report = new StringBuilder();
     for (TableInfo table : tables) {
       MessageDigest digest = sha256();
@@ -137,8 +138,7 @@ final class Dump {
       try {
         rows(transaction, table, row -> digest.update(sha256().digest(row)));
       } catch (IOException e) {
-        throw new SQLException(
-            "cannot sort " + table.name() + " in a temporary file: " + e.getMessage(), "58030", e);
+        throw new IOException("cannot sort " + table.name() + " in a temporary file: " + e, e);
       }
       report
           .append(table.schema())

@@ -7,6 +7,7 @@ import dev.lockstep.sql.message.SqlDigest;
 import dev.lockstep.sql.message.SqlVoucher;
 import dev.lockstep.sql.server.engine.EngineTransaction;
 import dev.lockstep.sql.server.engine.TableInfo;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -21,12 +22,15 @@ import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares the databases of the replicas: each digests its own as it was at one position of the
  * order, and signs the result. f+1 equal ones prove what it should be.
  */
 public final class Verification implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
   private static final int KEPT = 8;
 
   /** Digests that may be asked for and not be done, by all clients and by one. */
@@ -148,6 +152,12 @@ public final class Verification implements AutoCloseable {
             digest(position, client, reader, tables);
           } catch (SQLException e) {
             onBroken.accept(new DatabaseBroken("the database cannot be read", e));
+          } catch (IOException e) {
+            LOG.warn(
+                "replica {} gives no digest of its database: {}. Check the folder {}",
+                self,
+                e.getMessage(),
+                System.getProperty("java.io.tmpdir"));
           } finally {
             reader.rollback();
             synchronized (this) {
@@ -159,7 +169,7 @@ public final class Verification implements AutoCloseable {
   }
 
   private void digest(long position, UUID client, EngineTransaction reader, List<TableInfo> tables)
-      throws SQLException {
+      throws IOException, SQLException {
     String report = Dump.report(reader, tables);
     synchronized (this) {
       reports.put(position, report);
