@@ -70,7 +70,7 @@ final class Counters implements Numbers {
           .engine()
           .sequenceOrNull(parsed.schema(), parsed.name(), parsed.columnOrNull());
     } catch (SQLException e) {
-      if (database.engine().kindOf(e) != Engine.FailureKind.FATAL) {
+      if (database.engine().kindOf(e) == Engine.FailureKind.STATEMENT) {
         return null; // any client may name what does not exist
       }
       throw new DatabaseBroken("a sequence cannot be looked up", e);

@@ -13,6 +13,7 @@ import dev.lockstep.sql.server.determinism.RefusedSql;
 import dev.lockstep.sql.server.determinism.StatementPolicy;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.DatabaseSchema;
+import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.EngineTransaction;
@@ -240,10 +241,19 @@ final class Database implements Analyzer.Source {
   }
 
   @Override
-  public List<SqlColumn> columnsOrNull(String schema, String sql) {
+  public EngineControl.FunctionKind function(String name) {
     try {
-      return columns(schema, sql);
-    } catch (RefusedSql e) {
+      return engine.controlOrNull().function(name);
+    } catch (SQLException e) {
+      throw new DatabaseBroken("a function cannot be looked up", e);
+    }
+  }
+
+  @Override
+  public List<SqlColumn> columnsOrNull(String schema, String sql) throws RefusedSql {
+    try {
+      return describe(schema, sql);
+    } catch (SQLException e) {
       return null;
     }
   }
@@ -267,15 +277,31 @@ final class Database implements Analyzer.Source {
 
   /** Of a statement's result; none for a change. */
   List<SqlColumn> columns(String schema, String sql) throws RefusedSql {
-    EngineTransaction transaction = begin(schema, Engine.Patience.SHORT);
+    try {
+      return describe(schema, sql);
+    } catch (SQLException e) {
+      throw Refusals.byEngine(e);
+    }
+  }
+
+  /**
+   * @throws SQLException only if every replica rejects the statement, because analyses are cached
+   *     and decide how logged commands are executed
+   * @throws RefusedSql if H2 is refused memory, which happens ahead of the order
+   */
+  private List<SqlColumn> describe(String schema, String sql) throws SQLException, RefusedSql {
+    EngineTransaction transaction = begin(schema, Engine.Patience.LONG); // VACUUM may hold a table
     try {
       var columns = transaction.describe(sql).columnsOrNull();
       return columns == null ? List.of() : columns;
     } catch (SQLException e) {
-      if (engine.kindOf(e) == Engine.FailureKind.FATAL) {
-        throw new DatabaseBroken("a statement cannot be described", e);
+      Engine.FailureKind kind = engine.kindOf(e);
+      if (kind == Engine.FailureKind.STATEMENT) {
+        throw e;
+      } else if (kind == Engine.FailureKind.EXHAUSTED && engine.dialect() == Dialect.H2) {
+        throw Refusals.byEngine(e);
       }
-      throw Refusals.byEngine(e);
+      throw new DatabaseBroken("a statement cannot be described", e);
     } finally {
       transaction.rollback();
     }

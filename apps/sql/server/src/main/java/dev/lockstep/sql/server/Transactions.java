@@ -241,7 +241,7 @@ final class Transactions {
     } catch (DatabaseBroken e) {
       throw e;
     } catch (SQLException e) {
-      if (database.engine().kindOf(e) == Engine.FailureKind.FATAL) {
+      if (!failsEverywhere(e)) {
         throw new DatabaseBroken("a definition failed", e);
       }
       reply =
@@ -255,6 +255,19 @@ final class Transactions {
       bases.begin(state);
     }
     return reply;
+  }
+
+  /**
+   * Whether the failure of a definition is its result. Otherwise the other replicas may have made
+   * it, so this one must start again. Logs of earlier rules may hold definitions for which no
+   * replica had memory, and must still replay.
+   */
+  private boolean failsEverywhere(SQLException failure) {
+    return switch (database.engine().kindOf(failure)) {
+      case STATEMENT -> true;
+      case EXHAUSTED -> !database.isVersion4() || database.engine().isLockTableFull(failure);
+      case CONFLICT, LOCKED, CANCELLED, FATAL -> false;
+    };
   }
 
   /**

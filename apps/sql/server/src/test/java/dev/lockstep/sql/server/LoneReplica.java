@@ -134,9 +134,17 @@ final class LoneReplica implements AutoCloseable {
 
   /** A new database on a PostgreSQL of its own, under version 4 of the rules. */
   static LoneReplica onPostgres(Path folder) throws Exception {
+    return on(startPostgres(folder));
+  }
+
+  static PostgresServer startPostgres(Path folder) throws IOException {
     assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
-    LoneReplica replica =
-        new LoneReplica(PostgresServer.start(folder, 0).engine(), null, Set.of()).upgraded();
+    return PostgresServer.start(folder, 0);
+  }
+
+  /** The same on a given server, which ends with the replica. */
+  static LoneReplica on(PostgresServer server) throws Exception {
+    LoneReplica replica = new LoneReplica(server.engine(), null, Set.of()).upgraded();
     assertThat(replica.upgradeTo4(4)).isEqualTo(new SqlReply.Done());
     return replica;
   }

@@ -53,8 +53,15 @@ public final class Analyzer {
 
   /** What the analyzer needs to know of the database. */
   public interface Source extends Planner.Tables {
-    /** The columns of a statement's result, none for a change; null if the engine rejects it. */
-    @Nullable List<SqlColumn> columnsOrNull(String schema, String sql);
+    /** What the engine's function of this name does. */
+    EngineControl.FunctionKind function(String name);
+
+    /**
+     * The columns of a statement's result, none for a change; null if the engine rejects it.
+     *
+     * @throws RefusedSql if this replica lacks the memory to find out
+     */
+    @Nullable List<SqlColumn> columnsOrNull(String schema, String sql) throws RefusedSql;
 
     /**
      * What PostgreSQL makes of a statement with parameters of these types.
@@ -92,8 +99,8 @@ public final class Analyzer {
     this.dialect = dialect;
     this.source = source;
     schema = control.refresh(tables);
-    names = new Names(dialect, control, schema, tables, true, version3);
-    Names inDefinitions = new Names(dialect, control, schema, tables, false, version3);
+    names = new Names(dialect, control, source, schema, tables, true, version3);
+    Names inDefinitions = new Names(dialect, control, source, schema, tables, false, version3);
     locks = new LockFinder(dialect, schema, tables, source);
     code = new StoredCode(inDefinitions, schema, locks);
     numbering = new Numbering(source, names, schema, code, control.sequences().keySet());

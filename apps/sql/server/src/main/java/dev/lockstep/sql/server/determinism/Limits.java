@@ -200,7 +200,7 @@ final class Limits {
                     && tokens.get(at).text().equalsIgnoreCase(tokens.get(name).text()));
   }
 
-  private List<Boolean> sortableColumns() {
+  private List<Boolean> sortableColumns() throws RefusedSql {
     List<SqlColumn> columns = source.columnsOrNull(schema, tokens.sql());
     return columns == null
         ? List.of()

@@ -5,7 +5,6 @@ import dev.lockstep.sql.server.engine.DatabaseSchema;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.EngineControl;
 import dev.lockstep.sql.server.engine.TableInfo;
-import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +28,7 @@ final class Names {
 
   private final Dialect dialect;
   private final EngineControl control;
+  private final Analyzer.Source source;
   private final DatabaseSchema schema;
   private final boolean checksPseudoColumns;
   private final boolean version3;
@@ -44,12 +44,14 @@ final class Names {
   Names(
       Dialect dialect,
       EngineControl control,
+      Analyzer.Source source,
       DatabaseSchema schema,
       List<TableInfo> all,
       boolean checksPseudoColumns,
       boolean version3) {
     this.dialect = dialect;
     this.control = control;
+    this.source = source;
     this.schema = schema;
     this.checksPseudoColumns = checksPseudoColumns;
     this.version3 = version3;
@@ -146,10 +148,6 @@ final class Names {
   }
 
   EngineControl.FunctionKind function(String name) {
-    try {
-      return control.function(name);
-    } catch (SQLException e) {
-      throw new IllegalStateException("the database does not say what " + name + " is", e);
-    }
+    return source.function(name);
   }
 }

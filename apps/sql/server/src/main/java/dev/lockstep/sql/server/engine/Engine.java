@@ -38,6 +38,11 @@ public interface Engine extends AutoCloseable {
 
   FailureKind kindOf(SQLException failure);
 
+  /** Whether a statement needs more locks than the engine's settings allow. */
+  default boolean isLockTableFull(SQLException failure) {
+    return false;
+  }
+
   /**
    * Begins a transaction: its snapshot is that of this moment.
    *

@@ -385,7 +385,7 @@ final class PostgresControl implements EngineControl {
     }
   }
 
-  private static void refuseTimeTexts(JdbcConnection connection, String probe) throws SQLException {
+  private void refuseTimeTexts(JdbcConnection connection, String probe) throws SQLException {
     connection.run("SAVEPOINT lockstep_probe");
     try {
       connection.run(probe);
@@ -395,6 +395,8 @@ final class PostgresControl implements EngineControl {
             "a time such as 'now' or 'today' in a definition is fixed by each replica's own clock; write CURRENT_TIMESTAMP or CURRENT_DATE",
             "0A000",
             e);
+      } else if (engine.kindOf(e) != Engine.FailureKind.STATEMENT) {
+        throw e; // the probe has not finished, and may refuse the definition on other replicas
       }
     }
     connection.run("ROLLBACK TO lockstep_probe");

@@ -145,6 +145,9 @@ public final class PostgresEngine extends JdbcEngine {
       return FailureKind.FATAL;
     } else if (state.equals("40001") || state.equals("40P01")) {
       return FailureKind.CONFLICT;
+    } else if (isSurvived(told) && "exec_stmt_raise".equals(told.getRoutine())) {
+      // PL/pgSQL can raise any state, and then the state says nothing about the server.
+      return FailureKind.STATEMENT;
     } else if (state.equals("55P03")) {
       return FailureKind.LOCKED;
     } else if (state.equals("57014")) {
@@ -163,6 +166,12 @@ public final class PostgresEngine extends JdbcEngine {
             || state.startsWith("F0")
             || state.startsWith("XX");
     return fatal ? FailureKind.FATAL : FailureKind.STATEMENT;
+  }
+
+  @Override
+  public boolean isLockTableFull(SQLException failure) {
+    ServerErrorMessage told = toldOrNull(failure);
+    return told != null && "53200".equals(told.getSQLState()) && "lock.c".equals(told.getFile());
   }
 
   /** Whether the server itself says so, and goes on. */

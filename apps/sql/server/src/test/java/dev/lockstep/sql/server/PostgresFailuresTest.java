@@ -1,0 +1,110 @@
+package dev.lockstep.sql.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.server.engine.Engine.FailureKind;
+import dev.lockstep.sql.server.engine.PostgresServer;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tells the failures of one PostgreSQL server from those that a statement has on all of them. */
+@Timeout(120)
+class PostgresFailuresTest {
+  @TempDir static Path folder;
+
+  private static PostgresServer server;
+  private static LoneReplica replica;
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = LoneReplica.startPostgres(folder.resolve("shared"));
+    replica = LoneReplica.on(server);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (replica != null) {
+      replica.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"53100", "53200", "53400", "55P03", "57014", "58030", "08006", "XX001"})
+  void aFunctionMayRaiseAnyState(String state) {
+    String sql = "do $$ begin raise 'over quota' using errcode = '" + state + "'; end $$";
+    SQLException failure = catchThrowableOfType(SQLException.class, () -> replica.read(sql));
+
+    assertThat(failure.getSQLState()).isEqualTo(state);
+    assertThat(replica.engine.kindOf(failure)).isEqualTo(FailureKind.STATEMENT);
+  }
+
+  @Test
+  void aFunctionMayStillRaiseAConflict() {
+    String sql = "do $$ begin raise serialization_failure; end $$";
+    SQLException failure = catchThrowableOfType(SQLException.class, () -> replica.read(sql));
+
+    assertThat(replica.engine.kindOf(failure)).isEqualTo(FailureKind.CONFLICT);
+  }
+
+  /** Any client can fill the lock table with DDL, and then all replicas fail alike. */
+  @Test
+  void aFullLockTableFailsTheDefinitionAlone() throws Exception {
+    StringBuilder columns = new StringBuilder("id int");
+    for (int i = 0; i < 200; i++) {
+      columns.append(", c").append(i).append(" int unique");
+    }
+    SqlReply reply;
+    try (Connection admin = DriverManager.getConnection(server.address());
+        Statement statement = admin.createStatement()) {
+      statement.execute(
+          "do $$ declare n int := 0; begin loop n := n + 1; perform pg_advisory_lock(n); end loop;"
+              + " exception when out_of_memory then"
+              + " perform pg_advisory_unlock(i) from generate_series(1, 100) i; end $$");
+      reply = replica.run("create table wide (" + columns + ")");
+      statement.execute("select pg_advisory_unlock_all()");
+    }
+
+    assertThat(reply)
+        .isInstanceOfSatisfying(
+            SqlReply.Failed.class,
+            failed -> assertThat(failed.failure().sqlState()).isEqualTo("53200"));
+    assertThat(replica.stops).isEmpty();
+  }
+
+  /** The second is cancelled while it is probed for times such as 'now'. */
+  @ParameterizedTest
+  @ValueSource(strings = {"create index on t (id)", "alter table t add day date default 'today'"})
+  void aCancelledDefinitionHasNoResult(String sql) throws Exception {
+    PostgresServer ownServer = LoneReplica.startPostgres(folder.resolve("own" + sql.length()));
+    try (LoneReplica own = LoneReplica.on(ownServer);
+        Connection admin = DriverManager.getConnection(ownServer.address());
+        Statement statement = admin.createStatement()) {
+      own.run("create table t (id int primary key)");
+      admin.setAutoCommit(false);
+      statement.execute("lock table t in row exclusive mode");
+      FutureTask<SqlReply> definition = new FutureTask<>(() -> own.run(sql));
+      new Thread(definition).start();
+      String cancel = "select pg_cancel_backend(pid) from pg_locks where not granted";
+      while (!definition.isDone() && !statement.executeQuery(cancel).next()) {
+        Thread.sleep(20);
+      }
+      admin.rollback();
+
+      assertThat(definition.get()).isInstanceOf(SqlReply.Broken.class);
+      assertThat(own.stops).singleElement().asString().contains("a definition failed");
+    }
+  }
+}
