@@ -188,10 +188,7 @@ final class SpeculativeTransaction {
 
   /** A statement that was cancelled, but not by its client, is one to be run again. */
   Answer toTell(Task task, Answer answer) {
-    boolean cancelled =
-        answer.result().failureOrNull() != null
-            && answer.result().failureOrNull().sqlState().equals("57014");
-    return !cancelled || !dead && !seized && cancelledByClient
+    return !task.cancelled || !dead && !seized && cancelledByClient
         ? answer
         : seized ? answer(task.operation, ENDED) : task.gaveWay();
   }
@@ -336,6 +333,9 @@ final class SpeculativeTransaction {
     private final boolean lost;
     private volatile boolean tooLarge;
 
+    /** The state of its answer does not tell, because a function can raise that too. */
+    private boolean cancelled;
+
     private Task(Waiting waiting, int attempt, boolean again, boolean lost) {
       this.operation = waiting.operation;
       this.cost = waiting.cost;
@@ -367,11 +367,12 @@ final class SpeculativeTransaction {
         if (e.kind() == FailureKind.LOCKED) {
           return failed("40001", "another transaction holds a lock for too long; run it again");
         }
-        return tooLarge || e.kind() == FailureKind.EXHAUSTED
-            ? failed(
+        cancelled = !tooLarge && e.kind() != FailureKind.EXHAUSTED;
+        return cancelled
+            ? failed("57014", "the statement was cancelled")
+            : failed(
                 SqlFailure.OUT_OF_MEMORY,
-                "the statement takes more memory than a replica has for it; do it in parts")
-            : failed("57014", "the statement was cancelled");
+                "the statement takes more memory than a replica has for it; do it in parts");
       } catch (SQLException e) {
         return failed("40001", "the transaction cannot be repeated on this replica; run it again");
       } finally {

@@ -3,7 +3,11 @@ package dev.lockstep.sql.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.lockstep.sql.message.SessionMessage;
+import dev.lockstep.sql.message.SqlCommand;
 import dev.lockstep.sql.message.SqlReply;
+import dev.lockstep.sql.message.SqlStatement;
+import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.server.engine.Engine.FailureKind;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
@@ -11,6 +15,9 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -57,6 +64,31 @@ class PostgresFailuresTest {
     SQLException failure = catchThrowableOfType(SQLException.class, () -> replica.read(sql));
 
     assertThat(replica.engine.kindOf(failure)).isEqualTo(FailureKind.CONFLICT);
+  }
+
+  /** A driver would run a statement that the replica has cancelled again and again. */
+  @Test
+  void aRaisedCancellationReachesTheClient() throws Exception {
+    replica.run(
+        "create function give_up() returns int language plpgsql as"
+            + " $$ begin raise query_canceled; end $$");
+    UUID client = new UUID(5, 6);
+    SqlStep step =
+        new SqlStep.Checked(
+            new SqlStep.Execute(SqlStatement.of("select give_up()"), List.of()),
+            0,
+            1 << 20,
+            List.of());
+    CompletableFuture<SessionMessage.Answer> answer = new CompletableFuture<>();
+
+    replica.order(client, new SqlCommand.Begin(1, ""));
+    replica
+        .service
+        .speculation()
+        .operation(
+            client, new SessionMessage.Operation(1, 0, 0, true, step), 100, answer::complete);
+
+    assertThat(answer.get().result().failureOrNull().sqlState()).isEqualTo("57014");
   }
 
   /** Any client can fill the lock table with DDL, and then all replicas fail alike. */
