@@ -44,6 +44,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   private final Answers answers = new Answers();
   private final Vouchers vouchers;
   private final Followers followers;
+  private final Reservation reservation;
   private final Set<Integer> outvoted = new HashSet<>();
   private int master;
   private long epoch;
@@ -65,6 +66,7 @@ final class WriteTransaction implements SessionLinks.Listener {
     this.place = place;
     vouchers = new Vouchers(client);
     followers = new Followers(client, claims);
+    reservation = new Reservation(client.links());
   }
 
   /**
@@ -272,6 +274,9 @@ final class WriteTransaction implements SessionLinks.Listener {
   }
 
   private void send(int index, SqlStep step) {
+    if (index == 0 && retries.readCommitted()) {
+      reservation.moveTo(master, id);
+    }
     answers.expect(List.of(master), attempt, index);
     client
         .links()
@@ -370,6 +375,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       throw e;
     } finally {
       place.leave(false);
+      reservation.release();
       client.links().forget(id);
     }
   }
@@ -458,6 +464,7 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** Does not wait: what comes after it is ordered after it. */
   void rollback() throws SQLException {
     place.leave(false);
+    reservation.release();
     end();
   }
 

@@ -40,6 +40,7 @@ final class Database implements Analyzer.Source {
   private volatile boolean version4;
   private volatile DatabaseLocale locale = DatabaseLocale.C;
   private final LockHistory locks = new LockHistory();
+  private final Reservations reservations = new Reservations();
 
   /** Held while a statement uses the engine's sequences. */
   private final ReentrantLock sequenceLock = new ReentrantLock(true);
@@ -133,6 +134,10 @@ final class Database implements Analyzer.Source {
   /** Empty before version 3. */
   LockHistory locks() {
     return locks;
+  }
+
+  Reservations reservations() {
+    return reservations;
   }
 
   /** Only under version 2, as are the next two. */

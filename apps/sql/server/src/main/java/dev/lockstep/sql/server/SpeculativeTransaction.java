@@ -279,7 +279,13 @@ final class SpeculativeTransaction {
     boolean again = restart;
     restart = false;
     taskUnderWay = true;
-    return new Task(waiting.poll(), attempt, again, dead);
+    Waiting next = waiting.poll();
+    if (next.operation.step() instanceof SqlStep.Savepoint back
+        && back.action() == SqlStep.Savepoint.Action.ROLL_BACK_TO) {
+      int set = steps.lastIndexOf(new SqlStep.Savepoint(SqlStep.Savepoint.Action.SET, back.name()));
+      database.reservations().releaseBetween(key, set, next.operation.index());
+    }
+    return new Task(next, attempt, again, dead);
   }
 
   /**
@@ -356,7 +362,8 @@ final class SpeculativeTransaction {
           run = newRun();
         }
         StepResult result = run.next(operation.step(), TransactionRun::givenIds);
-        if (database.locks().willConflict(run.runner().newLocks(), beginning.version)) {
+        Set<RowLock> locks = run.runner().newLocks();
+        if (database.locks().willConflict(locks, beginning.version) || !reserves(locks, result)) {
           // Found now, the driver can begin again before the application has read anything under
           // the lock.
           run.abort();
@@ -378,6 +385,17 @@ final class SpeculativeTransaction {
       } finally {
         memory.end();
       }
+    }
+
+    /** False if one of the step's rows is reserved for another transaction. */
+    private boolean reserves(Set<RowLock> locks, StepResult result) throws SQLException {
+      Reservations reservations = database.reservations();
+      if (!reservations.isOpen(key) || result.failureOrNull() != null || result.needsValues()) {
+        return true;
+      }
+      List<RowLock> rows = new ArrayList<>(locks);
+      rows.addAll(run.runner().writtenRows(result));
+      return reservations.take(key, operation.index(), rows, System.nanoTime());
     }
 
     /** Any thread. */

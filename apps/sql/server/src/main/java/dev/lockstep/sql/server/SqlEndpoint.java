@@ -112,6 +112,18 @@ final class SqlEndpoint implements ClientListener.Handler {
       speculation.cancel(client, cancel.transaction());
     } else if (decoded instanceof SessionMessage.End end) {
       speculation.end(client, end.transaction());
+    } else if (decoded instanceof SessionMessage.Reserve reserve) {
+      speculation
+          .database()
+          .reservations()
+          .open(
+              new TransactionKey(client, reserve.transaction()),
+              new TransactionKey(client, reserve.earlier()));
+    } else if (decoded instanceof SessionMessage.Release release) {
+      speculation
+          .database()
+          .reservations()
+          .release(new TransactionKey(client, release.transaction()));
     } else {
       badMessages.increment();
     }

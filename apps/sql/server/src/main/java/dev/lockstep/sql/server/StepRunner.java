@@ -1,5 +1,6 @@
 package dev.lockstep.sql.server;
 
+import dev.lockstep.services.command.RefusedException;
 import dev.lockstep.sql.message.DrawnId;
 import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.ResultHash;
@@ -48,6 +49,9 @@ final class StepRunner {
 
   /** The rows travel in an answer, beside its result. */
   private static final int ROW_BYTES_MAX = 24 << 20;
+
+  /** The rows of a larger step are not reserved, because naming them takes too long. */
+  private static final int NAMED_BYTES_MAX = 1 << 20;
 
   private static final long SEQUENCE_LOCK_SECONDS = 4;
   private static final byte[] NO_ROWS = new byte[0];
@@ -112,6 +116,19 @@ final class StepRunner {
     Set<RowLock> taken = Set.copyOf(unchecked);
     unchecked.clear();
     return taken;
+  }
+
+  /** The rows that a recorded step has left. Its locks do not name those that it inserted. */
+  Set<RowLock> writtenRows(StepResult result) throws SQLException {
+    byte[] encoded = result instanceof StepResult.Wrote wrote ? wrote.rows() : NO_ROWS;
+    if (encoded.length == 0 || encoded.length > NAMED_BYTES_MAX) {
+      return Set.of();
+    }
+    try {
+      return transaction.control().addedRows(RowChanges.decode(encoded));
+    } catch (RefusedException e) {
+      throw new IllegalStateException("the rows that a step has just recorded are malformed", e);
+    }
   }
 
   private void took(Collection<RowLock> taken) {

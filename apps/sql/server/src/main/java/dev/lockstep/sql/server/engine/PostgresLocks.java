@@ -50,20 +50,31 @@ final class PostgresLocks {
       TableInfo table = table(name);
       List<Object[]> old = new ArrayList<>(changes.rows(table, -1));
       old.addAll(changes.rows(table, 0));
-      RowLock written = targets.whole(name, RowLock.Mode.WRITE);
-      List<String> key = targets.key(name);
-      for (Object[] row : old) {
-        locks.add(
-            key.isEmpty()
-                ? written
-                : written.on(RowLock.keyOf(text(RowWriter.project(table, row, key)))));
-      }
+      addWritten(name, old);
       List<Object[]> added = changes.rows(table, 1);
       for (DatabaseSchema.Reference reference : targets.references(table)) {
         addParents(reference, table, added, old);
       }
     }
     return locks;
+  }
+
+  Set<RowLock> ofAddedRows(RowChanges changes) throws SQLException {
+    for (String name : changes.tables()) {
+      addWritten(name, changes.rows(table(name), 1));
+    }
+    return locks;
+  }
+
+  private void addWritten(String name, List<Object[]> rows) {
+    RowLock written = targets.whole(name, RowLock.Mode.WRITE);
+    List<String> key = targets.key(name);
+    for (Object[] row : rows) {
+      locks.add(
+          key.isEmpty()
+              ? written
+              : written.on(RowLock.keyOf(text(RowWriter.project(table(name), row, key)))));
+    }
   }
 
   private TableInfo table(String name) {

@@ -164,6 +164,11 @@ final class PostgresTransactionControl extends RowWriter implements TransactionC
   }
 
   @Override
+  public Set<RowLock> addedRows(RowChanges changes) throws SQLException {
+    return new PostgresLocks(control.layout(), connection).ofAddedRows(changes);
+  }
+
+  @Override
   public Resolution resolve(String sql, List<SqlParameter> parameters) throws SQLException {
     connection.runPrepared(
         "SET LOCAL debug_pretty_print = off; SET LOCAL client_min_messages = log; SET LOCAL debug_print_rewritten = on");
