@@ -96,6 +96,10 @@ final class Claims {
     return true;
   }
 
+  boolean haveSavepoints() {
+    return claims.stream().anyMatch(each -> each.step() instanceof SqlStep.Savepoint);
+  }
+
   boolean havePlainReads() {
     return !plainReads.isEmpty();
   }

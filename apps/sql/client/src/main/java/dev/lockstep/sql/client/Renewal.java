@@ -22,6 +22,14 @@ record Renewal(Group group, Claims claims, long earlier, SqlCommand.Begin begin)
 
   private static final long VOUCHING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A statement's timeout must not look like a silent group, which costs the connection. */
+  static long extended(long deadline) {
+    long now = System.nanoTime();
+    return now + Math.max(deadline - now, ANSWER_NANOS);
+  }
+
   /** All steps have to be repeated. */
   SqlReply unconfirmed(long deadline) throws SQLException {
     claims.restorePlainReads();

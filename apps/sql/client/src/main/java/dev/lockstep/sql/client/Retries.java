@@ -2,7 +2,10 @@ package dev.lockstep.sql.client;
 
 import dev.lockstep.sql.message.SqlFailure;
 import dev.lockstep.sql.message.StepResult;
+import java.sql.SQLException;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,6 +21,11 @@ final class Retries {
   /** A longer transaction that expects violations would be repeated for each of them. */
   private static final int STEPS_BEFORE_VIOLATION_MAX = 100;
 
+  /** Each attempt at a reserved row is an ordered command, so the pauses between them grow. */
+  private static final long PAUSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+
   /** Violations that may be about a row which the snapshot does not show yet. */
   private static final Set<String> VIOLATIONS = Set.of("23505", "23503", "23P01");
 
@@ -29,6 +37,7 @@ final class Retries {
   private int timesBegunAgain;
   private int timesQueued;
   private int violatingStep = -1;
+  private long pauseNanos;
 
   Retries(boolean readCommitted) {
     this.readCommitted = readCommitted;
@@ -41,13 +50,20 @@ final class Retries {
     return readCommitted;
   }
 
-  /** Counts an attempt, if one is to be made. */
-  boolean allow(SqlFailure why, Claims claims, long deadline) {
+  /** Counts an attempt, if one is to be made. Pauses first if a row was reserved. */
+  boolean allow(SqlFailure why, Claims claims, long deadline) throws SQLException {
     if (!readCommitted) {
       return (why.isConflict() || why.isEndedByGroup())
           && (claims.haveWritten()
               ? ++timesBegunAgain <= BEGUN_AGAIN_MAX
               : ++timesQueued <= QUEUED_MAX);
+    } else if (why.isReserved()) {
+      LockSupport.parkNanos(Math.min(pauseNanos, deadline - System.nanoTime()));
+      pauseNanos = Math.min(PAUSE_NANOS_MAX, pauseNanos + PAUSE_STEP_NANOS);
+      if (System.nanoTime() - deadline >= 0) {
+        throw SqlErrors.exception("57014", "the statement has waited for too long for a row");
+      }
+      return true;
     } else if (VIOLATIONS.contains(why.sqlState())) {
       boolean isFirst = violatingStep != claims.size();
       violatingStep = claims.size();

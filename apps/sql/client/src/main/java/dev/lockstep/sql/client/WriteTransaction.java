@@ -122,9 +122,10 @@ final class WriteTransaction implements SessionLinks.Listener {
   private SqlReply renew(SqlCommand.Begin begin, boolean mayHaveHeld, long deadline)
       throws SQLException {
     Renewal renewal = new Renewal(route.group(), claims, id, begin);
+    long until = Renewal.extended(deadline);
     return mayHaveHeld && claims.havePlainReads()
-        ? renewal.confirmed(vouchers, attempt, this::passOn, deadline)
-        : renewal.unconfirmed(deadline);
+        ? renewal.confirmed(vouchers, attempt, this::passOn, until)
+        : renewal.unconfirmed(until);
   }
 
   /**
@@ -237,6 +238,10 @@ final class WriteTransaction implements SessionLinks.Listener {
       failure = new SqlFailure(String.valueOf(e.getSQLState()), 0, e.getMessage());
       mendable = EXHAUSTED_SEQUENCE.contains(failure.sqlState()); // the step has not begun
       throw e;
+    } finally {
+      if (failure != null && !(mendable && claims.haveSavepoints())) {
+        reservation.release();
+      }
     }
   }
 
@@ -372,10 +377,10 @@ final class WriteTransaction implements SessionLinks.Listener {
       if ("54000".equals(e.getSQLState())) {
         rollback();
       }
+      reservation.release();
       throw e;
     } finally {
       place.leave(false);
-      reservation.release();
       client.links().forget(id);
     }
   }

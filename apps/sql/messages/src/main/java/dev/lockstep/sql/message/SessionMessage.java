@@ -75,7 +75,7 @@ public sealed interface SessionMessage {
    */
   record Reserve(long transaction, long earlier) implements SessionMessage {}
 
-  /** To the master: the transaction of a {@link Reserve} is over. */
+  /** To the master: the transaction of a {@link Reserve} will not be committed. */
   record Release(long transaction) implements SessionMessage {}
 
   /** Its bytes. */

@@ -363,11 +363,14 @@ final class SpeculativeTransaction {
         }
         StepResult result = run.next(operation.step(), TransactionRun::givenIds);
         Set<RowLock> locks = run.runner().newLocks();
-        if (database.locks().willConflict(locks, beginning.version) || !reserves(locks, result)) {
+        if (database.locks().willConflict(locks, beginning.version)) {
           // Found now, the driver can begin again before the application has read anything under
           // the lock.
           run.abort();
           return gaveWay();
+        } else if (!reserves(locks, result)) {
+          run.abort();
+          return answer(new StepResult.Failed(SqlFailure.reserved()));
         }
         return answer(result);
       } catch (TransactionRun.Disturbed e) {

@@ -173,8 +173,12 @@ final class Transactions {
     }
     if (rehearses || verdict == Commit.Verdict.CONFLICT) {
       state.interrupt(key, beginning.circumstances());
-    } else if (verdict == Commit.Verdict.CHANGED) {
-      changed(commit.effect(), now);
+    } else {
+      if (verdict == Commit.Verdict.CHANGED) {
+        changed(commit.effect(), now);
+      }
+      // The client cannot do this: it may hear of the commit before the master has applied it.
+      database.reservations().release(key);
     }
     database.locks().announce(Set.of());
     if (verdict == Commit.Verdict.UNAPPLIED && database.isPostgresUnderVersion4()) {

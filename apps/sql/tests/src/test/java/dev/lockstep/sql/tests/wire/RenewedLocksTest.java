@@ -124,6 +124,45 @@ class RenewedLocksTest {
     }
   }
 
+  /** A reservation would last five seconds. */
+  @Test
+  void aFailedOrCommittedTransactionKeepsNoRow() throws Exception {
+    try (Connection holder = transactional("UTC");
+        Connection waiter = transactional("UTC")) {
+      drawAndFail(holder, 8);
+
+      waiter.createStatement().execute("SET statement_timeout = 4000");
+
+      assertThat(Front.value(waiter, NEXT.formatted(8))).isEqualTo("1");
+      waiter.commit();
+      assertThat(Front.value(waiter, NEXT.formatted(8))).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void aTimeoutBehindAReservationKeepsTheConnection() throws Exception {
+    try (Connection holder = transactional("UTC");
+        Connection waiter = transactional("UTC")) {
+      holder.createStatement().execute("SAVEPOINT s");
+      drawAndFail(holder, 9);
+
+      for (int millis = 200; millis < 250; millis += 10) {
+        waiter.createStatement().execute("SET statement_timeout = " + millis);
+        assertThatThrownBy(() -> Front.value(waiter, NEXT.formatted(9)))
+            .extracting("SQLState")
+            .isEqualTo("57014");
+        waiter.rollback();
+      }
+    }
+  }
+
+  private static void drawAndFail(Connection connection, int id) throws SQLException {
+    Front.value(connection, NEXT.formatted(id));
+    assertThatThrownBy(() -> Front.value(connection, "SELECT 1 / (id - 1) FROM project"))
+        .extracting("SQLState")
+        .isEqualTo("22012");
+  }
+
   private static Connection transactional(String zone) throws SQLException {
     Connection connection = group.front.connect();
     connection.createStatement().execute("SET TIME ZONE '" + zone + "'");
