@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
  * A transaction that may change something. Its steps go to the master, and in the optimised variant
  * to the others too; the commit tells the group what was done and what was seen. When the master is
  * gone or too slow, the group gets another one, which does the steps again and must come to the
- * same. One thread at a time, but for {@link #cancel} and the network's.
+ * same. One thread at a time, but for {@link #cancel}.
  */
-final class WriteTransaction implements SessionLinks.Listener {
+final class WriteTransaction {
   /**
    * A statement that takes long is no fault of its master: each next one is given twice as long.
    */
@@ -112,7 +112,7 @@ final class WriteTransaction implements SessionLinks.Listener {
       answers.clear();
       vouchers.forget();
       if (begun) {
-        client.links().listen(id, this);
+        client.links().listen(id, new TransactionListener(answers, vouchers, followers));
       } else {
         place.leave(false);
       }
@@ -481,28 +481,5 @@ final class WriteTransaction implements SessionLinks.Listener {
   /** Ends the statement that is being done. Any thread. */
   void cancel() {
     client.links().send(client.all(), new SessionMessage.Cancel(id));
-  }
-
-  // ---- the network's thread -----------------------------------------------------------------
-
-  @Override
-  public void onAnswer(int replica, SessionMessage.Answer answer) {
-    answers.onAnswer(replica, answer);
-  }
-
-  @Override
-  public void onVoucher(int replica, SessionMessage.Voucher voucher) {
-    vouchers.take(replica, voucher);
-  }
-
-  @Override
-  public void onConnected(int replica) {
-    answers.onConnection(replica, true);
-    followers.onConnected();
-  }
-
-  @Override
-  public void onDisconnected(int replica) {
-    answers.onConnection(replica, false);
   }
 }

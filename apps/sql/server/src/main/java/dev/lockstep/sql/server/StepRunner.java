@@ -6,14 +6,12 @@ import dev.lockstep.sql.message.DrawnRange;
 import dev.lockstep.sql.message.ResultHash;
 import dev.lockstep.sql.message.SessionScope;
 import dev.lockstep.sql.message.SqlFailure;
-import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.SqlStep;
 import dev.lockstep.sql.message.StepResult;
 import dev.lockstep.sql.server.determinism.Analysis;
 import dev.lockstep.sql.server.determinism.Plan;
 import dev.lockstep.sql.server.determinism.Refusals;
 import dev.lockstep.sql.server.determinism.RefusedSql;
-import dev.lockstep.sql.server.determinism.StatementPolicy;
 import dev.lockstep.sql.server.determinism.Trait;
 import dev.lockstep.sql.server.engine.Dialect;
 import dev.lockstep.sql.server.engine.Engine;
@@ -173,7 +171,7 @@ final class StepRunner {
       throws SQLException, RefusedSql, TransactionRun.Disturbed {
     SqlStep.Checked checked = given instanceof SqlStep.Checked wrapper ? wrapper : null;
     AnalyzedStep step = AnalyzedStep.of(database, schema, given);
-    check(step, checked != null);
+    StepChecks.check(step, role, checked != null);
     settings = SessionScope.settingsOf(schema);
     if (role == TransactionRun.Role.READ_ONLY
         && checked != null
@@ -186,7 +184,7 @@ final class StepRunner {
             && (step.mode() != Analysis.Mode.DIRECT
                 || (!ownSequences.isEmpty() && step.has(Trait.DRAWS)));
     if (recorded && checked == null) {
-      checkForOldDriver(schema, step);
+      StepChecks.checkForOldDriver(database, schema, step);
     }
     if (database.engine().dialect() == Dialect.H2
         || step.has(Trait.TIME, Trait.CHANCE, Trait.CODE)) {
@@ -224,45 +222,6 @@ final class StepRunner {
   /** Within the years that engines can write. */
   private static long clock(SqlStep.Checked checked) {
     return Math.min(checked.clockMicros(), TimeUnit.DAYS.toMicros(8000 * 365L));
-  }
-
-  private void check(AnalyzedStep step, boolean checked) throws RefusedSql {
-    for (Analysis analysis : step.analyses()) {
-      StatementPolicy.Kind kind = analysis.plain().kind();
-      if (kind == StatementPolicy.Kind.DEFINE) {
-        throw Refusals.of("25001", "a definition is a transaction of its own, outside of others");
-      }
-      if (role == TransactionRun.Role.READ_ONLY && kind != StatementPolicy.Kind.READ) {
-        throw Refusals.of("25006", "the transaction may only read");
-      }
-      if (step.batch() && kind == StatementPolicy.Kind.READ) {
-        throw Refusals.of("0A000", "a batch takes changes only; execute the query by itself");
-      }
-    }
-    if (role == TransactionRun.Role.READ_ONLY && !checked && step.has(Trait.TIME)) {
-      // With auto-commit, the driver orders the statement after this answer.
-      throw Refusals.of(
-          "25006", "with this driver a read-only transaction has no time; upgrade the driver");
-    }
-  }
-
-  /** A driver that cannot carry rows may do what version 1 of the rules allowed it. */
-  private void checkForOldDriver(String schema, AnalyzedStep step) throws RefusedSql {
-    for (int i = 0; i < step.statements().size(); i++) {
-      SqlStatement statement = step.statements().get(i);
-      Analysis analysis = step.analyses().get(i);
-      database.plan(schema, statement.sql());
-      database.checkValues(statement);
-      boolean chance = analysis.traits().contains(Trait.CHANCE) && !analysis.listed();
-      if (analysis.numbered() == null
-          || chance
-          || step.has(Trait.CODE, Trait.SETS_SEQUENCE, Trait.READS_SEQUENCE, Trait.UNPROVED)) {
-        database.columns(schema, analysis.plain().sql());
-        throw Refusals.of(
-            "0A000",
-            "replicas must agree on the rows that this statement writes, which this driver cannot do; upgrade the driver");
-      }
-    }
   }
 
   /**
