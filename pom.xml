@@ -36,30 +36,31 @@
   </scm>
 
   <modules>
-    <module>bom</module>
-    <module>api</module>
-    <module>protocol</module>
-    <module>crypto</module>
-    <module>storage</module>
-    <module>config</module>
-    <module>network</module>
-    <module>services</module>
-    <module>typed</module>
-    <module>replica</module>
-    <module>client</module>
-    <module>rocksdb</module>
-    <module>histories</module>
-    <module>simulator</module>
+    <module>lib/bom</module>
+    <module>lib/api</module>
+    <module>lib/protocol</module>
+    <module>lib/crypto</module>
+    <module>lib/storage</module>
+    <module>lib/config</module>
+    <module>lib/network</module>
+    <module>lib/services</module>
+    <module>lib/typed</module>
+    <module>lib/replica</module>
+    <module>lib/client</module>
+    <module>lib/rocksdb</module>
     <module>tools/launch</module>
     <module>tools/report</module>
     <module>tools/load</module>
     <module>tools/grpc</module>
     <module>tools/http</module>
-    <module>testkit</module>
-    <module>benchmarks</module>
     <module>tools/commands</module>
-    <module>tools/fixtures</module>
-    <module>tools/lab</module>
+    <module>testing/histories</module>
+    <module>testing/simulator</module>
+    <module>testing/testkit</module>
+    <module>testing/fixtures</module>
+    <module>testing/system-tests</module>
+    <module>lab/benchmarks</module>
+    <module>lab/cli</module>
     <module>apps/kv/cli</module>
     <module>apps/gateway/core</module>
     <module>apps/gateway/cli</module>
@@ -89,9 +90,8 @@
     <module>apps/sql/wire</module>
     <module>apps/sql/bench</module>
     <module>apps/sql/cli</module>
-    <module>cli</module>
-    <module>system-tests</module>
     <module>apps/sql/tests</module>
+    <module>cli</module>
     <module>checks</module>
   </modules>
 
@@ -847,7 +847,7 @@
             </goals>
             <configuration>
               <target>
-                <ant antfile="${maven.multiModuleProjectDirectory}/bom/src/relocation/build.xml"/>
+                <ant antfile="${maven.multiModuleProjectDirectory}/lib/bom/src/relocation/build.xml"/>
               </target>
             </configuration>
           </execution>
@@ -904,8 +904,8 @@
         <lockstep.testCompilers>${lockstep.bothCompilers}</lockstep.testCompilers>
       </properties>
       <modules>
-        <module>system-tests/spring-boot-3</module>
-        <module>system-tests/spring-boot-4</module>
+        <module>testing/system-tests/spring-boot-3</module>
+        <module>testing/system-tests/spring-boot-4</module>
       </modules>
     </profile>
     <!-- A build with -DskipTests is one for installing, so it attaches the sources and checks no format. -->
@@ -1054,14 +1054,14 @@
     <profile>
       <id>peers</id>
       <modules>
-        <module>benchmarks/peers</module>
+        <module>lab/peers</module>
       </modules>
     </profile>
     <!-- Micro-benchmarks of the hot pieces. -->
     <profile>
       <id>micro</id>
       <modules>
-        <module>benchmarks/micro</module>
+        <module>lab/micro</module>
       </modules>
     </profile>
   </profiles>

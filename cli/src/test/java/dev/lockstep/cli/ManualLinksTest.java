@@ -65,7 +65,7 @@ class ManualLinksTest {
   @Test
   void theOverviewNamesEveryPackageOfTheProtocol() throws IOException {
     try (Stream<Path> entries =
-        Files.list(ROOT.resolve("protocol/src/main/java/dev/lockstep/protocol"))) {
+        Files.list(ROOT.resolve("lib/protocol/src/main/java/dev/lockstep/protocol"))) {
       assertThat(Files.readString(ROOT.resolve("ARCHITECTURE.md")))
           .contains(
               entries

@@ -16,11 +16,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
+import javax.xml.xpath.XPathNodes;
 import org.junit.jupiter.api.Test;
+import org.w3c.dom.Document;
 
 /** The rules between the library, the tools and the applications. */
 class ModuleRulesTest {
@@ -90,6 +96,38 @@ class ModuleRulesTest {
       }
     }
     return found;
+  }
+
+  @Test
+  void aFolderDependsOnlyOnThoseBeforeIt() throws Exception {
+    List<String> layers = List.of("lib", "tools", "testing", "lab", "apps", "cli", "checks");
+    Map<String, Integer> layerOf = new HashMap<>();
+    Map<String, List<String>> uses = new HashMap<>();
+    for (String module : inPom(".", "//module")) {
+      String artifact = inPom(module, "/project/artifactId").get(0);
+      layerOf.put(artifact, layers.indexOf(module.split("/")[0]));
+      uses.put(artifact, inPom(module, "/project/dependencies/*[not(scope='test')]/artifactId"));
+    }
+    assertThat(layerOf).doesNotContainValue(-1);
+    assertThat(uses.get("lockstep-replica")).contains("lockstep-protocol");
+    uses.forEach(
+        (artifact, used) ->
+            assertThat(used)
+                .as("the dependencies of %s", artifact)
+                .allMatch(other -> layerOf.getOrDefault(other, 0) <= layerOf.get(artifact)));
+  }
+
+  private static List<String> inPom(String module, String path) throws Exception {
+    Document pom =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(Path.of("..", module, "pom.xml").toFile());
+    List<String> texts = new ArrayList<>();
+    XPathFactory.newInstance()
+        .newXPath()
+        .evaluateExpression(path, pom, XPathNodes.class)
+        .forEach(node -> texts.add(node.getTextContent()));
+    return texts;
   }
 
   @Test

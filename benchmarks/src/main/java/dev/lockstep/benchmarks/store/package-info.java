@@ -1,2 +1,0 @@
-/** The load of {@code benchmarks/store.sh}, which measures a group with a large state. */
-package dev.lockstep.benchmarks.store;
