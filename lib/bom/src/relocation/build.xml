@@ -21,5 +21,6 @@
     <!-- Releases 0.1 to 0.3. -->
     <relocate from="0.1.0-SNAPSHOT"/>
     <relocate from="0.4.0-SNAPSHOT"/>
+    <relocate from="0.5.0-SNAPSHOT"/>
   </target>
 </project>
