@@ -54,6 +54,7 @@
     <module>tools/grpc</module>
     <module>tools/http</module>
     <module>tools/commands</module>
+    <module>testing/support</module>
     <module>testing/histories</module>
     <module>testing/simulator</module>
     <module>testing/testkit</module>
@@ -325,6 +326,11 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-lab</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

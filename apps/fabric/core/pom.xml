@@ -74,5 +74,10 @@
       <groupId>dev.lockstep</groupId>
       <artifactId>lockstep-load</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -15,6 +15,7 @@ import dev.lockstep.launch.PidFile;
 import dev.lockstep.protocol.client.ClientConfig.Timing;
 import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,10 +133,7 @@ class ViewCommandTest {
       for (int dead : new int[] {0, 5}) {
         killed(dead);
       }
-      int before = load.completions().count();
-      while (load.completions().count() < before + 500) {
-        Thread.sleep(50);
-      }
+      Await.more("operations", 500, load.completions()::count);
       does("up", cluster(), "--timeout", "150", "--service", "map");
       long back = System.nanoTime();
 

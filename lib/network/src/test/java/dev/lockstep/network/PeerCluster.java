@@ -2,6 +2,7 @@ package dev.lockstep.network;
 
 import dev.lockstep.network.wire.GroupId;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.testsupport.Await;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslProvider;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -178,23 +178,7 @@ final class PeerCluster implements AutoCloseable {
 
   /** Waits until it is so. */
   static void await(String what, BooleanSupplier condition) {
-    await(what, PATIENCE, condition);
-  }
-
-  static void await(String what, Duration patience, BooleanSupplier condition) {
-    long end = System.nanoTime() + patience.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
-    try {
-      while (!condition.getAsBoolean()) {
-        if (System.nanoTime() > end) {
-          throw new AssertionError("waited in vain for: " + what);
-        }
-        never.await(2, TimeUnit.MILLISECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError(e);
-    }
+    Await.within(PATIENCE, what, condition::getAsBoolean);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.echo.EchoService;
 import dev.lockstep.testkit.process.ProcessCluster;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ class BusyGuestTest {
     try (ProcessCluster cluster =
         ProcessCluster.builder(folder.resolve("cluster"), EchoService.class).replicas(1).start()) {
       ServiceProxy proxy = cluster.newClient();
-      Clusters.await(
+      Await.until(
           "the connection moves",
           () -> {
             call(proxy);

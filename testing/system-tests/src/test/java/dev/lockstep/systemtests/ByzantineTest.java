@@ -12,6 +12,7 @@ import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +100,7 @@ class ByzantineTest {
       long before = highestRegency();
       began = System.nanoTime();
       cluster.kill(leader);
-      Clusters.await("the next leader", () -> highestRegency() > before);
+      Await.until("the next leader", () -> highestRegency() > before);
       cluster.start(leader);
       cluster.awaitHealthy(leader, PATIENCE);
     }
@@ -188,7 +189,7 @@ class ByzantineTest {
     double refusedBefore = refused();
     cluster.startMisbehaving(liar, "flood:20");
     // The others read it slowly, so it may never catch up.
-    Clusters.await("the flood", () -> refused() > refusedBefore);
+    Await.until("the flood", () -> refused() > refusedBefore);
     warmUp();
     long regency = highestRegency();
     double refused = refused();

@@ -6,10 +6,9 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.map.MapListService;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** What the tests here have in common. */
@@ -37,26 +36,7 @@ final class Clusters {
 
   /** Waits until so many more operations have been completed. */
   static void awaitOperations(MapWorkload load, int more) {
-    int target = load.completions().count() + more;
-    await("more operations", () -> load.completions().count() >= target);
-  }
-
-  /** Waits until something holds. */
-  static void await(String what, BooleanSupplier condition) {
-    await(what, PATIENCE, condition);
-  }
-
-  static void await(String what, Duration patience, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + patience.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("waited in vain for " + what).isLessThan(deadline);
-      try {
-        TimeUnit.MILLISECONDS.sleep(20);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted", e);
-      }
-    }
+    Await.more("operations", more, load.completions()::count);
   }
 
   /** Ends the load and judges everything that its clients saw. */

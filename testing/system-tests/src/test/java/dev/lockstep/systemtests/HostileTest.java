@@ -13,6 +13,7 @@ import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.process.ReplicaHandle;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -153,7 +154,7 @@ class HostileTest {
         long began = System.nanoTime();
         during = during.plus(sample());
         share = (Attack.processorNanos() - used) / (double) (System.nanoTime() - began);
-        Clusters.await("the cluster notices: " + name, Attack.PATIENCE, noticed);
+        Await.until("the cluster notices: " + name, noticed::getAsBoolean);
         summary = attack.summary();
       }
       if (!besideFirst) {
@@ -307,7 +308,7 @@ class HostileTest {
     Attack.Round drop = eachOf(ports, port -> connect(port).close());
     withstand("connections opened and dropped", List.of(drop));
     drop.repeat(2000); // on a slow machine, the attack's fixed time allows fewer
-    Clusters.await("2000 connections", () -> network("accepted") - accepted >= 2000);
+    Await.until("2000 connections", () -> network("accepted") - accepted >= 2000);
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.process.ReplicaHandle;
+import dev.lockstep.testsupport.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,13 +77,8 @@ class LargeStateTest {
         .orElse(0.0);
   }
 
-  private static void awaitEvents(ReplicaHandle replica, String event, int count)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (events(replica, event) < count) {
-      assertThat(System.nanoTime()).as(replica.logTail()).isLessThan(deadline);
-      TimeUnit.MILLISECONDS.sleep(100);
-    }
+  private static void awaitEvents(ReplicaHandle replica, String event, int count) {
+    Await.within(PATIENCE, event, () -> events(replica, event) >= count);
   }
 
   @Test

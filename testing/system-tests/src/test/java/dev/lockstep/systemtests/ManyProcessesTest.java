@@ -10,6 +10,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.services.echo.EchoService;
 import dev.lockstep.testkit.process.ProcessCluster;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,7 +121,7 @@ class ManyProcessesTest {
                 keys.toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start());
-    Clusters.await(
+    Await.until(
         "the client",
         () ->
             cluster

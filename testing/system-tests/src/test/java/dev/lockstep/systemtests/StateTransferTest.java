@@ -1,7 +1,6 @@
 package dev.lockstep.systemtests;
 
 import static dev.lockstep.systemtests.Clusters.PATIENCE;
-import static dev.lockstep.systemtests.Clusters.await;
 import static dev.lockstep.systemtests.Clusters.awaitOperations;
 import static dev.lockstep.systemtests.Clusters.judge;
 import static dev.lockstep.systemtests.Clusters.load;
@@ -13,6 +12,7 @@ import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.testkit.process.ProcessCluster;
 import dev.lockstep.testkit.process.ReplicaHandle;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,7 +52,10 @@ class StateTransferTest {
     for (int other = 0; other < cluster.size(); other++) {
       int which = other;
       if (which != id) {
-        await("replica " + which, () -> delivered(cluster, which) > last + 4 * PERIOD);
+        Await.until(
+            "replica " + which,
+            () -> delivered(cluster, which) > last + 4 * PERIOD,
+            () -> delivered(cluster, which));
       }
     }
   }
@@ -113,7 +116,7 @@ class StateTransferTest {
       assertThat(cluster.replica(2).logTail())
           .contains("starting a state transfer", "state transfer complete after");
 
-      await("two checkpoints", () -> events(cluster, 3, "checkpointed") >= 2);
+      Await.until("two checkpoints", () -> events(cluster, 3, "checkpointed") >= 2);
       cluster.kill(3);
       List<Path> checkpoints = files(cluster, 3, ".ckpt");
       assertThat(checkpoints).hasSizeBetween(2, 3);

@@ -7,6 +7,7 @@ import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.testsupport.Await;
 import io.micrometer.core.instrument.FunctionCounter;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -148,15 +149,11 @@ class LocalClusterTest {
     }
   }
 
-  static void awaitSum(LocalCluster<Adder> cluster, int replica, long sum)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (cluster.service(replica).sum < sum) {
-      assertThat(System.nanoTime())
-          .as(cluster.replica(replica).status().toString())
-          .isLessThan(deadline);
-      Thread.sleep(10);
-    }
+  static void awaitSum(LocalCluster<Adder> cluster, int replica, long sum) {
+    Await.until(
+        "the sum " + sum,
+        () -> cluster.service(replica).sum >= sum,
+        () -> cluster.service(replica).sum);
   }
 
   /** Its clients do not notice, since the others outvote it. */

@@ -9,13 +9,14 @@ import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +78,10 @@ class StalledTransferTest {
 
       assertThat(value(call.get(30, TimeUnit.SECONDS))).isEqualTo(CALLS + 1);
       for (int id : LAGGARDS) {
-        await(cluster, id, () -> counted(cluster, id, "transfer_done") > 0);
+        Await.within(
+            Duration.ofSeconds(25),
+            "a transfer to replica " + id,
+            () -> counted(cluster, id, "transfer_done") > 0);
         assertThat(counted(cluster, id, "checkpointed")).isZero();
       }
       for (int id : VERIFIED) {
@@ -91,7 +95,10 @@ class StalledTransferTest {
   private static void leaveBehind(LocalCluster<SlowToRestore> cluster) throws InterruptedException {
     cluster.client().invokeOrdered(add(1));
     for (int id : LAGGARDS) {
-      await(cluster, id, () -> cluster.service(id).adder.sum == 1);
+      Await.within(
+          Duration.ofSeconds(25),
+          "the sum of replica " + id,
+          () -> cluster.service(id).adder.sum == 1);
       cluster.kill(id);
     }
     for (int i = 1; i < CALLS; i++) {
@@ -105,19 +112,11 @@ class StalledTransferTest {
     List<Double> before =
         VERIFIED.stream().map(id -> counted(cluster, id, "checkpointed")).toList();
     for (int id : VERIFIED) {
-      await(cluster, id, () -> counted(cluster, id, "checkpointed") > before.get(id));
+      Await.within(
+          Duration.ofSeconds(25),
+          "a checkpoint of replica " + id,
+          () -> counted(cluster, id, "checkpointed") > before.get(id));
     }
     Thread.sleep(1000); // the laggards have now been asked for as long as the others
-  }
-
-  private static void await(LocalCluster<?> cluster, int id, BooleanSupplier condition)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(25);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime())
-          .as(cluster.replica(id).status().toString())
-          .isLessThan(deadline);
-      Thread.sleep(20);
-    }
   }
 }

@@ -10,13 +10,12 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.replica.ReplicaStatus;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -92,26 +91,18 @@ class TentativePushTest {
 
       cluster.kill(RETURNS);
       cluster.restart(RETURNS);
-      await(() -> isCaughtUp(cluster.replica(RETURNS).status()));
+      Await.until("it has caught up", () -> isCaughtUp(cluster.replica(RETURNS).status()));
       assertThat(cluster.service(RETURNS).hasPushedNews).as("executed on the forgery").isTrue();
 
       // Now each call needs the reply of the returned replica, which follows all that it pushed.
       cluster.kill(OTHER);
       listening.invokeOrdered("genuine".getBytes(UTF_8));
-      await(() -> told.contains("genuine"));
+      Await.until("the genuine push", () -> told.contains("genuine"));
       assertThat(told).containsExactly("genuine");
     }
   }
 
   private static boolean isCaughtUp(ReplicaStatus status) {
     return status.state() == ReplicaStatus.State.RUNNING && status.lastDelivered() > 4 * PERIOD;
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(deadline - System.nanoTime()).as("time left").isPositive();
-      Thread.sleep(20);
-    }
   }
 }

@@ -7,11 +7,11 @@ import dev.lockstep.api.Service;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.protocol.replica.ReplicaConfig.Budgets;
 import dev.lockstep.replica.Condition;
+import dev.lockstep.testsupport.Await;
 import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,13 +83,14 @@ class TransferInMemoryTest {
     for (int install = 1; install <= 3; install++) {
       writeDuringInstall(install, 17);
     }
-    await(() -> conditions().contains(Condition.Code.TRANSFER_REPEATS));
+    Await.until("the condition", () -> conditions().contains(Condition.Code.TRANSFER_REPEATS));
     letItCatchUp();
-    await(() -> !conditions().contains(Condition.Code.TRANSFER_REPEATS));
+    Await.until(
+        "the end of the condition", () -> !conditions().contains(Condition.Code.TRANSFER_REPEATS));
   }
 
   private void writeDuringInstall(int install, int mebibytes) throws InterruptedException {
-    await(() -> restores.get() == install);
+    Await.until("the next restore", () -> restores.get() == install);
     writeMebibytes(mebibytes);
     mayRestore.release();
   }
@@ -102,17 +103,10 @@ class TransferInMemoryTest {
 
   private void letItCatchUp() throws InterruptedException {
     mayRestore.release(UNLIMITED);
-    await(() -> cluster.replica(LAGGARD).status().isHealthy());
+    Await.until("a healthy laggard", () -> cluster.replica(LAGGARD).status().isHealthy());
   }
 
   private List<Condition.Code> conditions() {
     return cluster.replica(LAGGARD).status().conditions().stream().map(Condition::code).toList();
-  }
-
-  private void await(BooleanSupplier condition) throws InterruptedException {
-    for (int i = 0; !condition.getAsBoolean(); i++) {
-      assertThat(i).as(() -> cluster.replica(LAGGARD).status().toString()).isLessThan(800);
-      Thread.sleep(50);
-    }
   }
 }

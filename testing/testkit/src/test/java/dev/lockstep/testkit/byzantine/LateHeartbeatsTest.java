@@ -9,6 +9,7 @@ import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.counter.Counter;
 import dev.lockstep.services.counter.CounterService;
 import dev.lockstep.testkit.LocalCluster;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -76,10 +77,7 @@ class LateHeartbeatsTest {
     };
   }
 
-  private static void await(ServiceReplica replica, Predicate<ReplicaStatus> condition)
-      throws InterruptedException {
-    while (!condition.test(replica.status())) {
-      Thread.sleep(10);
-    }
+  private static void await(ServiceReplica replica, Predicate<ReplicaStatus> condition) {
+    Await.until("the status of a replica", () -> condition.test(replica.status()));
   }
 }

@@ -6,10 +6,10 @@ import dev.lockstep.apps.contract.ContractClient;
 import dev.lockstep.apps.contract.Result;
 import dev.lockstep.cli.ClientFolders;
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -120,11 +120,6 @@ class ContractCommandsTest extends GroupTest {
         task -> new Thread(task).start());
   }
 
-  private static void awaitMore(AtomicInteger count, int more) throws Exception {
-    int target = count.get() + more;
-    TestGroup.await("more calls", () -> count.get() >= target);
-  }
-
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"heap", "disk"})
@@ -167,13 +162,13 @@ class ContractCommandsTest extends GroupTest {
                                     : 0);
                           }))
               .toList();
-      awaitMore(done, 100);
+      Await.more("calls", 100, done::get);
       group.ok("down @g --replica 0");
-      awaitMore(done, 100);
+      Await.more("calls", 100, done::get);
       group.delete("g/replica-0/data");
       group.ok("up @g");
       group.ok("view @g --timeout 150 replace 1");
-      awaitMore(done, 100);
+      Await.more("calls", 100, done::get);
       stop.set(true);
       loads.forEach(CompletableFuture::join);
     } finally {

@@ -1,7 +1,6 @@
 package dev.lockstep.apps.etcd;
 
 import static dev.lockstep.apps.etcd.Requests.assertRefused;
-import static dev.lockstep.apps.etcd.Requests.await;
 import static dev.lockstep.apps.etcd.Requests.bytes;
 import static dev.lockstep.apps.etcd.Requests.get;
 import static dev.lockstep.apps.etcd.Requests.prefix;
@@ -21,6 +20,7 @@ import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.histories.History;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.testkit.byzantine.Misbehaviour;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -72,8 +72,10 @@ class FaultsTest {
 
   private void awaitOperations(List<Future<?>> workers) throws Exception {
     int target = progress.get() + 1500;
-    await(
-        "operations", () -> progress.get() >= target || workers.stream().anyMatch(Future::isDone));
+    Await.until(
+        "operations",
+        () -> progress.get() >= target || workers.stream().anyMatch(Future::isDone),
+        progress::get);
   }
 
   @Test

@@ -1,11 +1,11 @@
 package dev.lockstep.apps.etcd;
 
-import static dev.lockstep.apps.etcd.Requests.await;
 import static dev.lockstep.apps.etcd.Requests.prefix;
 import static dev.lockstep.apps.etcd.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.lockstep.testsupport.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -46,7 +46,8 @@ class HttpTest {
       assertThat(lines.readLine()).contains("\"version\":\"1\",\"value\":\"/+8=\"}}]}}");
       assertThat(http.get("/metrics").body()).contains("etcd_debugging_mvcc_watcher_total 1\n");
     }
-    await("the end of the watch", () -> http.get("/metrics").body().contains("watcher_total 0\n"));
+    Await.until(
+        "the end of the watch", () -> http.get("/metrics").body().contains("watcher_total 0\n"));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package dev.lockstep.apps.etcd;
 
-import static dev.lockstep.apps.etcd.Requests.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.lockstep.testsupport.Await;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
@@ -86,7 +86,7 @@ class JetcdTest {
       ByteSequence held = alice.getLockClient().lock(text("lock"), first).get().getKey();
       Future<?> waiting = bob.getLockClient().lock(text("lock"), second);
       GetOption queue = GetOption.builder().isPrefix(true).build();
-      await("Bob's key", () -> kv.get(text("lock/"), queue).get().getCount() == 2);
+      Await.until("Bob's key", () -> kv.get(text("lock/"), queue).get().getCount() == 2);
       assertThat(waiting).isNotDone();
       alice.getLockClient().unlock(held).get();
       waiting.get();

@@ -1,6 +1,5 @@
 package dev.lockstep.apps.etcd;
 
-import static dev.lockstep.apps.etcd.Requests.await;
 import static dev.lockstep.apps.etcd.Requests.bytes;
 import static dev.lockstep.apps.etcd.Requests.deleteOp;
 import static dev.lockstep.apps.etcd.Requests.get;
@@ -22,6 +21,7 @@ import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.TxnResponse;
 import dev.lockstep.testkit.TestContexts;
+import dev.lockstep.testsupport.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -97,7 +97,7 @@ class LargeAnswersTest {
     assertThat(done.getResponses(2).getRange().getKvs(16).getValue()).isEqualTo(bytes("changed"));
     assertThat(done.getResponses(3).getDelete().getPrevKvsCount()).isEqualTo(16);
     assertThat(done.getResponses(4).getRange().getKvsCount()).isEqualTo(2);
-    await("the hold ends", () -> store.service.stateBytes() < 10_000);
+    Await.until("the hold ends", () -> store.service.stateBytes() < 10_000);
   }
 
   @Test

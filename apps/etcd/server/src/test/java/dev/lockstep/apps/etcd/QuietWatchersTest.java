@@ -1,7 +1,6 @@
 package dev.lockstep.apps.etcd;
 
 import static dev.lockstep.apps.etcd.Requests.assertRefused;
-import static dev.lockstep.apps.etcd.Requests.await;
 import static dev.lockstep.apps.etcd.Requests.bytes;
 import static dev.lockstep.apps.etcd.Requests.get;
 import static dev.lockstep.apps.etcd.Requests.prefix;
@@ -16,6 +15,7 @@ import dev.lockstep.apps.etcd.proto.WatchRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.KeyRange;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -145,7 +145,7 @@ class QuietWatchersTest {
         assertRefused(EtcdError.TOO_MANY_REQUESTS, third::next);
         etcd.put(put("a", ""));
       }
-      await(
+      Await.until(
           "the end of the second",
           () -> new Json(etcd.port).get("/metrics").body().contains("lockstep_etcd_streams 1\n"));
       assertThat(etcd.keepAlive(7).getId()).isEqualTo(7);
@@ -164,7 +164,7 @@ class QuietWatchersTest {
     for (int i = 0; i < 100; i++) {
       etcd.put(put("k", "v".repeat(200_000)));
     }
-    await(
+    Await.until(
         "the drops",
         () ->
             Pattern.compile("lockstep_etcd_streams [0-4]\n")

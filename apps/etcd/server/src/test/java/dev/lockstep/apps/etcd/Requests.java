@@ -1,7 +1,6 @@
 package dev.lockstep.apps.etcd;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -12,8 +11,6 @@ import dev.lockstep.apps.etcd.proto.RequestOp;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.KeyRange;
 import io.grpc.StatusRuntimeException;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Short forms of requests and assertions. */
@@ -59,13 +56,5 @@ final class Requests {
     assertThatThrownBy(call)
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessage(error.status().getCode() + ": " + error.text());
-  }
-
-  static void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - deadline).as(what).isNegative();
-      Thread.sleep(10);
-    }
   }
 }

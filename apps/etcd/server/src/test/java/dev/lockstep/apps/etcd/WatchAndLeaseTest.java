@@ -1,7 +1,6 @@
 package dev.lockstep.apps.etcd;
 
 import static dev.lockstep.apps.etcd.Requests.assertRefused;
-import static dev.lockstep.apps.etcd.Requests.await;
 import static dev.lockstep.apps.etcd.Requests.bytes;
 import static dev.lockstep.apps.etcd.Requests.get;
 import static dev.lockstep.apps.etcd.Requests.prefix;
@@ -24,6 +23,7 @@ import dev.lockstep.apps.etcd.proto.WatchRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
 import dev.lockstep.apps.etcd.store.EtcdError;
 import dev.lockstep.apps.etcd.store.KeyRange;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -166,10 +166,10 @@ class WatchAndLeaseTest {
     LockRequest.Builder lock = LockRequest.newBuilder().setName(bytes("l"));
     LockGrpc.newBlockingStub(etcd.channel).lock(lock.build());
     Future<?> waiting = LockGrpc.newFutureStub(etcd.channel).lock(lock.build());
-    await("the second key", () -> etcd.keys(prefix("l/")).size() == 2);
+    Await.until("the second key", () -> etcd.keys(prefix("l/")).size() == 2);
     assertThat(waiting).isNotDone();
     waiting.cancel(true);
-    await("its deletion", () -> etcd.keys(prefix("l/")).size() == 1);
+    Await.until("its deletion", () -> etcd.keys(prefix("l/")).size() == 1);
   }
 
   @Test
@@ -178,7 +178,7 @@ class WatchAndLeaseTest {
     ByteString held = LockGrpc.newBlockingStub(etcd.channel).lock(lock.build()).getKey();
     lock.setLease(etcd.grant(60));
     Future<?> first = LockGrpc.newFutureStub(etcd.channel).lock(lock.build());
-    await("the second key", () -> etcd.keys(prefix("l/")).size() == 2);
+    Await.until("the second key", () -> etcd.keys(prefix("l/")).size() == 2);
     Future<?> repeated = LockGrpc.newFutureStub(etcd.channel).lock(lock.build());
     etcd.range(get("a")); // follows that call on the connection
     repeated.cancel(true);

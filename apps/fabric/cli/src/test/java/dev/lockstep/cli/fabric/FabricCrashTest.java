@@ -8,6 +8,7 @@ import dev.lockstep.fabric.ledger.LedgerReader;
 import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.verify.ChainVerifier;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -22,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -78,16 +78,6 @@ class FabricCrashTest {
 
   private void up() {
     run("up", folder.toString(), "--timeout", "300");
-  }
-
-  private static void until(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(4);
-    while (!condition.call()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("after four minutes it is not so that " + what);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
   }
 
   private ProcessHandle process(String name) throws Exception {
@@ -219,10 +209,7 @@ class FabricCrashTest {
 
   private static void goesOn(String after, List<Client> withFrontends) throws Exception {
     for (Client client : withFrontends) {
-      int before = client.answered.size();
-      until(
-          "channel " + client.channel + " goes on after " + after,
-          () -> client.answered.size() > before + MORE);
+      Await.more("answers on " + client.channel + " after " + after, MORE, client.answered::size);
     }
   }
 
@@ -339,10 +326,10 @@ class FabricCrashTest {
   }
 
   private void check(String channel) throws Exception {
-    until(
+    Await.until(
         "all that was answered is in both chains",
         () -> missing("frontend-0", channel) == 0 && missing("frontend-1", channel) == 0);
-    until(
+    Await.until(
         "both chains are as long",
         () -> chain("frontend-0", channel).size() == chain("frontend-1", channel).size());
     List<Block> one = chain("frontend-0", channel);

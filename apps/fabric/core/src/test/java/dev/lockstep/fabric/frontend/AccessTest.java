@@ -11,6 +11,7 @@ import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.TestAuthority;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ class AccessTest {
     checkAccess("bft10", "before config updates");
     Ledger ledger = frontend.ledgerOrNull("bft10");
     update("bft10/78-remove-org2.pb");
-    Waiting.until("Org2 is removed", () -> ledger.height() == 2);
+    Await.until("Org2 is removed", () -> ledger.height() == 2);
     checkAccess("bft10", "after 78-remove-org2");
   }
 

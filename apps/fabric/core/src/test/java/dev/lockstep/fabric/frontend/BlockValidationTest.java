@@ -16,6 +16,7 @@ import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.ledger.StoredBlock;
 import dev.lockstep.fabric.msp.SigningIdentity;
 import dev.lockstep.fabric.verify.ChainVerifier;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -148,7 +149,7 @@ class BlockValidationTest {
   }
 
   private void assertPeersAcceptAll() throws Exception {
-    Waiting.until("all blocks are here", () -> channel.next() == BLOCKS + 1);
+    Await.until("all blocks are here", () -> channel.next() == BLOCKS + 1);
     ChainVerifier verifier = new ChainVerifier(Cases.genesis(CHANNEL));
     for (int number = 1; number <= BLOCKS; number++) {
       assertThat(verifier.append(Block.parseFrom(channel.ledger().block(number).bytes())))
@@ -195,7 +196,7 @@ class BlockValidationTest {
     lenders.add(new Node(7, number -> block(number).toBuilder().clearMetadata().build()).start());
     follow(BlockSigner.withCertificate(renewed));
 
-    Waiting.until("the first block is here", () -> channel.next() > 1);
+    Await.until("the first block is here", () -> channel.next() > 1);
     channel.whenCaughtUp(BLOCKS + 1).get(2, TimeUnit.MINUTES);
     assertThat(channel.next()).isEqualTo(2);
 

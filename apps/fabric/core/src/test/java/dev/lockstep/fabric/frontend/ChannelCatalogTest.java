@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.api.Invoker;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterKeys;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class ChannelCatalogTest {
 
     try (ChannelCatalog catalog = new ChannelCatalog(settings, group, null, null)) {
       catalog.lookSoon();
-      Waiting.until("the group is asked", () -> questions.get() == 1);
+      Await.until("the group is asked", () -> questions.get() == 1);
       for (int i = 0; i < 1000; i++) {
         catalog.lookSoon();
       }

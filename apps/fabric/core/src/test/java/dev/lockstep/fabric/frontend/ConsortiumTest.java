@@ -21,6 +21,7 @@ import dev.lockstep.fabric.ledger.StoredConfigs;
 import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.node.RetiredNode;
 import dev.lockstep.fabric.sample.TestOrganizations;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,8 +101,7 @@ class ConsortiumTest {
   }
 
   private void awaitTraffic() throws Exception {
-    int before = acknowledged.size();
-    Waiting.until("envelopes are ordered", () -> acknowledged.size() > before + 20);
+    Await.more("ordered envelopes", 21, acknowledged::size);
   }
 
   /** The approvers also sign the channel's update. */
@@ -119,7 +119,7 @@ class ConsortiumTest {
     PublicFiles.invite(FabricFolder.open(folder(3)), card, invitation);
     PublicFiles.install(folder(id), invitation);
     service.start(folder(id), id);
-    Waiting.until(
+    Await.until(
         "the new node is ready", () -> directory().nodes().get(id).role() == Directory.Role.READY);
     assertThat(service.node(3).node().consortium().obstacles()).containsKey(CHANNEL);
 
@@ -146,7 +146,7 @@ class ConsortiumTest {
       service.start(folder(id), id);
     }
     service.serve();
-    Waiting.until(
+    Await.until(
         "all have registered",
         () -> directory().members().stream().filter(node -> node.record() != null).count() == 4);
 
@@ -169,7 +169,7 @@ class ConsortiumTest {
     ReplicaDirectory.openWithoutKeys(folder(0).resolve("replica-0")).retire();
     awaitTraffic();
     replace(1, 5, List.of(2, 3, 4), connection);
-    Waiting.until(
+    Await.until(
         "the view has followed", () -> FabricFolder.open(folder(3)).cluster().view().contains(5));
     service.serve();
     service.stop(2); // from here on every quorum needs both new nodes
@@ -223,6 +223,6 @@ class ConsortiumTest {
       assertThat(osnadmin(id).remove(CHANNEL)).startsWith("204");
     }
     assertThat(osnadmin(4).get(AdminClient.CHANNELS)).contains("\"channels\":null");
-    Waiting.until("the channel is not served", () -> service.frontend(3).heights().isEmpty());
+    Await.until("the channel is not served", () -> service.frontend(3).heights().isEmpty());
   }
 }

@@ -9,6 +9,7 @@ import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.node.FabricNode;
 import dev.lockstep.replica.ReplicaStatus;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,7 @@ class ForgedCheckpointTest {
 
       network.restart(RETURNING);
       FabricNode returned = network.node(RETURNING);
-      Waiting.until("it catches up", () -> returned.whenFailed().isDone() || isCaughtUp(returned));
+      Await.until("it catches up", () -> returned.whenFailed().isDone() || isCaughtUp(returned));
       assertThat(returned.whenFailed().getNow("running")).isEqualTo("running");
 
       // A frontend now needs the returned node's signature on each block.

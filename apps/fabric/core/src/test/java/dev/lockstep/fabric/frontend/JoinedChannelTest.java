@@ -8,6 +8,7 @@ import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.node.Commands;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import org.hyperledger.fabric.protos.common.Status;
@@ -33,7 +34,7 @@ class JoinedChannelTest {
               new Envelopes(Samples.ordererAdmin(), "raftany10").join(genesis).toByteString());
       assertThat(Commands.readVerdicts(group.invokeOrdered(join), 1).get(0).status())
           .isEqualTo(Status.SUCCESS);
-      Waiting.until("it is here", () -> frontend.ledgerOrNull(ADDED) != null);
+      Await.until("it is here", () -> frontend.ledgerOrNull(ADDED) != null);
       Ledger chain = frontend.ledgerOrNull(ADDED);
       assertThat(chain.block(0).bytes()).isEqualTo(genesis.toByteArray());
       ManagedChannel client = Clients.connect(frontend.port(), null, null);
@@ -44,7 +45,7 @@ class JoinedChannelTest {
       } finally {
         client.shutdownNow();
       }
-      Waiting.until("its first block is here", () -> chain.height() == 2);
+      Await.until("its first block is here", () -> chain.height() == 2);
       Frontend late = network.frontend("late", false);
       assertThat(late.ledgerOrNull(ADDED).height()).isEqualTo(2);
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.verify.ChainVerifier;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -113,7 +114,7 @@ class RecordedBroadcastTest {
       if (entry.hasNonNull("recorded_after_78")) {
         // The frontend judges anew as soon as it has the block with the update.
         String file = entry.get("file").asText();
-        Waiting.until(
+        Await.until(
             "the answer to " + file + " is another one",
             () ->
                 send(Samples.bytes("envelopes/" + file))
@@ -125,7 +126,7 @@ class RecordedBroadcastTest {
         .as("a duplicate")
         .isEqualTo(List.of("SUCCESS", "EOF"));
     Ledger ledger = frontend.ledgerOrNull(channel);
-    Waiting.until(
+    Await.until(
         "all envelopes are in the chain",
         () -> envelopesInChain(ledger).keySet().containsAll(inBlocks));
     Map<String, Integer> count = envelopesInChain(ledger);
@@ -148,7 +149,7 @@ class RecordedBroadcastTest {
     ByteString envelope = Samples.bytes("envelopes/endorser/approve-" + channel + ".pb");
     assertThat(send(envelope)).isEqualTo(List.of("SUCCESS", "EOF"));
     Ledger ledger = frontend.ledgerOrNull(channel);
-    Waiting.until("it is in a block", () -> envelopesInChain(ledger).containsKey(sha256(envelope)));
+    Await.until("it is in a block", () -> envelopesInChain(ledger).containsKey(sha256(envelope)));
     verifyChain(channel, ledger);
   }
 
@@ -165,13 +166,13 @@ class RecordedBroadcastTest {
     for (String channel : List.of("raftsig10", "bft10", "raftsig10crl", "raftany10")) {
       Ledger one = frontend.ledgerOrNull(channel);
       Ledger two = late.ledgerOrNull(channel);
-      Waiting.until("it has caught up", () -> two.height() >= one.height());
+      Await.until("it has caught up", () -> two.height() >= one.height());
       for (long number = 0; number < one.height(); number++) {
         assertThat(withoutSignatures(two, number)).isEqualTo(withoutSignatures(one, number));
       }
     }
     Ledger ledger = late.ledgerOrNull("raftany10");
-    Waiting.until("it is in a block", () -> envelopesInChain(ledger).containsKey(sha256(envelope)));
+    Await.until("it is in a block", () -> envelopesInChain(ledger).containsKey(sha256(envelope)));
     assertThat(envelopesInChain(ledger).get(sha256(envelope))).isEqualTo(1);
   }
 

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import dev.lockstep.fabric.Samples;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.msp.SigningIdentity;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ class RecordedDeliverTest {
     stream.requests.onNext(Clients.envelope(USER, CHANNEL, 0, Instant.now(), new byte[10]));
     assertThat(stream.word()).isEqualTo("SUCCESS");
     stream.requests.onCompleted();
-    Waiting.until("the block is there", () -> ledger.height() > height);
+    Await.until("the block is there", () -> ledger.height() > height);
   }
 
   private static Envelope signed(SeekInfo seek) {

@@ -7,6 +7,7 @@ import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.folder.FabricFolder.RunningNode;
 import dev.lockstep.fabric.ledger.Ledger;
 import dev.lockstep.fabric.verify.ChainVerifier;
+import dev.lockstep.testsupport.Await;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -66,7 +67,7 @@ final class RunningService implements AutoCloseable {
     for (int id : nodes.keySet()) {
       Frontend frontend = frontend(id);
       if (!frontend.isServing()) {
-        Waiting.until("frontend " + id + " has caught up", () -> hasCaughtUp(frontend));
+        Await.until("frontend " + id + " has caught up", () -> hasCaughtUp(frontend));
         frontend.serve();
       }
     }
@@ -112,7 +113,7 @@ final class RunningService implements AutoCloseable {
 
   /** Waits until a frontend has all blocks, with no message waiting for one. */
   void awaitAllBlocks(int id, String channel) throws Exception {
-    Waiting.until(
+    Await.until(
         "frontend " + id + " has all blocks",
         () ->
             node(id).node().consortium().heights().stream()

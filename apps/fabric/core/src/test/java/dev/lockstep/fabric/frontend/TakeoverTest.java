@@ -15,6 +15,7 @@ import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.takeover.BlockFolders;
 import dev.lockstep.fabric.takeover.ChainCopy;
 import dev.lockstep.fabric.takeover.OrdererSource;
+import dev.lockstep.testsupport.Await;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ class TakeoverTest {
       service.start(folder, id);
     }
     service.serve();
-    Waiting.until(
+    Await.until(
         "all have registered",
         () ->
             service.node(0).node().directoryOfGroup().members().stream()

@@ -3,11 +3,11 @@ package dev.lockstep.cli.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.histories.History;
 import dev.lockstep.histories.KvOperation;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.testkit.process.ProcessCluster;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpResponse;
@@ -108,8 +108,7 @@ class GatewayFaultsTest {
   }
 
   private void await(String outcome, int more) throws Exception {
-    int target = counter(outcome).get() + more;
-    TestGroup.await("calls " + outcome, () -> counter(outcome).get() >= target);
+    Await.more("calls " + outcome, more, counter(outcome)::get);
   }
 
   private Void run(int id) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.testkit.TestContexts;
 import dev.lockstep.testkit.TestHost;
+import dev.lockstep.testsupport.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -123,10 +124,10 @@ class ArchiveGapsTest {
 
   @Test
   void aReplicaThatIsBehindDoesNotClaimTheWholeArchive() throws Exception {
-    Ledgers.await(() -> hasAll(0));
+    Await.until("an empty archive", () -> hasAll(0));
     assertThat(hasAll(300)).isFalse();
     growAndTransfer(300);
-    Ledgers.await(() -> hasAll(300));
+    Await.until("300 entries", () -> hasAll(300));
     assertThat(hasAll(301)).isFalse();
   }
 
@@ -134,15 +135,16 @@ class ArchiveGapsTest {
   void aTileThatNobodyHasDoesNotStopTheRepairOfTheRest() throws Exception {
     lost = Operation.TILE.withNumbers(0, 1);
     growAndTransfer(1000);
-    Ledgers.await(() -> ask(Operation.TILE, 0, 2) != null);
+    Await.until("tile 2", () -> ask(Operation.TILE, 0, 2) != null);
     growAndTransfer(1000);
-    Ledgers.await(() -> ask(Operation.TILE, 0, 6) != null);
-    Ledgers.await(() -> ledger.warnings().toString().contains("entries 256 to 511, and is"));
+    Await.until("tile 6", () -> ask(Operation.TILE, 0, 6) != null);
+    Await.until(
+        "the warning", () -> ledger.warnings().toString().contains("entries 256 to 511, and is"));
     assertThat(ask(Operation.COMMANDS, 5997, 3)).isEqualTo(bytes("abc"));
     assertThat(hasAll(2000)).isFalse();
 
     lost = new byte[0];
-    Ledgers.await(() -> hasAll(2000));
+    Await.until("2000 entries", () -> hasAll(2000));
     assertThat(ledger.warnings()).isEmpty();
   }
 }

@@ -9,6 +9,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.testkit.LocalCluster;
 import dev.lockstep.testkit.byzantine.Misbehaviour;
+import dev.lockstep.testsupport.Await;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.search.Search;
 import java.nio.file.Files;
@@ -44,7 +45,8 @@ class ArchiveRepairTest {
 
   private static void awaitComplete(LedgerClient client, int replica) throws InterruptedException {
     long size = client.size();
-    Ledgers.await(() -> !client.withCompleteArchive(List.of(replica), size).isEmpty());
+    Await.until(
+        "a complete archive", () -> !client.withCompleteArchive(List.of(replica), size).isEmpty());
   }
 
   @Test
@@ -96,7 +98,7 @@ class ArchiveRepairTest {
         client.call(Tally.bytes("until the state is verified"));
       }
       byte[] tile = Operation.TILE.withNumbers(0, 0);
-      Ledgers.await(() -> cluster.client().askOne(1, tile).join().length > 0);
+      Await.until("the tile", () -> cluster.client().askOne(1, tile).join().length > 0);
       awaitComplete(client, 1);
       for (byte[] query : List.of(tile, Operation.COMMANDS.withNumbers(0, 5000))) {
         assertThat(cluster.client().askOne(1, query).join())

@@ -4,6 +4,7 @@ import dev.lockstep.api.Attesting;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.Snapshot;
+import dev.lockstep.testsupport.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -76,7 +77,9 @@ final class HostedLedger implements ServiceHost {
             });
     Thread thread = new Thread(written);
     thread.start();
-    Ledgers.await(() -> written.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+    Await.until(
+        "the snapshot ends or waits",
+        () -> written.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
     return written;
   }
 

@@ -3,7 +3,6 @@ package dev.lockstep.apps.ledger;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.testkit.LocalCluster;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /** Steps that tests of a running ledger share. */
@@ -16,13 +15,6 @@ public final class Ledgers {
           .mapToObj(i -> client.callAsync(Tally.bytes("command " + i)))
           .toList()
           .forEach(CompletableFuture::join);
-    }
-  }
-
-  /** Waits until the condition holds; the test's timeout ends the wait. */
-  public static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      Thread.sleep(20);
     }
   }
 

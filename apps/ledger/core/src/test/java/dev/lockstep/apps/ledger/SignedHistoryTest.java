@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.testsupport.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -211,10 +212,10 @@ class SignedHistoryTest {
     ledger.install(correct.snapshot()).onVerified();
     ledger.peer = start("byzantine", changedAt(290)).execute(1, 600);
     ledger.startBackground();
-    Ledgers.await(() -> ledger.warnings().contains("signs nothing"));
+    Await.until("the warning", () -> ledger.warnings().contains("signs nothing"));
     assertThat(ledger.sign(600)).isNull();
     ledger.peer = correct;
-    Ledgers.await(() -> ledger.sign(600) != null && ledger.warnings().isEmpty());
+    Await.until("it signs again", () -> ledger.sign(600) != null && ledger.warnings().isEmpty());
   }
 
   @Test
@@ -237,7 +238,7 @@ class SignedHistoryTest {
 
     overwrite(ENTRIES, 512, new byte[4096]); // as after a power failure
     start("a").execute(1, 300).startBackground();
-    Ledgers.await(() -> Files.exists(root.resolve(SIGNED)));
+    Await.until("the signed file", () -> Files.exists(root.resolve(SIGNED)));
     assertStops(() -> start("a", changedAt(300)).execute(1, 300), "entry 299");
   }
 

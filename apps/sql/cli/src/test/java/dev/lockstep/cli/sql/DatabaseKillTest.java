@@ -11,6 +11,7 @@ import dev.lockstep.sql.history.SnapshotChecker;
 import dev.lockstep.sql.history.SnapshotChecker.Freshness;
 import dev.lockstep.sql.history.SnapshotChecker.Verdict;
 import dev.lockstep.sql.server.engine.PostgresServer;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,9 +19,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -59,23 +57,18 @@ class DatabaseKillTest {
     }
   }
 
-  private ProcessHandle awaitDatabase(int id, Optional<ProcessHandle> last) throws IOException {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-    while (true) {
-      Optional<ProcessHandle> now = PostgresServer.process(shop.replica(id).resolve("database"));
-      if (now.isPresent() && !now.equals(last)) {
-        return now.get();
-      }
-      assertThat(System.nanoTime()).as("replica %s has no database", id).isLessThan(deadline);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-    }
+  private ProcessHandle awaitDatabase(int id) throws IOException {
+    Path database = shop.replica(id).resolve("database");
+    Await.until(
+        "the database of replica " + id, () -> PostgresServer.process(database).isPresent());
+    return PostgresServer.process(database).orElseThrow();
   }
 
   @Test
   void downStopsTheDatabaseOfAKilledReplica() throws IOException {
     start("postgres");
     shop.start(0);
-    awaitDatabase(0, Optional.empty());
+    awaitDatabase(0);
     shop.kill(0);
     assertThat(Commands.run("sql", "down", folder.resolve("shop").toString()).code()).isZero();
     assertThat(PostgresServer.process(shop.replica(0).resolve("database"))).isEmpty();
@@ -83,7 +76,7 @@ class DatabaseKillTest {
 
   private void killDatabases(List<Integer> replicas) throws IOException {
     for (int id : replicas) {
-      awaitDatabase(id, Optional.empty()).destroyForcibly();
+      awaitDatabase(id).destroyForcibly();
     }
   }
 
@@ -122,8 +115,7 @@ class DatabaseKillTest {
     start(engine);
     shop.startAll();
     shop.awaitHealth(() -> false);
-    ProcessHandle database =
-        engine.equals("h2") ? shop.process(3).toHandle() : awaitDatabase(3, Optional.empty());
+    ProcessHandle database = engine.equals("h2") ? shop.process(3).toHandle() : awaitDatabase(3);
     limitFiles(database, Integer.toString(16 << 20));
     History history =
         shop.during(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.server.engine.PostgresServer;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,10 +22,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Four replicas of a replicated database as processes, to do harm to. */
 final class SqlProcesses implements AutoCloseable {
@@ -116,11 +117,7 @@ final class SqlProcesses implements AutoCloseable {
 
   /** Waits until a replica has said something. */
   void awaitInLog(int id, String text) throws IOException {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (!Files.readString(log(id)).contains(text)) {
-      assertThat(System.nanoTime()).as("replica %s does not say %s", id, text).isLessThan(deadline);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-    }
+    Await.until("replica " + id + " says " + text, () -> Files.readString(log(id)).contains(text));
   }
 
   /** Starts all that do not run. */
@@ -141,31 +138,34 @@ final class SqlProcesses implements AutoCloseable {
 
   /** Waits until all replicas take part, or there is no reason any more to wait. */
   void awaitHealth(BooleanSupplier noMatter) {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-    while (!noMatter.getAsBoolean()
-        && Commands.run("sql", "status", directory.toString()).code() != 0) {
-      assertThat(System.nanoTime()).as("replicas are not healthy").isLessThan(deadline);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-    }
+    Await.until(
+        "healthy replicas",
+        () ->
+            noMatter.getAsBoolean()
+                || Commands.run("sql", "status", directory.toString()).code() == 0,
+        this::logBytes);
+  }
+
+  private long logBytes() {
+    return IntStream.range(0, REPLICAS).mapToLong(id -> log(id).toFile().length()).sum();
   }
 
   /**
    * Waits until the databases serve. Replicas take part before they have done again what their logs
    * hold; who kills them then keeps them from ever getting further.
    */
-  private void awaitService(BooleanSupplier noMatter) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(3);
-    SQLException last = null;
-    while (!noMatter.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("no transaction is done: %s", last).isLessThan(deadline);
-      try (Connection connection = database().connect();
-          Statement statement = connection.createStatement()) {
-        statement.execute("SELECT 1");
-        connection.commit();
-        return;
-      } catch (SQLException e) {
-        last = e;
-      }
+  private void awaitService(BooleanSupplier noMatter) {
+    Await.until("a transaction", () -> noMatter.getAsBoolean() || commits(), this::logBytes);
+  }
+
+  private boolean commits() {
+    try (Connection connection = database().connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("SELECT 1");
+      connection.commit();
+      return true;
+    } catch (SQLException e) {
+      return false;
     }
   }
 

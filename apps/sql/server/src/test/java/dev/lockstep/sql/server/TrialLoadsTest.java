@@ -7,6 +7,7 @@ import dev.lockstep.api.ServiceHost;
 import dev.lockstep.sql.message.TrialLoad;
 import dev.lockstep.sql.server.engine.DatabaseLocale;
 import dev.lockstep.sql.server.engine.Dialect;
+import dev.lockstep.testsupport.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,9 +92,9 @@ class TrialLoadsTest {
     }
   }
 
-  private static void awaitEnd(TrialLoads trials, long id) throws InterruptedException {
-    while (trials.ask(id, () -> out -> {}, file -> {}).status() == TrialLoad.Status.RUNNING) {
-      Thread.sleep(5);
-    }
+  private static void awaitEnd(TrialLoads trials, long id) {
+    Await.until(
+        "the end of the trial",
+        () -> trials.ask(id, () -> out -> {}, file -> {}).status() != TrialLoad.Status.RUNNING);
   }
 }

@@ -7,8 +7,7 @@ import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.SqlReplica;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import dev.lockstep.testsupport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,10 +41,9 @@ class FilledTableTest {
   }
 
   private static void awaitHealth(SqlReplica replica) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-    while (!replica.replica().status().isHealthy()) {
-      assertThat(System.nanoTime()).as("replica 3 does not come back").isLessThan(deadline);
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
+    Await.until(
+        "replica 3 is back",
+        () -> replica.replica().status().isHealthy(),
+        () -> replica.replica().status().lastDelivered());
   }
 }

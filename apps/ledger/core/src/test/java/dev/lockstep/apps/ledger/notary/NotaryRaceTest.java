@@ -12,6 +12,7 @@ import dev.lockstep.config.Trust;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.testkit.LocalCluster;
 import dev.lockstep.testkit.byzantine.Misbehaviour;
+import dev.lockstep.testsupport.Await;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class NotaryRaceTest {
   private Void race(NotaryClient notary, int seed) throws InterruptedException {
     Random random = new Random(seed);
     while (front.get() < STATES) {
-      Ledgers.await(() -> front.get() < limit || limit == STATES);
+      Await.until("the next fault", () -> front.get() < limit || limit == STATES);
       int from = front.getAndAdd(4);
       List<StateRef> inputs =
           random
@@ -87,7 +88,7 @@ class NotaryRaceTest {
   private void advance(int to) throws InterruptedException {
     int from = limit;
     limit = to;
-    Ledgers.await(() -> front.get() > from + 300);
+    Await.until("more states", () -> front.get() > from + 300, front::get);
   }
 
   @Test
@@ -111,7 +112,9 @@ class NotaryRaceTest {
       int leader = cluster.replica(1).status().leader();
       long regency = cluster.replica(1).status().regency();
       cluster.kill(leader);
-      Ledgers.await(() -> cluster.replica(leader == 1 ? 2 : 1).status().regency() > regency);
+      Await.until(
+          "another leader",
+          () -> cluster.replica(leader == 1 ? 2 : 1).status().regency() > regency);
       // With a liar, clients need all three correct replicas for a quorum of equal replies.
       cluster.restart(leader);
       advance(STATES * 7 / 8);
