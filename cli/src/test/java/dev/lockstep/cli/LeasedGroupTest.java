@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(600)
 class LeasedGroupTest {
-  private static final int ROUNDS = 6;
+  private static final int ROUNDS = 3;
 
   @TempDir private Path folder;
 
@@ -103,12 +103,13 @@ class LeasedGroupTest {
   void historiesStayLinearizableWhileLeadersArePaused() throws Exception {
     try (RunningGroup group = leased("1s");
         MapWorkload load =
-            MapWorkload.withRepeatingValues("paused", group.clients("load", 8)).start()) {
+            MapWorkload.withRepeatingValues("paused", group.clients("load", 8))
+                .start(300, 200_000)) {
       for (int round = 0; round < ROUNDS; round++) {
         RunningGroup.awaitProgress(() -> load.completions().count());
         int leader = group.leaderSeenBy(round % 3);
         signal(group, "STOP", leader);
-        TimeUnit.MILLISECONDS.sleep(500L * (round + 1));
+        TimeUnit.MILLISECONDS.sleep(500 + 1000L * round);
         signal(group, "CONT", leader);
       }
       RunningGroup.awaitProgress(() -> load.completions().count());

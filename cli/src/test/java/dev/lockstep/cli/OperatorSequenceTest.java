@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
@@ -23,7 +24,7 @@ class OperatorSequenceTest {
 
   static LongStream seeds() {
     long first = Long.getLong("sequences.seed", 1);
-    return LongStream.range(first, first + Long.getLong("sequences.count", 10));
+    return LongStream.range(first, first + Long.getLong("sequences.count", Sizes.of(4, 10)));
   }
 
   @Test

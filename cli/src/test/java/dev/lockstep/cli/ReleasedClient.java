@@ -1,5 +1,6 @@
 package dev.lockstep.cli;
 
+import dev.lockstep.api.Invoker;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
@@ -7,6 +8,7 @@ import dev.lockstep.testkit.workload.MapWorkload;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +38,8 @@ public final class ReleasedClient {
     List<ServiceProxy> proxies = connect(ClusterDirectory.open(Path.of(args[0])), "released", 2);
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    try (MapWorkload load = new MapWorkload("released", proxies).start()) {
+    try (MapWorkload load =
+        new MapWorkload("released", proxies.stream().map(ReleasedClient::paced).toList()).start()) {
       String line = in.readLine();
       for (; COUNT.equals(line); line = in.readLine()) {
         System.out.println(ANSWER + load.completions().count());
@@ -50,6 +53,18 @@ public final class ReleasedClient {
     } finally {
       proxies.forEach(ServiceProxy::close);
     }
+  }
+
+  /** The workload of earlier releases has no rate. */
+  private static Invoker paced(Invoker proxy) {
+    return (Invoker)
+        Proxy.newProxyInstance(
+            Invoker.class.getClassLoader(),
+            new Class<?>[] {Invoker.class},
+            (self, method, arguments) -> {
+              Thread.sleep(5);
+              return method.invoke(proxy, arguments);
+            });
   }
 
   /** Issues so many client identities and connects each. */

@@ -63,7 +63,8 @@ class RepeatingValuesTest {
   private static void disturbUnderLoad(RunningGroup group, int size) throws Exception {
     group.up();
     try (MapWorkload load =
-        MapWorkload.withRepeatingValues("repeating", group.clients("load", CLIENTS)).start()) {
+        MapWorkload.withRepeatingValues("repeating", group.clients("load", CLIENTS))
+            .start(300, 200_000)) {
       step(load, "started");
       group.moveLeaderTo(1);
       step(load, "leader moved");

@@ -66,7 +66,7 @@ class RollingUpgradeTest {
     runReleased("init", "--base-port", "" + TestGroup.freePorts());
     upReleased();
     startReleasedClient();
-    load = new MapWorkload("current", group.clients("current", 2)).start();
+    load = new MapWorkload("current", group.clients("current", 2)).start(300, 200_000);
     step("released group", List.of(0, 1, 2, 3), List.of());
 
     for (String id : List.of("1", "2")) {

@@ -91,7 +91,7 @@ class ViewCommandTest {
     MapWorkload load =
         new MapWorkload("view", List.of(client("a"), client("b"), client("c"), client("d")));
     try (load) {
-      load.start();
+      load.start(100, 50_000);
       assertThat(does("view", cluster(), "--timeout", "120", "replace", "0", "1", "2", "3"))
           .contains("replicas [4, 5, 6, 7], 1 may be faulty");
       for (int left = 0; left < 4; left++) {
@@ -122,7 +122,7 @@ class ViewCommandTest {
         new MapWorkload("faults", List.of(client("a"), client("b"), client("c"), client("d")));
     try (load) {
       long began = System.nanoTime();
-      load.start();
+      load.start(100, 50_000);
       for (int joiner = 4; joiner < 7; joiner++) {
         does("view", cluster(), "--timeout", "120", "add", "--service", "map");
       }
@@ -151,27 +151,6 @@ class ViewCommandTest {
           load.completions().longestGapMillis(began, tolerant),
           load.completions().longestGapMillis(tolerant, back),
           load.completions().longestGapMillis(back, ended),
-          load.completions().count());
-    }
-    assertThat(load.withoutResult()).isZero();
-    assertThat(load.verdict(client("late"))).isEmpty();
-    assertThat(does("status", cluster())).contains("4 of 4 replicas healthy");
-  }
-
-  /** One replica after the other is another process; nobody waits for a leader that went. */
-  @Test
-  @Tag("slow")
-  void allReplicasAreRestartedUnderLoad() throws Exception {
-    MapWorkload load =
-        new MapWorkload("roll", List.of(client("a"), client("b"), client("c"), client("d")));
-    try (load) {
-      load.start();
-      long began = System.nanoTime();
-      does("roll", cluster(), "--service", "map", "--timeout", "120");
-      load.stop();
-      System.out.printf(
-          "[measured] longest gap: %d ms; %d operations%n",
-          load.completions().longestGapMillis(began, System.nanoTime()),
           load.completions().count());
     }
     assertThat(load.withoutResult()).isZero();

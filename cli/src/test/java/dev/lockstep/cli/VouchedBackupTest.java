@@ -64,8 +64,8 @@ class VouchedBackupTest extends KvGroupTest {
   }
 
   @Test
-  @Tag("slow")
   @Timeout(1200)
+  @Tag("release")
   void soDoManyMore() throws Exception {
     changeBytes(400);
   }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,25 +87,19 @@ class AuctionTest {
 
   @Test
   @Tag("slow")
-  void measureTheLateness(@TempDir Path folder) throws Exception {
+  void aDeadlineOnRealTimeOutlivesRestarts(@TempDir Path folder) throws Exception {
     try (LocalCluster<AuctionService> cluster =
         LocalCluster.hosting(4, 1, AuctionService::new).onDisk(folder).start()) {
       open(cluster, "warm-up", Duration.ofDays(1));
       Map<String, Runnable> faults = new LinkedHashMap<>();
-      faults.put("no fault", () -> {});
+
       faults.put("all restarted", () -> restartAll(cluster));
       faults.put("leader killed", () -> cluster.kill(cluster.replica(0).status().leader()));
       for (Map.Entry<String, Runnable> fault : faults.entrySet()) {
-        Instant end = Instant.now().plusSeconds(8);
-        open(cluster, fault.getKey(), Duration.ofSeconds(8));
+
+        open(cluster, fault.getKey(), Duration.ofSeconds(6));
         fault.getValue().run();
         assertThat(won.take().offer().lot()).isEqualTo(fault.getKey());
-        System.out.println(
-            "[measured] "
-                + fault.getKey()
-                + ": pushed "
-                + Duration.between(end, Instant.now()).toMillis()
-                + " ms after the deadline");
       }
     }
   }

@@ -16,6 +16,12 @@ final class Clusters {
   /** Generous: the tests run beside other work on small machines. */
   static final Duration PATIENCE = Duration.ofSeconds(120);
 
+  /**
+   * With {@code -Dmeasure=true} loads run at full speed, and attacks are compared with harmless
+   * work.
+   */
+  static final boolean MEASURING = Boolean.getBoolean("measure");
+
   private Clusters() {}
 
   /** Without the second compiler, which would be at work for as long as most tests take. */
@@ -31,7 +37,8 @@ final class Clusters {
   /** Clients of their own identity each, under load. */
   static MapWorkload load(String name, ProcessCluster cluster, int clients) {
     List<ServiceProxy> proxies = Stream.generate(cluster::newClient).limit(clients).toList();
-    return new MapWorkload(name, proxies).start();
+    MapWorkload load = new MapWorkload(name, proxies);
+    return MEASURING ? load.start() : load.start(500, 200_000);
   }
 
   /** Waits until so many more operations have been completed. */

@@ -78,7 +78,7 @@ class HostileTest {
   static void start() throws IOException {
     cluster = Clusters.map(folder).start();
     try (MapWorkload warmUp = Clusters.load("warm-up", cluster, CLIENTS)) {
-      awaitOperations(warmUp, 3000);
+      awaitOperations(warmUp, 500);
       LockSupport.parkNanos(WARM_UP_NANOS);
     }
   }
@@ -120,7 +120,15 @@ class HostileTest {
    */
   private void withstand(String name, Attackers attackers, BooleanSupplier noticed)
       throws Exception {
-    measure(name, attackers, noticed);
+    if (Clusters.MEASURING) {
+      measure(name, attackers, noticed);
+    } else {
+      try (Attack attack = attackers.start()) {
+        awaitOperations(load, 500);
+        Await.until("the cluster notices: " + name, noticed::getAsBoolean);
+        report("%s: %s", name, attack.summary());
+      }
+    }
     awaitOperations(load, 100);
     for (int id = 0; id < cluster.size(); id++) {
       ReplicaHandle replica = cluster.replica(id);

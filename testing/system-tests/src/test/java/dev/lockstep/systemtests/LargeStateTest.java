@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A measurement: a replica without data returns to a group with a gigabyte of state under load. */
-@Tag("slow")
+@Tag("release")
 class LargeStateTest {
   private static final int IN_FLIGHT = 50;
   private static final int VALUE_BYTES = 1_000;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Ten client processes with a thousand calls in flight each, and a follower that has less of the
  * processors than the others.
  */
-@Tag("slow")
+@Tag("release")
 @Timeout(300)
 class ManyProcessesTest {
   private static final Path TASKSET = Path.of("/usr/bin/taskset");

@@ -1,5 +1,6 @@
 package dev.lockstep.cli.lab;
 
+import dev.lockstep.testsupport.Sizes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,13 @@ class DecayTortureTest {
   @ValueSource(strings = {"heap", "disk"})
   void allDisksDecayAndNothingIsLost(String store) throws Exception {
     TortureCommandTest.survives(
-        "torture", "--kill-all", "--decay", "--store", store, "--rounds", "6", "--json");
+        "torture",
+        "--kill-all",
+        "--decay",
+        "--store",
+        store,
+        "--rounds",
+        "" + Sizes.of(3, 6),
+        "--json");
   }
 }

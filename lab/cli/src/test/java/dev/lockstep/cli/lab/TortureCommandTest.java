@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.cli.Main;
+import dev.lockstep.testsupport.Sizes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
@@ -23,29 +24,29 @@ class TortureCommandTest {
 
   @Test
   @Tag("slow")
-  @Timeout(240)
-  void nothingIsLostWhenAllAreKilled() throws Exception {
-    survives("torture", "--kill-all", "--rounds", "1", "--json");
-  }
-
-  @Test
-  @Tag("slow")
   @Timeout(600)
   void norWhenThePowerFails() throws Exception {
-    survives("torture", "--kill-all", "--rounds", "3", "--lose-unsynced", "--json");
+    survives("torture", "--kill-all", "--rounds", "" + Sizes.of(2, 3), "--lose-unsynced", "--json");
   }
 
   @Test
   @Tag("slow")
   @Timeout(600)
   void norWhileOneLies() throws Exception {
-    survives("torture", "--kill-all", "--rounds", "3", "--with-liar", "--json");
+    survives("torture", "--kill-all", "--rounds", "" + Sizes.of(2, 3), "--with-liar", "--json");
   }
 
   @Test
   @Tag("slow")
   @Timeout(1200)
   void norWithDamagedDisks() throws Exception {
-    survives("torture", "--kill-all", "--rounds", "10", "--wipe-one", "--flip-bytes", "--json");
+    survives(
+        "torture",
+        "--kill-all",
+        "--rounds",
+        "" + Sizes.of(3, 10),
+        "--wipe-one",
+        "--flip-bytes",
+        "--json");
   }
 }

@@ -30,6 +30,9 @@ public final class MapWorkload implements AutoCloseable {
   /** A client that got an error waits this long before it goes on. */
   private static final long PAUSE_NANOS = 10_000_000;
 
+  /** A paced client does so many operations in a row, so that reads closely follow writes. */
+  private static final int BURST = 4;
+
   private final String name;
   private final int registers;
   private final boolean valuesRepeat;
@@ -39,7 +42,9 @@ public final class MapWorkload implements AutoCloseable {
   private final AtomicLong unknowns = new AtomicLong();
   private final List<Client> clients = new ArrayList<>();
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+  private final AtomicLong remaining = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean running = true;
+  private long burstPeriodNanos;
 
   private record Entry(long index, String text) {}
 
@@ -62,11 +67,23 @@ public final class MapWorkload implements AutoCloseable {
     @Override
     public void run() {
       try {
-        while (running) {
+        for (long begun = 1; running && remaining.getAndDecrement() > 0; begun++) {
           step();
+          if (burstPeriodNanos > 0 && begun % BURST == 0) {
+            awaitNextBurst();
+          }
         }
       } catch (RuntimeException e) {
         failures.add(getName() + " stopped: " + e);
+      }
+    }
+
+    /** All clients begin their bursts together, so that their operations overlap. */
+    private void awaitNextBurst() {
+      long now = System.nanoTime();
+      long next = now + burstPeriodNanos - Math.floorMod(now, burstPeriodNanos);
+      while (running && next - System.nanoTime() > 0) {
+        LockSupport.parkNanos(next - System.nanoTime());
       }
     }
 
@@ -149,6 +166,21 @@ public final class MapWorkload implements AutoCloseable {
   public MapWorkload start() {
     clients.forEach(Thread::start);
     return this;
+  }
+
+  /**
+   * Starts a load that leaves the processors to the replicas, and keeps their logs short.
+   *
+   * @param perSecond the highest mean rate of all clients together
+   * @param count the clients end after so many operations in all
+   */
+  public MapWorkload start(int perSecond, long count) {
+    if (perSecond < 1 || count < 1) {
+      throw new IllegalArgumentException("the rate and the count must be positive");
+    }
+    burstPeriodNanos = TimeUnit.SECONDS.toNanos(BURST) * clients.size() / perSecond;
+    remaining.set(count);
+    return start();
   }
 
   /** When operations of all clients were completed. */

@@ -85,7 +85,7 @@ class DeterminismTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void nodeGivesTheSameResultsAndStorage() throws Exception {
     assumeInstalled("node");
     DirectContracts group = new DirectContracts(Map.of());
@@ -120,7 +120,7 @@ class DeterminismTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void theModulesAreBuiltFromTheirSources(@TempDir Path folder) throws Exception {
     assumeInstalled("asc");
     assumeInstalled("wat2wasm");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Contracts run in a JVM whose heap is a quarter of the state on disk. */
-@Tag("slow")
+@Tag("release")
 @Timeout(300)
 class SmallHeapTest {
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An unmodified kube-apiserver on a store of real processes that fail one after the other. */
-@Tag("slow")
+@Tag("release")
 @Timeout(1800)
 class EtcdKubernetesTest {
   private static final int OBJECTS = 2000;

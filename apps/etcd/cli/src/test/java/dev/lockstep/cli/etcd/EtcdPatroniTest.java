@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two unmodified Patroni nodes with PostgreSQL, which use the gateway's HTTP interface. */
-@Tag("slow")
+@Tag("release")
 @Timeout(600)
 class EtcdPatroniTest {
   private static final Path POSTGRES = Path.of("/usr/lib/postgresql");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unmodified clients, through a gateway process that has a heap of 64 MiB. */
-@Tag("slow")
+@Tag("release")
 @Timeout(600)
 class EtcdProgramsTest {
   private static TestGroup group;

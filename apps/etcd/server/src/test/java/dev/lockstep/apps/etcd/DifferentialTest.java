@@ -25,6 +25,7 @@ import dev.lockstep.apps.etcd.proto.TxnRequest;
 import dev.lockstep.apps.etcd.proto.WatchCreateRequest;
 import dev.lockstep.apps.etcd.proto.WatchResponse;
 import dev.lockstep.apps.etcd.store.EtcdService;
+import dev.lockstep.testsupport.Sizes;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(1800)
 class DifferentialTest {
-  private static final int SEEDS = Integer.getInteger("etcd.seeds", 200);
+  private static final int SEEDS = Integer.getInteger("etcd.seeds", Sizes.of(20, 200));
   private static final int OPERATIONS = 500;
 
   private final Map<String, Integer> seen = new TreeMap<>();
@@ -109,6 +110,7 @@ class DifferentialTest {
 
   /** Values are distinct, because etcd's order of equal ones is arbitrary. */
   @Test
+  @Tag("release")
   void aStoreOf200000KeysAnswersLikeEtcd() throws Exception {
     try (ReplicatedStore store = new ReplicatedStore(builder -> builder)) {
       own = new Connection(store.gateway(true));

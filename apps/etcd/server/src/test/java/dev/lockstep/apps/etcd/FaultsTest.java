@@ -45,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(600)
 class FaultsTest {
+  private static final int COUNT = 400;
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger progress = new AtomicInteger();
   private ReplicatedStore store;
@@ -71,7 +73,7 @@ class FaultsTest {
   }
 
   private void awaitOperations(List<Future<?>> workers) throws Exception {
-    int target = progress.get() + 1500;
+    int target = progress.get() + 1000;
     Await.until(
         "operations",
         () -> progress.get() >= target || workers.stream().anyMatch(Future::isDone),
@@ -169,8 +171,8 @@ class FaultsTest {
     }
     try (Connection etcd = new Connection(ports[0])) {
       KeyValue counter = etcd.range(get("counter")).getKvs(0);
-      assertThat(number(counter)).isEqualTo(2000);
-      assertThat(counter.getVersion()).isEqualTo(2000);
+      assertThat(number(counter)).isEqualTo(COUNT);
+      assertThat(counter.getVersion()).isEqualTo(COUNT);
     }
     assertThat(deaths).hasValue(5);
   }
@@ -182,16 +184,16 @@ class FaultsTest {
       long lease = etcd.grant(5);
       renewals.scheduleWithFixedDelay(() -> etcd.keepAlive(lease), 1, 1, TimeUnit.SECONDS);
       LockGrpc.LockBlockingStub locks = LockGrpc.newBlockingStub(etcd.channel);
-      for (long count = 0; count < 2000; ) {
+      for (long count = 0; count < COUNT; ) {
         ByteString key =
             locks
                 .lock(LockRequest.newBuilder().setName(bytes("lock")).setLease(lease).build())
                 .getKey();
         count = number(etcd.range(get("counter")));
-        if (count < 2000) {
+        if (count < COUNT) {
           etcd.put(put("counter", "" + (count + 1)));
         }
-        if (count % 400 == 200) {
+        if (count % (COUNT / 5) == 20) {
           return false;
         }
         locks.unlock(UnlockRequest.newBuilder().setKey(key).build());

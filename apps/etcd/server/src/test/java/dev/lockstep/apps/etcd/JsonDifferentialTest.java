@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import dev.lockstep.apps.etcd.http.JsonText;
 import dev.lockstep.apps.etcd.proto.Command;
+import dev.lockstep.testsupport.Sizes;
 import java.io.BufferedReader;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(1800)
 class JsonDifferentialTest {
-  private static final int SEEDS = Integer.getInteger("etcd.seeds", 200) / 5;
+  private static final int SEEDS = Integer.getInteger("etcd.seeds", Sizes.of(20, 200)) / 5;
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private Json real;

@@ -51,14 +51,14 @@ class SmallHeapTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void manyLongKeys() throws Exception {
     SmallHeap.run(folder, 64, heap -> new Filled(heap, 4000, 16_000, 0).readDeleteAndCompact());
   }
 
   /** The keys of leases stay on the heap. Here there is no room for a second copy. */
   @Test
-  @Tag("slow")
+  @Tag("release")
   void leasedKeysAreRestoredAndDeleted() throws Exception {
     SmallHeap.run(
         folder,
@@ -75,7 +75,7 @@ class SmallHeapTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
+  @Tag("release")
   void aLeaseWithManyKeysEnds(boolean expires) throws Exception {
     SmallHeap.run(
         folder,
@@ -94,7 +94,7 @@ class SmallHeapTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aDeletionReturnsManySmallRecords() throws Exception {
     SmallHeap.run(
         folder,

@@ -173,7 +173,7 @@ class StoreLimitsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void manyKeysAreDeletedAtOnceAndShareALeaseAfterTheUpgrade() throws IOException {
     store.rules = 1;
     Connection etcd = store.connect(1);

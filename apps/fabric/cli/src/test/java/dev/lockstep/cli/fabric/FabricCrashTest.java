@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.lockstep.cli.Main;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.fabric.ledger.LedgerReader;
 import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.msp.MspFolder;
@@ -54,7 +55,8 @@ class FabricCrashTest {
   /** Added while the service runs. */
   private static final String JOINED = "raftsig100";
 
-  private static final int MORE = 100;
+  private static final int MORE = 50;
+  private static final long PAUSE_MILLIS = 25;
 
   @TempDir Path temp;
   private Path folder;
@@ -177,6 +179,7 @@ class FabricCrashTest {
                     });
         while (!over && !ended[0]) {
           room.acquire();
+          Thread.sleep(PAUSE_MILLIS);
           long number = numbers.incrementAndGet();
           Envelope envelope = make.message(number, 100);
           synchronized (unanswered) {
@@ -233,7 +236,7 @@ class FabricCrashTest {
                       + ".ord.example.com")
               .toString());
     }
-    int port = 21000 + (int) (ProcessHandle.current().pid() % 300) * 40;
+    int port = TestGroup.freePorts();
     run(
         "fabric",
         "init",
@@ -265,22 +268,19 @@ class FabricCrashTest {
     }
   }
 
-  @Test
-  void aRollLosesNothing() throws Exception {
-    startUnderLoad();
+  private void roll() throws Exception {
 
     List<ProcessHandle> before =
         List.of(process("replica-0"), process("replica-3"), process("frontend-1"));
     run("roll", folder.toString());
     assertThat(before).noneMatch(ProcessHandle::isAlive);
     goesOn("a roll");
-    endClients();
-    check(CHANNEL);
   }
 
   @Test
   void whatWasAnsweredSurvivesEverything() throws Exception {
     int port = startUnderLoad();
+    roll();
 
     kill("replica-3");
     goesOn("the end of a follower");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fabric's Node SDK 2.2, pinned and from the public registry, straight to a frontend. */
-@Tag("slow")
+@Tag("release")
 class NodeSdkTest {
   private static final String CHANNEL = "raftany10";
   private static final Path SOURCES = Path.of("src/test/node");

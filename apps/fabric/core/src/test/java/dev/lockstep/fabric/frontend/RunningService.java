@@ -34,7 +34,7 @@ final class RunningService implements AutoCloseable {
   /** The first of so many free ports, below the range from which the system hands ports out. */
   static int freePorts(int count) {
     while (true) {
-      int base = Integer.getInteger("lockstep.test.first-port", 10_000) + new Random().nextInt(900);
+      int base = Integer.getInteger("lockstep.test.first-port", 9_000) + new Random().nextInt(900);
       try {
         for (int port = base; port < base + count; port++) {
           new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.lockstep.fabric.follow.ChainFollower;
+import dev.lockstep.testsupport.Sizes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,7 +53,7 @@ class SimulatedOrderingTest {
   @Test
   @Tag("slow")
   void manySeeds() throws Exception {
-    String[] seeds = System.getProperty("fabric.seeds", "3-203").split("-");
+    String[] seeds = System.getProperty("fabric.seeds", "3-" + Sizes.of(30, 203)).split("-");
     run(Long.parseLong(seeds[0]), Long.parseLong(seeds[seeds.length - 1]));
   }
 }

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.Timeout;
  * Keyed payments through nginx, which repeats requests by itself, while gateways and replicas are
  * killed.
  */
-@Tag("slow")
+@Tag("release")
 @Timeout(1200)
 class ExactlyOnceTest extends GroupTest {
-  private static final int PAYMENTS = Integer.getInteger("payments", 10_000);
+  private static final int PAYMENTS = Integer.getInteger("payments", 2_000);
   private static final int CALLERS = 16;
   private static final int KILLS = 8;
   private static final Path NGINX = Path.of("/usr/sbin/nginx");

@@ -241,7 +241,7 @@ class GatewayTest extends GroupTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aGeneratedClientPassesTheWalkThroughs() throws Exception {
     String generator = System.getProperty("openapi.generator");
     assumeTrue(generator != null, "-Dopenapi.generator does not name the jar of OpenAPI Generator");
@@ -323,7 +323,7 @@ class GatewayTest extends GroupTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aSmallHeapHoldsIdleConnectionsAndRefusesWhatIsTooMuch() throws Exception {
     startOne("--ledger");
     List<Socket> idle = new ArrayList<>();

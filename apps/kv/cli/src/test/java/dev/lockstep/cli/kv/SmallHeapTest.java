@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The service {@code kv} runs in a JVM whose heap is a quarter of the state on disk. */
-@Tag("slow")
+@Tag("release")
 @Timeout(300)
 class SmallHeapTest {
   @Test

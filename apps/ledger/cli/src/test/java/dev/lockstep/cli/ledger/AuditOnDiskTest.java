@@ -47,7 +47,7 @@ class AuditOnDiskTest extends GroupTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aStateOfFourTimesTheHeap() throws Exception {
     mirror(4 * 40 * 16);
     String[] arguments = group.arguments(AUDIT).toArray(String[]::new);

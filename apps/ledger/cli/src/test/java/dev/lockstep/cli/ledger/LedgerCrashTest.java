@@ -17,6 +17,7 @@ import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.Trust;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.testsupport.Sizes;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(3000)
 class LedgerCrashTest {
-  private static final int ROUNDS = Integer.getInteger("ledger.crash.rounds", 20);
+  private static final int ROUNDS = Integer.getInteger("ledger.crash.rounds", Sizes.of(3, 20));
 
   private final Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
   private volatile boolean over;

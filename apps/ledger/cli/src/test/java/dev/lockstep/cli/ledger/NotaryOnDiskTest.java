@@ -88,6 +88,7 @@ class NotaryOnDiskTest {
   }
 
   @Test
+  @Tag("release")
   void manyStatesLaterItStillRefusesTheFirst() throws IOException {
     start("--store disk --disk 100GiB", 100);
     long began = System.nanoTime();

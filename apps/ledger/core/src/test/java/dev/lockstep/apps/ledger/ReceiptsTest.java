@@ -224,7 +224,7 @@ class ReceiptsTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void goVerifiesReceiptsAndMirrors() throws Exception {
     GoVerifier go = new GoVerifier(folder);
     try (LocalCluster<Ledger> cluster = start(4, Tally::new)) {

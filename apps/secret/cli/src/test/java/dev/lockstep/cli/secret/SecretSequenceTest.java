@@ -10,6 +10,7 @@ import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class SecretSequenceTest extends GroupTest {
 
   static LongStream seeds() {
     long first = Long.getLong("sequences.seed", 1);
-    return LongStream.range(first, first + Long.getLong("sequences.count", 5));
+    return LongStream.range(first, first + Long.getLong("sequences.count", Sizes.of(2, 5)));
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -33,7 +33,7 @@ class SmallHeapTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
+  @Tag("release")
   void formerReadersOfFourTimesTheHeap(boolean deletes, @TempDir Path folder) throws Exception {
     SmallHeap.run(
         folder,

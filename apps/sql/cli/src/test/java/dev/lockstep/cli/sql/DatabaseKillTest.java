@@ -12,6 +12,7 @@ import dev.lockstep.sql.history.SnapshotChecker.Freshness;
 import dev.lockstep.sql.history.SnapshotChecker.Verdict;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.testsupport.Await;
+import dev.lockstep.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -97,7 +98,8 @@ class DatabaseKillTest {
     shop.awaitHealth(() -> false);
     History history =
         shop.during(
-            () -> ListAppend.run(shop.database(), new ConsistencyOptions(4, 1_000, 1)),
+            () ->
+                ListAppend.run(shop.database(), new ConsistencyOptions(4, Sizes.of(400, 1_000), 1)),
             round -> {
               // A replica whose database dies again and again waits longer before each new one.
               if (round < ROUNDS) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs programs in their own JVMs, with the self-contained jar as their only driver. It needs
  * {@code mvn} on the path, to fetch their libraries.
  */
-@Tag("slow")
+@Tag("release")
 class DriverJarTest {
   private static final Path PROGRAMS = Path.of("src/test/resources/driver-jar").toAbsolutePath();
   private static final String JAVA = System.getProperty("java.home") + "/bin/java";

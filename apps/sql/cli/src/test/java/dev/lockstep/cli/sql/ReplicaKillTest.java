@@ -10,6 +10,7 @@ import dev.lockstep.sql.history.SnapshotChecker;
 import dev.lockstep.sql.history.SnapshotChecker.Freshness;
 import dev.lockstep.sql.history.SnapshotChecker.Verdict;
 import dev.lockstep.sql.server.engine.PostgresServer;
+import dev.lockstep.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplicaKillTest {
   /** Killed all at once, replicas serve for only a small part of the time. */
   private static ConsistencyOptions options(boolean all) {
-    return new ConsistencyOptions(6, all ? 500 : 2_000, 1);
+    return new ConsistencyOptions(6, all ? Sizes.of(300, 500) : Sizes.of(600, 2_000), 1);
   }
 
   @TempDir private Path folder;

@@ -18,6 +18,7 @@ import dev.lockstep.sql.tpcc.Options;
 import dev.lockstep.sql.tpcc.Result;
 import dev.lockstep.sql.tpcc.Run;
 import dev.lockstep.sql.tpcc.Scale;
+import dev.lockstep.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +91,11 @@ class SqlGroupChangeTest {
       new Thread(replacement).start();
       for (int roundsAfter = 0; roundsAfter < 2; roundsAfter += replacement.isDone() ? 1 : 0) {
         Result result =
-            Run.run(database, new Options(scale, 4, false, 0, 15, 1, List.of()), engine, any -> {});
+            Run.run(
+                database,
+                new Options(scale, 4, false, 0, Sizes.of(5, 15), 1, List.of()),
+                engine,
+                any -> {});
         assertThat(result.failure()).isNull();
         assertThat(result.violatedConditions()).isEmpty();
         assertThat(result.kinds().get(Kind.NEW_ORDER).committed()).isPositive();

@@ -3,20 +3,17 @@ package dev.lockstep.cli.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
+import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.sql.bench.Database;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import dev.lockstep.testsupport.Await;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,8 +31,6 @@ final class SqlProcesses implements AutoCloseable {
   /** With those that join. */
   private static final int REPLICAS_MAX = REPLICAS + 6;
 
-  private static final int PORTS = 10 * REPLICAS_MAX;
-
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Path folder;
@@ -43,7 +38,7 @@ final class SqlProcesses implements AutoCloseable {
   private final Process[] replicas = new Process[REPLICAS_MAX];
 
   /** Makes the folder of a cluster; nothing runs yet. */
-  SqlProcesses(Path folder, String engine) {
+  SqlProcesses(Path folder, String engine) throws IOException {
     this.folder = folder;
     directory = folder.resolve("shop");
     Commands.Output made =
@@ -52,35 +47,8 @@ final class SqlProcesses implements AutoCloseable {
             "init",
             directory.toString(),
             "--engine=" + engine,
-            "--base-port=" + freePorts());
+            "--base-port=" + TestGroup.freePorts());
     assertThat(made.code()).as(made.err()).isZero();
-  }
-
-  /** The first of as many ports in a row as a cluster takes, all of them free. */
-  static int freePorts() {
-    Random random = new Random();
-    while (true) {
-      int base = 20_000 + random.nextInt(1_000) * 10;
-      List<ServerSocket> held = new ArrayList<>();
-      try {
-        for (int port = base; port < base + PORTS; port++) {
-          held.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-        }
-        return base;
-      } catch (IOException e) {
-        continue; // Another one has it; elsewhere then.
-      } finally {
-        held.forEach(SqlProcesses::close);
-      }
-    }
-  }
-
-  private static void close(ServerSocket socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /** The folder of a replica. */

@@ -45,9 +45,9 @@ class LargeTablesTest {
         "ALTER TABLE t ADD COLUMN n INT UNIQUE");
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"200, 1000000", "500000, 8"})
+  @Tag("release")
   void autoCommitChangesAndDefinitionsFinish(String rows, String length) throws Exception {
     ReplicaJvm.run(
         getClass(),
@@ -65,9 +65,9 @@ class LargeTablesTest {
         DELETE);
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("release")
   void aTableWithoutAKeyIsCheckpointedAndLoaded(boolean postgres) throws Exception {
     String options = "-Xmx192m -Dpostgres=" + postgres + COLLECTOR;
     ReplicaJvm.run(getClass(), folder, options, "400", "500000", "CREATE INDEX ON t (id)", RESTART);

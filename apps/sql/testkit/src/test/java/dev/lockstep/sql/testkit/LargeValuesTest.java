@@ -60,9 +60,9 @@ class LargeValuesTest {
     ReplicaJvm.run(getClass(), folder, "-Xmx192m -XX:+UseParallelGC -XX:MaxNewSize=64m");
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"-Xmx256m -XX:+UseG1GC", "-Xmx768m -XX:+UseParallelGC"})
+  @Tag("release")
   void queriesFailWithOtherHeapsToo(String options) throws Exception {
     ReplicaJvm.run(getClass(), folder, options);
   }

@@ -16,6 +16,7 @@ import dev.lockstep.sql.history.SnapshotChecker.Freshness;
 import dev.lockstep.sql.jdbc.LockstepDriver;
 import dev.lockstep.sql.server.SqlReplica;
 import dev.lockstep.sql.testkit.LocalSqlCluster;
+import dev.lockstep.testsupport.Sizes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -38,7 +39,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(600)
 class ReplicaLossTest {
   private static final int REPLICAS = 4;
-  private static final ConsistencyOptions OPTIONS = new ConsistencyOptions(6, 3_000, 1);
+  private static final ConsistencyOptions OPTIONS =
+      new ConsistencyOptions(6, Sizes.of(800, 3_000), 1);
 
   private LocalSqlCluster cluster;
 

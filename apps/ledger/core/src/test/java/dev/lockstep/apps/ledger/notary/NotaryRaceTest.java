@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("release")
 @Timeout(1500)
 class NotaryRaceTest {
   private static final int CLIENTS = 50;

@@ -235,7 +235,7 @@ class NotaryRulesTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void fiveMillionStatesFitTheirEstimate() {
     long before = usedHeap();
     for (int i = 0; i < 2_500_000; i++) {
