@@ -103,8 +103,9 @@
     <!-- A fixed timestamp makes two builds of the same sources byte-identical. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Tests tagged "slow" are left out unless the build is run with -Dslow. -->
-    <lockstep.excludedTags>slow</lockstep.excludedTags>
+    <!-- The profiles "integration" and "slow" run more. -->
+    <lockstep.excludedTags>integration,slow,release</lockstep.excludedTags>
+    <lockstep.formatPhase>none</lockstep.formatPhase>
     <!-- Two for modules that others wait for. Elsewhere two modules run at once: see .mvn/maven.config. -->
     <lockstep.testForks>1</lockstep.testForks>
     <!-- Set by the coverage profile. -->
@@ -859,7 +860,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- "mvn spotless:apply" rewrites the sources to the format that "mvn verify" checks. -->
+      <!-- "mvn spotless:apply" rewrites the sources to the format that CI checks. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -875,7 +876,7 @@
         <executions>
           <execution>
             <id>check-format</id>
-            <phase>verify</phase>
+            <phase>${lockstep.formatPhase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -896,7 +897,32 @@
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
       </properties>
     </profile>
-    <!-- mvn verify -Dslow also runs the tests tagged "slow". -->
+    <!-- What CI runs: also the tests tagged "integration", the format check, and those of the module "checks". -->
+    <profile>
+      <id>integration</id>
+      <activation>
+        <property>
+          <name>integration</name>
+        </property>
+      </activation>
+      <properties>
+        <lockstep.excludedTags>slow,release</lockstep.excludedTags>
+        <lockstep.formatPhase>verify</lockstep.formatPhase>
+      </properties>
+    </profile>
+    <!-- A class that -Dtest names runs with its integration tests. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <lockstep.excludedTags>slow,release</lockstep.excludedTags>
+      </properties>
+    </profile>
+    <!-- With -Dslow no test is left out. -->
     <profile>
       <id>slow</id>
       <activation>
@@ -914,7 +940,7 @@
         <module>testing/system-tests/spring-boot-4</module>
       </modules>
     </profile>
-    <!-- A build with -DskipTests is one for installing, so it attaches the sources and checks no format. -->
+    <!-- A build with -DskipTests is one for installing, so it attaches the sources. -->
     <profile>
       <id>sources</id>
       <activation>
@@ -922,9 +948,6 @@
           <name>skipTests</name>
         </property>
       </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-      </properties>
       <build>
         <plugins>
           <plugin>

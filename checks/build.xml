@@ -29,6 +29,19 @@
     </sequential>
   </macrodef>
 
+  <target name="all" depends="slowest-tests,check"/>
+
+  <target name="slowest-tests">
+    <exec executable="${java.home}/bin/java" failonerror="true" taskname="tests">
+      <arg line="-XX:TieredStopAtLevel=1"/>
+      <arg value="-classpath"/>
+      <arg path="${tools}"/>
+      <arg file="${programs}/SlowestTests.java"/>
+      <arg file="${root}"/>
+      <arg value="${checks.began}"/>
+    </exec>
+  </target>
+
   <target name="check" depends="inputs">
     <parallel>
       <antcall target="error-prone"/>

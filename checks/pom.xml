@@ -22,7 +22,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <checks.phase>verify</checks.phase>
     <checks.skip>false</checks.skip>
-    <checks.target>check</checks.target>
+    <checks.target>slowest-tests</checks.target>
+    <checks.began>${maven.build.timestamp}</checks.began>
   </properties>
 
   <!-- The class path of the checks. A module with main sources that none of these depends on is added here. -->
@@ -49,6 +50,21 @@
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>compile</scope>
+    </dependency>
+    <!-- So that their tests have ended when the slowest are listed. -->
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-system-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.lockstep</groupId>
+      <artifactId>lockstep-sql-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -102,6 +118,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>integration</id>
+      <activation>
+        <property>
+          <name>integration</name>
+        </property>
+      </activation>
+      <properties>
+        <checks.target>all</checks.target>
+      </properties>
+    </profile>
     <!-- The tools use the compiler's internals, so a newer JDK may break them. That must not stop an installation. -->
     <profile>
       <id>installing</id>
@@ -124,6 +151,7 @@
       </activation>
       <properties>
         <checks.phase>compile</checks.phase>
+        <checks.target>check</checks.target>
       </properties>
     </profile>
   </profiles>

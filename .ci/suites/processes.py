@@ -12,17 +12,17 @@ from pathlib import Path
 PR_SET_CHILD_SUBREAPER = 36
 HUNG_SECONDS = 3600
 EXIT_SECONDS = 3
-PROGRESS = re.compile(r"Tests run:.* in |\[measured\]|^== ")
+PROGRESS = re.compile(r"Tests run:.* in |:: FAILED|\[measured\]|^== ")
 
 
-def run(command: list[str], environment: dict[str, str], log: Path) -> list[str]:
+def run(command: list[str], directory: str, environment: dict[str, str], log: Path) -> list[str]:
     """Returns what went wrong. The output goes to the log, and its progress lines are shown."""
     # Orphans become children of this process, even if they leave their session or change their user.
     if ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0:
         raise OSError("cannot adopt orphaned processes")
     try:
         with log.open("w") as output:
-            process = subprocess.Popen(command, env=environment, stdout=output, stderr=output)
+            process = subprocess.Popen(command, cwd=directory, env=environment, stdout=output, stderr=output)
         code = _wait(process.pid, log)
         if code is None:
             return [f"no end after {HUNG_SECONDS // 60} minutes"]
@@ -51,7 +51,7 @@ def _wait(pid: int, log: Path) -> int | None:
             if not lines and time.monotonic() - shown > 60:
                 lines = [f"running for {time.monotonic() - start:.0f} s"]
             for line in lines:
-                print(f"    {line}", flush=True)
+                print(f"    {log.stem}: {line}", flush=True)
                 shown = time.monotonic()
             if pid in ended:
                 return ended[pid]

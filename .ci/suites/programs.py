@@ -2,6 +2,7 @@
 
 import hashlib
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -10,6 +11,16 @@ from pathlib import Path
 from definitions import Failure, Suite
 
 SYSTEM_TRUST = Path("/etc/ssl/certs/java/cacerts")
+LAUNCHER = "junit-platform-console-standalone"
+CLASS_PATH = "test.classpath"
+
+
+def build(folder: Path) -> None:
+    """Builds every module once, with its tests and their class path, and fetches JUnit's launcher."""
+    class_paths = ["dependency:build-classpath", f"-Dmdep.outputFile=target/{CLASS_PATH}"]
+    _call(["mvn", "-B", "-q", "-DskipTests", "-Dmaven.source.skip", "verify", *class_paths])
+    version = re.findall(r"junit-platform-engine-([\d.]+)\.jar", Path("target", CLASS_PATH).read_text())[0]
+    _fetch(f"org.junit.platform:{LAUNCHER}:{version}", folder)
 
 
 def install(suite: Suite, folder: Path) -> dict[str, str]:
@@ -35,12 +46,16 @@ def install(suite: Suite, folder: Path) -> dict[str, str]:
         environment["NODE_MODULES"] = str(modules)
         path.append(modules / ".bin")
     for artifact in needs["maven"]:
-        options = [f"-Dartifact={artifact}", "-Dmdep.stripVersion", f"-DoutputDirectory={folder}"]
-        _call(["mvn", "-B", "-q", "-N", "dependency:copy", *options])
-    for commit in needs["release"]:
+        _fetch(artifact, folder)
+    for commit in needs["earlier"]:
         _build_release(commit, folder / f"{commit}.jar")
     environment["PATH"] = os.pathsep.join([*map(str, path), environment["PATH"]])
     return environment
+
+
+def _fetch(artifact: str, folder: Path) -> None:
+    options = [f"-Dartifact={artifact}", "-Dmdep.stripVersion", f"-DoutputDirectory={folder}"]
+    _call(["mvn", "-B", "-q", "-N", "dependency:copy", "-Dmdep.overWriteReleases", *options])
 
 
 def _conda(folder: Path, packages: list[str]) -> Path:

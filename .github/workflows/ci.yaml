@@ -5,7 +5,8 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    - cron: "17 2 * * *"
+    - cron: "17 2 * * 1-6"
+    - cron: "17 2 * * 0" # also runs the release suites
   workflow_dispatch:
 
 permissions:
@@ -46,7 +47,9 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "names=$(.ci/slow | jq -Rnc '[inputs | split(" ")[0]]')" >>"$GITHUB_OUTPUT"
+        run: echo "names=$(.ci/slow | grep -E "^\S+ +($TIERS) " | jq -Rnc '[inputs | split(" ")[0]]')" >>"$GITHUB_OUTPUT"
+        env:
+          TIERS: ${{ github.event.schedule == '17 2 * * 1-6' && 'all' || 'all|release' }}
 
   slow:
     needs: suites

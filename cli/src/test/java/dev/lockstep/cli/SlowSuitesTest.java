@@ -11,27 +11,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A test that the default run leaves out is run by a suite of {@code .ci/suites.txt}. */
+/** A test that CI leaves out is run by a suite of {@code .ci/suites.txt}. */
 class SlowSuitesTest {
   private static final Path ROOT = Path.of("..");
-  private static final Pattern SLOW = Pattern.compile("Tag[(][^)]*(?i:slow)");
 
-  @Test
-  void everySlowTestBelongsToASuite() throws IOException {
+  @ParameterizedTest
+  @CsvSource({
+    "Tag[(][^)]*(?i:slow), slow|every",
+    "Tag[(].release, release|every",
+    "Sizes[.]of, large"
+  })
+  void everySlowTestBelongsToASuite(String mark, String kinds) throws IOException {
     List<String> steps = Files.readAllLines(ROOT.resolve(".ci/suites.txt"));
     List<Path> all = new ArrayList<>();
     List<Path> leftOut = new ArrayList<>();
     for (String module : modules()) {
-      for (Path test : slowTests(ROOT.resolve(module).resolve("src/test/java"))) {
+      for (Path test : slowTests(ROOT.resolve(module).resolve("src/test/java"), mark)) {
         all.add(test);
-        if (steps.stream().noneMatch(step -> runs(step, module, test))) {
+        if (steps.stream().noneMatch(step -> runs(step, kinds, module, test))) {
           leftOut.add(test);
         }
       }
     }
-    assertThat(all).hasSizeGreaterThan(100);
+    assertThat(all).hasSizeGreaterThan(10);
     assertThat(leftOut).as("slow tests that .ci/suites.txt does not run").isEmpty();
   }
 
@@ -43,20 +48,23 @@ class SlowSuitesTest {
         .toList();
   }
 
-  private static boolean runs(String step, String module, Path test) {
+  private static boolean runs(String step, String kinds, String module, Path test) {
     List<String> words = List.of(step.strip().split("\\s+"));
+    if (step.contains(module) && words.contains("-Dtest=" + name(test))) {
+      return true;
+    }
     return name(test).endsWith("Test")
-        && List.of("slow", "all").contains(words.get(0))
+        && words.get(0).matches(kinds)
         && words.get(1).equals(module)
         && words.stream()
             .skip(2)
-            .filter(word -> !word.startsWith("-D"))
+            .filter(word -> !word.startsWith("-"))
             .map(word -> test.getFileSystem().getPathMatcher("glob:**/" + word + ".java"))
             .anyMatch(pattern -> pattern.matches(test));
   }
 
   /** The concrete classes that have the tag, or get it from a supertype or an annotation. */
-  private static List<Path> slowTests(Path folder) throws IOException {
+  private static List<Path> slowTests(Path folder, String mark) throws IOException {
     Map<Path, String> sources = new HashMap<>();
     try (Stream<Path> files = Files.exists(folder) ? Files.walk(folder) : Stream.empty()) {
       for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
@@ -64,7 +72,7 @@ class SlowSuitesTest {
       }
     }
     List<Path> slow = new ArrayList<>();
-    addMatches(sources, SLOW, slow);
+    addMatches(sources, Pattern.compile(mark), slow);
     for (int i = 0; i < slow.size(); i++) {
       String use = "(?:extends |implements [^{]*|@)\\b" + name(slow.get(i)) + "\\b(?!\\.)";
       addMatches(sources, Pattern.compile(use), slow);

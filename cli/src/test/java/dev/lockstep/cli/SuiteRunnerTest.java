@@ -29,9 +29,14 @@ class SuiteRunnerTest {
   }
 
   private String run(int exitCode, String lines) throws Exception {
+    return run(exitCode, lines, "one");
+  }
+
+  private String run(int exitCode, String lines, String arguments) throws Exception {
     Files.writeString(folder.resolve("tree/.ci/suites.txt"), "suite one A suite\n" + lines);
     Path log = folder.resolve("log");
-    int code = OutsideProgram.start(log, Map.of(), "bash", "tree/.ci/slow", "one").waitFor();
+    int code =
+        OutsideProgram.start(log, Map.of(), "bash", "-c", "tree/.ci/slow " + arguments).waitFor();
     assertThat(code).as(Files.readString(log)).isEqualTo(exitCode);
     return Files.readString(log);
   }
@@ -46,6 +51,56 @@ class SuiteRunnerTest {
     Files.createFile(folder.resolve("tree/New.java"));
     run(0, steps);
     assertThat(folder.resolve("count")).hasContent("xx");
+  }
+
+  private void write(String name, String text) throws Exception {
+    Path file = folder.resolve("tree").resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text);
+  }
+
+  /** The module "app" depends on "base", and nothing on "other". */
+  private void makeModules() throws Exception {
+    write("pom.xml", "<p><module>app</module><module>base</module><module>other</module></p>");
+    String pom = "<p><artifactId>%s</artifactId><dependencies>%s</dependencies></p>";
+    write("app/pom.xml", pom.formatted("a", "<dependency><artifactId>b</artifactId></dependency>"));
+    write("base/pom.xml", pom.formatted("b", ""));
+    write("other/pom.xml", pom.formatted("o", ""));
+    write("app/src/test/java/AppTest.java", "");
+    write("other/src/test/java/OtherTest.java", "");
+  }
+
+  @Test
+  void onlyAModuleThatAStepUsesVoidsIt() throws Exception {
+    makeModules();
+    String steps = "uses app\nrun printf x >>../count\n";
+    run(0, steps);
+    write("README.md", "");
+    write("other/src/main/java/New.java", "");
+    write("base/src/test/java/NewTest.java", "");
+    run(0, steps);
+    assertThat(folder.resolve("count")).hasContent("x");
+    write("base/src/main/java/New.java", "");
+    run(0, steps);
+    assertThat(folder.resolve("count")).hasContent("xx");
+  }
+
+  @Test
+  void stepsAreChosenByChangeByTierAndByTest() throws Exception {
+    makeModules();
+    String commit = "cd tree && git add -A && git -c user.name=a -c user.email=a@b commit -qm a";
+    OutsideProgram.run(folder, Map.of(), "sh", "-c", commit);
+    write("base/src/main/java/New.java", "");
+    String steps = "slow app *\nslow other *\nrelease-suite two\nlarge app *\n";
+    assertThat(run(0, steps, "changed --since HEAD --list")).matches("one-1 +slow app \\*\n");
+    assertThat(run(0, steps, "release --list")).matches("two-1 +large app \\*\n");
+    assertThat(run(0, steps, "OtherTest#a --list")).matches("\\S+ +slow other OtherTest#a\n");
+  }
+
+  @Test
+  void stepsRunSideBySideUnlessTheirSuiteRunsAlone() throws Exception {
+    run(0, "run timeout 30 sh -c 'until test -e ../go; do sleep 0.1; done'\nrun touch ../go\n");
+    run(0, "alone\nrun sleep 0.3; touch ../first\nrun test -e ../first\n");
   }
 
   @Test
