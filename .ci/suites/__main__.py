@@ -58,7 +58,7 @@ def main() -> int:
         for step in due:
             print(f"{step.name:22}{step.line}")
         return 0
-    print(f"{len(due)} steps to run; {len(chosen) - len(due)} have passed already", flush=True)
+    print(f"{len(due)} steps to run; {len(chosen) - len(due)} have passed already")
     FOLDER.mkdir(parents=True, exist_ok=True)
     start = time.monotonic()
     with (FOLDER / "lock").open("w") as lock:
@@ -91,7 +91,7 @@ def run(due: list[Step], records: dict[str, Path], jobs: int) -> dict[str, Resul
         environment = environments[step.suite.name]
         if isinstance(environment, Failure):
             raise environment
-        print(f"{step.name}: {step.line}" + (f" (SEED={environment['SEED']})" if "SEED" in step.line else ""), flush=True)
+        print(f"{step.name}: {step.line}" + (f" (SEED={environment['SEED']})" if "SEED" in step.line else ""))
         return steps.run(step, environment, FOLDER / f"{step.name}.log")
 
     results: dict[str, Result] = {}
@@ -102,7 +102,7 @@ def run(due: list[Step], records: dict[str, Path], jobs: int) -> dict[str, Resul
             if not result.faults:
                 records[step.name].write_text(json.dumps(asdict(result)))
             for line in result.faults or [f"passed in {result.seconds:.0f} s"]:
-                print(f"[{len(results)}/{len(due)}] {step.name}: {line}", flush=True)
+                print(f"[{len(results)}/{len(due)}] {step.name}: {line}")
     return results
 
 
@@ -124,6 +124,8 @@ def report(chosen: list[Step], results: dict[str, Result]) -> None:
 
 if __name__ == "__main__":
     signal.signal(signal.SIGTERM, signal.default_int_handler)
+    # Whole lines, because several steps print at once.
+    sys.stdout.reconfigure(line_buffering=True, write_through=False)
     try:
         sys.exit(main())
     except (Failure, OSError) as error:

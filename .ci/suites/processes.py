@@ -51,7 +51,7 @@ def _wait(pid: int, log: Path) -> int | None:
             if not lines and time.monotonic() - shown > 60:
                 lines = [f"running for {time.monotonic() - start:.0f} s"]
             for line in lines:
-                print(f"    {log.stem}: {line}", flush=True)
+                print(f"    {log.stem}: {line}")
                 shown = time.monotonic()
             if pid in ended:
                 return ended[pid]

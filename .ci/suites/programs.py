@@ -83,7 +83,7 @@ def _build_release(commit: str, jar: Path) -> None:
 def _call(command: list[str], directory: str = ".") -> None:
     if not shutil.which(command[0]):
         raise Failure(f"{command[0]} is needed; please install it")
-    print(f"  {' '.join(command)}", flush=True)
+    print(f"  {' '.join(command)}")
     done = subprocess.run(command, cwd=directory, capture_output=True, text=True, errors="replace")
     if done.returncode:
         raise Failure(f"{command[0]} failed:\n{(done.stdout + done.stderr)[-2000:].strip()}")

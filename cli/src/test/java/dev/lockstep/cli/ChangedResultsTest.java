@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.TestGroup;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A start compares the effects of the log with those of their first execution. */
 @Timeout(90)
+@Tag("integration")
 class ChangedResultsTest extends GroupTest {
   private static final String START_V2 = "replica @g/replica-0 --classpath @v2";
 

@@ -22,6 +22,7 @@ import picocli.CommandLine;
 
 /** Real processes: up, status, down. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("integration")
 class ClusterCommandsTest {
 
   @TempDir private Path folder;

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas find out that their effects differ, and the operator repairs them. */
 @Timeout(180)
+@Tag("integration")
 class DivergenceTest extends GroupTest {
   private static final String STAMP =
       " store.put(new byte[] {2}, (\"\" + System.nanoTime()).getBytes());";

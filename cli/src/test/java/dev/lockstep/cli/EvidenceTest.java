@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Receipts, mirrors and trust files survive maintenance, damage and mail. */
+@Tag("integration")
 class EvidenceTest extends GroupTest {
   private static final String AUDIT = "ledger audit @m --trust @trust --service kv";
 

@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** What all commands have in common, including those of each registered application. */
+@Tag("integration")
 class GrammarTest extends GroupTest {
   static Stream<CommandSpec> commands() {
     return below(Main.commandLine().getCommandSpec());

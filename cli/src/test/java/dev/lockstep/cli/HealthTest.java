@@ -11,9 +11,11 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands and the manual rest on the conditions that the replicas find. */
+@Tag("integration")
 class HealthTest extends KvGroupTest {
   @Test
   void theManualListsEveryCondition() throws Exception {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A group that can order requests can be managed, and no command takes that away. */
 @Timeout(300)
+@Tag("integration")
 class ManageableGroupTest {
   private TestGroup group;
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every right follows the managers of the view, and their keys can be replaced. */
+@Tag("integration")
 class ManagersTest extends GroupTest {
   @Test
   void aReplacedKeyLosesTheQuotaToItsSuccessor() throws IOException {

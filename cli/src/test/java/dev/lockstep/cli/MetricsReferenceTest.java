@@ -15,12 +15,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** docs/reference/metrics.md lists exactly what a running replica and a client publish. */
 @Timeout(120)
+@Tag("integration")
 class MetricsReferenceTest {
   @TempDir private Path folder;
 

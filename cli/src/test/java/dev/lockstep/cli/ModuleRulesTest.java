@@ -25,10 +25,12 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 
 /** The rules between the library, the tools and the applications. */
+@Tag("integration")
 class ModuleRulesTest {
   /** New applications use {@code apps.NAME}, and {@code cli.NAME} for their commands. */
   private static final Pattern APPLICATION =

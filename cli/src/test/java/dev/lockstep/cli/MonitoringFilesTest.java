@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The alert rules and the dashboard in {@code deploy} fit what a replica publishes. */
+@Tag("integration")
 class MonitoringFilesTest {
   private static final Path ALERTS = Path.of("../deploy/prometheus/alerts.yaml");
   private static final Path DASHBOARD = Path.of("../deploy/grafana/dashboard.json");

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A notary keeps its promise across restores, and its managers can change its limits. */
+@Tag("integration")
 class NotaryYearsTest extends GroupTest {
   private void start(String options) {
     group.ok("notary init @g --replicas 1 --base-port " + group.basePort() + " " + options);

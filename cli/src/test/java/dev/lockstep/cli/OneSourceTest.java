@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Facts that both cluster.yaml and the view hold follow one rule and one validation. */
 @Timeout(300)
+@Tag("integration")
 class OneSourceTest {
   private TestGroup group;
 

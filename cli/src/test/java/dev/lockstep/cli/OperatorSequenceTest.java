@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * sequences.seed} set the number of sequences and the first seed. A failure keeps its folder.
  */
 @Timeout(600)
+@Tag("integration")
 class OperatorSequenceTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;

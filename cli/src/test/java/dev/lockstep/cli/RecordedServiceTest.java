@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A data folder knows its service, and is never replayed with a guessed one. */
 @Timeout(300)
+@Tag("integration")
 class RecordedServiceTest {
   private TestGroup group;
 

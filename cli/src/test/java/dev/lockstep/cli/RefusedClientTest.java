@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.GroupTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A call that times out because the replicas refuse the client says why they do. */
+@Tag("integration")
 class RefusedClientTest extends GroupTest {
   private static final String CAUSE = "replica 0 has a different cluster.yaml";
 

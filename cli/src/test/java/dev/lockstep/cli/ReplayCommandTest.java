@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** New code is tried on a copy of the history before anything is stopped. */
 @Timeout(120)
+@Tag("integration")
 class ReplayCommandTest extends GroupTest {
   private static final String WITH_RESET = Shop.ANY_STEP + " if (x < 0) n = 0;";
 

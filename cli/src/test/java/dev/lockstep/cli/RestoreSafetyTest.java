@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup proves that it is complete, and a restore undoes nothing silently. */
+@Tag("integration")
 class RestoreSafetyTest extends GroupTest {
   @Test
   void aBackupThatLostAnyPartIsRefused() throws IOException {

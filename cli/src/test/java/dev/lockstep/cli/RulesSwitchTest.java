@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Groups start under version 2 of the rules or switch to it, and older replicas stay out. */
+@Tag("integration")
 class RulesSwitchTest extends GroupTest {
   private int rules() throws IOException {
     return group.json("view @g show").path("rules").asInt();

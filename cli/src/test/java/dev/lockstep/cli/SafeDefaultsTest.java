@@ -17,11 +17,13 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a new group does without further options is safe in production. */
+@Tag("integration")
 class SafeDefaultsTest extends GroupTest {
   @ParameterizedTest
   @CsvSource({"'', 16", "--heap 1GiB, 256"})

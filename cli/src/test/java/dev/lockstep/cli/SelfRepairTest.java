@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Data survives while one good copy of each part exists. */
+@Tag("integration")
 class SelfRepairTest extends KvGroupTest {
   private static final String SPEED = "lockstep.scrub-speed";
 

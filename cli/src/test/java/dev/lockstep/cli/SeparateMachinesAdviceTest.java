@@ -6,9 +6,11 @@ import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the commands tell an operator whose folder holds only a part of the group. */
+@Tag("integration")
 class SeparateMachinesAdviceTest extends GroupTest {
   private static final String WARNING = "default service map";
 

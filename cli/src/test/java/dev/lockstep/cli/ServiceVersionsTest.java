@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A service changes its rules at one instance. */
 @Timeout(180)
+@Tag("integration")
 class ServiceVersionsTest extends GroupTest {
   private static final String BY_VERSION =
       Shop.ANY_STEP.replace("x > n", "x >= n + (context.serviceVersion() >= 2 ? 10 : 1)");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A command that never ends or exhausts the heap is named, and the operator gets past it. */
 @Timeout(120)
+@Tag("integration")
 class StuckServiceTest extends GroupTest {
   /** The loop ends with the test, so that no thread stays behind. */
   private static final String HOLD = "lockstep.test.stuck";

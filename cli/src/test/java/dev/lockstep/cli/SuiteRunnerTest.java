@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code .ci/slow} on suites of shell commands. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(60)
+@Tag("integration")
 class SuiteRunnerTest {
   @TempDir private Path folder;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Groups of real processes that change while clients use them. */
 @Timeout(value = 500, unit = TimeUnit.SECONDS)
+@Tag("integration")
 class ViewCommandTest {
   @TempDir private Path folder;
   private final List<ServiceProxy> proxies = new ArrayList<>();

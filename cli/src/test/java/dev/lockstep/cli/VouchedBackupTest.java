@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** No single replica chooses the state that a group is restored to. */
+@Tag("integration")
 class VouchedBackupTest extends KvGroupTest {
   private void forgeKey(String folder) throws Exception {
     List<Path> checkpoints = files(folder, ".*ckpt");

@@ -10,9 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A backup holds all that its replica has, or fails. */
+@Tag("integration")
 class WholeBackupTest extends GroupTest {
   @Test
   void noChangedByteOfTheLogShortensABackupSilently() throws Exception {

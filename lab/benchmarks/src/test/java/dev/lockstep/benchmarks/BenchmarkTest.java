@@ -8,8 +8,10 @@ import dev.lockstep.protocol.view.View;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class BenchmarkTest {
   private final List<Benchmark.Progress> progress = new ArrayList<>();
 

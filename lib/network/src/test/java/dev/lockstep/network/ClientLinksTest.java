@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -92,6 +93,7 @@ class ClientLinksTest {
 
   /** The connection changes threads in between. */
   @Test
+  @Tag("integration")
   void whatFollowsTheHelloAtOnceIsKept() throws IOException, GeneralSecurityException {
     for (boolean tls : new boolean[] {false, true}) {
       try (Service service = new Service(1, NetworkLimits.forClients(), tls, Tls.bestProvider())) {

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ class GuestConnectionsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("transports")
+  @Tag("integration")
   void nothingIsLostOrOutOfOrderWhenABusyOneMoves(String name, boolean tls, SslProvider provider)
       throws Exception {
     Random random = new Random(1);
@@ -152,6 +154,7 @@ class GuestConnectionsTest {
 
   /** Else it keeps its place, and has the loop encrypt what its other connections ask for. */
   @Test
+  @Tag("integration")
   void oneThatAlwaysLeavesRepliesWaitingIsEnded() throws Exception {
     try (Service service = service(true, Tls.bestProvider());
         Service.Client client = service.client(0)) {

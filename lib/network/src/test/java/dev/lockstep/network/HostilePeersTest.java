@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +111,7 @@ class HostilePeersTest {
   }
 
   @Test
+  @Tag("integration")
   void theNewerConnectionCounts() throws IOException, InterruptedException {
     try (PeerCluster cluster = plaintext(1)) {
       expectNine(cluster);
@@ -149,6 +151,7 @@ class HostilePeersTest {
   }
 
   @Test
+  @Tag("integration")
   void aSilentConnectionIsGivenUpAndAQuietOneIsKept() throws IOException {
     try (PeerCluster cluster = plaintext(2)) {
       expectNine(cluster);
@@ -243,6 +246,7 @@ class HostilePeersTest {
   }
 
   @Test
+  @Tag("integration")
   void longMessagesArriveWhole() throws InterruptedException {
     try (PeerCluster cluster = PeerCluster.withTls(2).startAll()) {
       await("connected", cluster::isComplete);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -164,6 +165,7 @@ class HostileStrangersTest {
   @EnumSource(
       value = SslProvider.class,
       names = {"JDK", "OPENSSL"})
+  @Tag("integration")
   void certificatesThatNobodyKnows(SslProvider provider)
       throws IOException, GeneralSecurityException, InterruptedException {
     try (Service service = new Service(1, NetworkLimits.forClients(), true, provider)) {
@@ -210,6 +212,7 @@ class HostileStrangersTest {
   }
 
   @Test
+  @Tag("integration")
   void twoThousandConnectionsOpenedAndDropped() throws IOException, InterruptedException {
     try (Service service = service(true);
         Service.Client client = service.client(0)) {

@@ -33,12 +33,14 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
  * The protocol is a deterministic state machine: what a replica does follows from the messages and
  * the time it is given, and from nothing else. These rules keep everything else out.
  */
+@Tag("integration")
 class ArchitectureTest {
 
   private static final JavaClasses PROTOCOL =

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ class AdminHttpTest {
   }
 
   @Test
+  @Tag("integration")
   void answersThoughOthersSayNothingOrHalfARequest() throws Exception {
     List<Socket> open = new ArrayList<>();
     try {

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,6 +167,7 @@ class EveryThreadTest {
 
   @ParameterizedTest
   @MethodSource("threadsThatDie")
+  @Tag("integration")
   void oneDeadThreadStopsTheReplica(String thread) throws Exception {
     try (ServiceReplica replica = start()) {
       KILLS.get(thread).accept(replica.parts);
@@ -191,6 +193,7 @@ class EveryThreadTest {
 
   /** A thread that nobody kills here would be one whose death nobody notices. */
   @Test
+  @Tag("integration")
   void theseAreAllThreadsThatThereAre() throws Exception {
     try (ServiceReplica replica = start()) {
       // Those that begin with their first task.

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -174,6 +175,7 @@ class CheckpointStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void damageAnywhereFallsBackToTheOlder() throws Exception {
     byte[] older = content(1, 1000);
     byte[] newer = content(2, PIECE + 300);
@@ -289,6 +291,7 @@ class CheckpointStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void aCrashAtAnyOperationLosesNoCompleteCheckpoint() throws Exception {
     int published = 0;
     for (long seed = 0; seed < 600; seed++) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Ends the disk at any operation, again and again in one directory's life, and checks after each
  * start that what was confirmed is there, in order and without a hole.
  */
+@Tag("integration")
 class CrashTest {
   private static final int RUNS = 100;
   private static final int LIVES = 4;

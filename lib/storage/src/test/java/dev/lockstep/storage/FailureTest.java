@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ class FailureTest {
   /** What is never synced must not keep the log's thread looking for something to sync. */
   @ParameterizedTest
   @EnumSource(LogMode.class)
+  @Tag("integration")
   void anIdleLogLooksForItsFilesNowAndThenOnly(LogMode mode) throws Exception {
     AtomicInteger looks = new AtomicInteger();
     CrashDisk disk =
@@ -57,6 +59,7 @@ class FailureTest {
 
   @ParameterizedTest
   @EnumSource(LogMode.class)
+  @Tag("integration")
   void afterAnyFailureNothingIsConfirmed(LogMode mode) throws Exception {
     boolean all = false;
     int failures = 0;

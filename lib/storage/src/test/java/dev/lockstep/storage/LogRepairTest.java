@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,7 @@ class LogRepairTest {
   }
 
   @Test
+  @Tag("integration")
   void noDamageAfterACleanStopCostsAnything() throws IOException {
     Random random = new Random(1);
     for (int i = 0; i < Integer.getInteger("damages", 40); i++) {
@@ -137,6 +139,7 @@ class LogRepairTest {
   }
 
   @Test
+  @Tag("integration")
   void anOpenVoteIsKeptOrKnownToBeLost() throws IOException {
     Random random = new Random(2);
     Set<StartState.Kind> kinds = new HashSet<>();
@@ -228,6 +231,7 @@ class LogRepairTest {
 
   @ParameterizedTest
   @EnumSource(LogMode.class)
+  @Tag("integration")
   void nothingIsConfirmedAfterTheFileWasReplacedAndAnOlderCopyIsALoss(LogMode mode)
       throws Exception {
     Path directory = folder.resolve("replaced");

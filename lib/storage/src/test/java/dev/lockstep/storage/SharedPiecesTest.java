@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,7 @@ class SharedPiecesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("integration")
   void aCrashAtAnyStepLeavesEveryPublishedCheckpointWhole(boolean powerCut) throws IOException {
     int finished = 0;
     for (int run = 0; finished < 8; run++) {

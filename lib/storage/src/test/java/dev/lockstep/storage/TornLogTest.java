@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,6 +97,7 @@ class TornLogTest {
   }
 
   @Test
+  @Tag("integration")
   void aTornTailIsCutWhereverItTears() throws Exception {
     int end = end(segment);
     for (int at = lastFrame; at < end; at++) {
@@ -116,6 +118,7 @@ class TornLogTest {
   }
 
   @Test
+  @Tag("integration")
   void withinABootEveryFlippedBitOfARecordIsALoss() throws Exception {
     int end = end(segment);
     for (int at = 0; at < end; at++) {
@@ -131,6 +134,7 @@ class TornLogTest {
   }
 
   @Test
+  @Tag("integration")
   void afterAPowerCutEveryFlippedBitOfASyncedRecordIsALoss() throws Exception {
     int end = end(segment);
     for (int at = 0; at < end; at++) {

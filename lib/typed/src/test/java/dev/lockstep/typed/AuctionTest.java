@@ -57,6 +57,7 @@ class AuctionTest {
   }
 
   @Test
+  @Tag("integration")
   void closesByItselfAfterARestartOfAllAndWithoutItsLeader(@TempDir Path folder) throws Exception {
     TestClock clock = new TestClock();
     try (LocalCluster<AuctionService> cluster =

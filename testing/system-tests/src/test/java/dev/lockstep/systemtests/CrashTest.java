@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that are killed, halted, restarted, wiped, under load. */
 @Timeout(400)
+@Tag("integration")
 class CrashTest {
   private static final int CLIENTS = 10;
 

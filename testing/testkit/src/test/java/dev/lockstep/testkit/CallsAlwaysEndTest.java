@@ -19,11 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Whatever a caller does, each of its calls has an end. */
 @Timeout(60)
+@Tag("integration")
 class CallsAlwaysEndTest {
   private static final LocalCluster<InvocationTest.Journal> CLUSTER =
       LocalCluster.of(4, 1, InvocationTest.Journal::new);

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -192,6 +193,7 @@ class DirectQueriesTest {
   }
 
   @Test
+  @Tag("integration")
   void aProxyFollowsTheViewBeforeItReturnsANote() throws Exception {
     ServiceProxy stale = cluster.newClient();
     byte[] index = stale.invokeOrdered(bytes("before the change"));

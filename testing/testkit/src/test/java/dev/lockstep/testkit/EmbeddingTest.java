@@ -178,6 +178,7 @@ class EmbeddingTest {
 
   @Test
   @SuppressWarnings("try")
+  @Tag("integration")
   void aClientHoldsTheJvmOnlyWhileItHasCallbacksToRun() throws Exception {
     Set<Thread> others = clientThreadsThatHoldTheJvm();
     Set<Thread> holding;

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -159,6 +160,7 @@ class InvocationTest {
   }
 
   @Test
+  @Tag("integration")
   void withoutAGroupACallEndsWithWhatIsKnown() {
     try (LocalCluster<Journal> cluster = LocalCluster.of(4, 1, Journal::new)) {
       ServiceProxy started = cluster.newClient(patience(1500));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void aForgetfulReplicaComesBackWhenNobodyHasTheFirstDecisionsAnyMore() throws Exception {
     ReplicaConfig.Budgets some = ReplicaConfig.Budgets.defaults();
     ReplicaConfig.Budgets shortMemory =
@@ -129,6 +131,7 @@ class LocalClusterTest {
 
   /** Trace F87. The laggard can reach only the replica that has restarted. */
   @Test
+  @Tag("integration")
   void aRestartedReplicaServesTheDecisionsJustBeforeItsCheckpoint(@TempDir Path folder)
       throws Exception {
     try (LocalCluster<Adder> cluster =

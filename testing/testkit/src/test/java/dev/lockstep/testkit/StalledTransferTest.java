@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Trace F90 with real hosts. One of seven is dead, and two are slow to install a state. */
 @Timeout(120)
+@Tag("integration")
 class StalledTransferTest {
   private static final int CALLS = 100;
   private static final List<Integer> VERIFIED = List.of(0, 1, 2, 3);

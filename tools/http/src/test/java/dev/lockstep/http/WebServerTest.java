@@ -24,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -350,6 +351,7 @@ class WebServerTest {
   }
 
   @Test
+  @Tag("integration")
   void proxyIsToldWhatItNeeds() throws IOException {
     assertRefused(get("/echo/a").replace("localhost", "upstream"), 403, "'upstream', which");
     assertThat(readUntil(send(get("/events")), "listening")).contains("X-Accel-Buffering: no");

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -120,6 +121,7 @@ class RealCryptoTest {
   }
 
   @Test
+  @Tag("integration")
   void everyBitOfASignatureCounts() {
     byte[] statement = statements().get("accept");
     byte[] signature = CRYPTO.replicaSigner(1).sign(statement).array();

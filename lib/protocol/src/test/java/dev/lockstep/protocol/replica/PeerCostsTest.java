@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What one replica or client can make a correct replica hold, send and compute. */
@@ -217,6 +218,7 @@ class PeerCostsTest {
 
   /** As many bytes as a message has room for, for each open instance, would fill the heap. */
   @Test
+  @Tag("integration")
   void largeProposalsDoNotWait() {
     ReplicaHarness follower = new ReplicaHarness(1, view, ReplicaConfig.Budgets.defaults());
     for (long t : new long[] {1, W, W + 1, 2 * W}) {
@@ -313,6 +315,7 @@ class PeerCostsTest {
 
   /** A peer can have of requests what it can have of decisions. */
   @Test
+  @Tag("integration")
   void answersAreRationedInBytes() {
     ReplicaHarness victim = withRequests(80, 100_000);
     for (int i = 0; i < 100; i++) {

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,7 @@ class RollingStoreTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"uniform", "hot", "append", "queue", "shrink"})
+  @Tag("integration")
   void costsFollowTheChangesAndNotTheState(String workload) throws IOException {
     for (int size : List.of(1_000, 10_000)) {
       TestStore target = new TestStore();

@@ -75,6 +75,7 @@ class LargeAnswersTest {
   }
 
   @Test
+  @Tag("integration")
   void eachOperationOfATransactionSeesItsOwnMomentWhateverIsCompacted() throws Exception {
     Connection etcd = filled(17, 100);
     compactBetweenPages();

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands run in a JVM whose heap is a quarter of the state on disk. */
 @Timeout(300)
+@Tag("integration")
 class SmallHeapTest {
   private static final long LEASE = 7;
   private static final DeleteRangeRequest DELETE_ALL =

@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -73,6 +74,7 @@ class WatchAndLeaseTest {
   }
 
   @Test
+  @Tag("integration")
   void watchesAreCompleteWithoutPushesAndProgressFollowsAllEvents() throws IOException {
     store.dropsPushes = true;
     Connection other = store.connect(2);
@@ -147,6 +149,7 @@ class WatchAndLeaseTest {
   }
 
   @Test
+  @Tag("integration")
   void watchersAreCancelledWhenTheStoreGoesBack() throws IOException {
     byte[] backup = store.snapshot();
     etcd.put(put("k", "forgotten"));

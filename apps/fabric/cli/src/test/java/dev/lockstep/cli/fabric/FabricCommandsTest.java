@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands of the ordering service make and say, without processes. */
+@Tag("integration")
 class FabricCommandsTest {
   private static final Path DATA =
       Path.of("../core/src/test/resources/fabric").toAbsolutePath().normalize();

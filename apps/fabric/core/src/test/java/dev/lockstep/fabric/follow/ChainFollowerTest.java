@@ -182,6 +182,7 @@ class ChainFollowerTest {
   }
 
   @Test
+  @Tag("integration")
   void theSourceSignsAnotherChain() {
     check(
         follow(
@@ -207,6 +208,7 @@ class ChainFollowerTest {
   }
 
   @Test
+  @Tag("integration")
   void theSourceIsSilent() {
     check(follow(new FakeNode(0, chain, block -> null), correct(1), correct(2), correct(3)));
   }
@@ -223,6 +225,7 @@ class ChainFollowerTest {
   }
 
   @Test
+  @Tag("integration")
   void theSourceSendsHeadersOnly() {
     check(
         follow(

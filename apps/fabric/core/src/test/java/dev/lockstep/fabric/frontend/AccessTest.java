@@ -26,10 +26,12 @@ import org.hyperledger.fabric.protos.orderer.DeliverResponse;
 import org.hyperledger.fabric.protos.orderer.SeekInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may read, under which configuration, and over which connection. */
+@Tag("integration")
 class AccessTest {
   private static final int SEEK_INFO = 5;
   private static final Map<String, SigningIdentity> READERS =

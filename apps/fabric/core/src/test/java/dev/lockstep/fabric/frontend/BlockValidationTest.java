@@ -35,10 +35,12 @@ import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.orderer.DeliverResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A frontend keeps only blocks that the BlockValidation policy of a BFT channel accepts. */
+@Tag("integration")
 class BlockValidationTest {
   private static final String CHANNEL = "fifth";
   private static final int BLOCKS = 5;

@@ -20,12 +20,14 @@ import org.hyperledger.fabric.protos.common.Block;
 import org.hyperledger.fabric.protos.orderer.BroadcastResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every envelope that was sent to real orderers, sent to a frontend of four nodes. */
+@Tag("integration")
 class RecordedBroadcastTest {
   @TempDir static Path folder;
   private static TestNetwork network;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Runs of {@link SimulatedOrdering}; {@code -Dfabric.seeds=A-B} for others than the usual ones. */
+@Tag("integration")
 class SimulatedOrderingTest {
   @TempDir Path folder;
 

@@ -26,6 +26,7 @@ import java.util.UUID;
 import org.hyperledger.fabric.protos.common.BlockHeader;
 import org.hyperledger.fabric.protos.common.Envelope;
 import org.hyperledger.fabric.protos.common.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * the same everywhere and has no gap, nothing is in it twice, and what was answered SUCCESS is in
  * it, and nothing else.
  */
+@Tag("integration")
 class OrderingSimulationTest {
   private static final String CHANNEL = "raftsig10";
   private static final int NODES = 4;

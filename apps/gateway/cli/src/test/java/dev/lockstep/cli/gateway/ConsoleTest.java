@@ -34,6 +34,7 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 
 /** Drives the console's page with Chromium. Screenshots go to the module's target folder. */
+@Tag("integration")
 class ConsoleTest extends GroupTest {
   private static final String MARKUP = "<img src=x onerror=document.title='owned'>";
   private static final Duration PATIENCE = Duration.ofSeconds(60);

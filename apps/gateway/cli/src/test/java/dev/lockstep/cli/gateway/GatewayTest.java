@@ -404,6 +404,7 @@ class GatewayTest extends GroupTest {
   }
 
   @Test
+  @Tag("integration")
   void aGivenTokenLeavesTheClientsFolderAlone() throws Exception {
     group.init("--replicas 1");
     Path token = Files.writeString(group.path("token"), "\uFEFF" + "a".repeat(20) + "\r\n");

@@ -14,8 +14,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class TypedRoutesTest extends GroupTest {
   private static final String KEY = "Idempotency-Key";
   private static final String SERVICE = " --service " + Bank.Service.class.getName();

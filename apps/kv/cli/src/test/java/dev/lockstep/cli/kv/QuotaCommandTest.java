@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import picocli.CommandLine;
 
 /** {@code lockstep kv quota DIR} on replicas with disks in this JVM. */
 @Timeout(120)
+@Tag("integration")
 class QuotaCommandTest {
   @TempDir private Path folder;
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An audit keeps the state where the group does. */
+@Tag("integration")
 class AuditOnDiskTest extends GroupTest {
   private static final String AUDIT = "ledger audit @m --trust @trust --service kv";
 

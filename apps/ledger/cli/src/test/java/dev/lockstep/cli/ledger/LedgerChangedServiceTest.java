@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A replica process with a second version of its service, which would undo signed entries. */
 @Timeout(300)
+@Tag("integration")
 class LedgerChangedServiceTest {
   private static final String UP = "up @g --no-replay --change-service --service ";
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.TestGroup;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class SecretResumeTest extends GroupTest {
   @Test
   void onlyAStateThatMembersStandForResumesWithoutAnOption() throws Exception {

@@ -42,12 +42,14 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Faulty replicas, writers and readers against one group of four. */
 @Timeout(120)
+@Tag("integration")
 class SecrecyTest {
   private static final byte[] VALUE = "correct horse battery staple".getBytes(UTF_8);
   private static final SecureRandom RANDOM = new SecureRandom();

@@ -103,6 +103,7 @@ class ShardedStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void callsWaitForAnInterruptedMoveAndKeepTheirOrder() {
     store.interruptedMove(range("m", null), "b", Mover.Step.SEAL);
     assertThat(Overview.of(store.admin).unfinished())
@@ -179,6 +180,7 @@ class ShardedStoreTest {
   }
 
   @Test
+  @Tag("integration")
   void aWaitingClientDeliversTheSlicesOfADeadMover() {
     store.interruptedMove(range("m", null), "b", Mover.Step.SEAL);
     assertThat(store.client(Duration.ofSeconds(30), "a", "b").get(bytes("m"))).isPresent();

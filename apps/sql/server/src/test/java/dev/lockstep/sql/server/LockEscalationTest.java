@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a large auto-commit change on H2 means for the transactions that began before it. */
+@Tag("integration")
 class LockEscalationTest {
   private static final SqlReply CONFLICT = new SqlReply.Failed(SqlFailure.conflict());
 

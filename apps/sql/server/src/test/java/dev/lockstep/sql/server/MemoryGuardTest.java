@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import javax.management.NotificationEmitter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each case has a JVM of its own, which exits when its heap is full, as a replica does. */
+@Tag("integration")
 class MemoryGuardTest {
   /** Like the launcher's, with a small young generation. */
   private static final String LAUNCHER = "-XX:+UseParallelGC -XX:MaxNewSize=8m";

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,7 @@ class PostgresFailuresTest {
   /** The second is cancelled while it is probed for times such as 'now'. */
   @ParameterizedTest
   @ValueSource(strings = {"create index on t (id)", "alter table t add day date default 'today'"})
+  @Tag("integration")
   void aCancelledDefinitionHasNoResult(String sql) throws Exception {
     PostgresServer ownServer = LoneReplica.startPostgres(folder.resolve("own" + sql.length()));
     try (LoneReplica own = LoneReplica.on(ownServer);

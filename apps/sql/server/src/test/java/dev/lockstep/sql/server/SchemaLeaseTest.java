@@ -16,12 +16,14 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction that has the whole database, as one replica executes its commands. */
 @Timeout(120)
+@Tag("integration")
 class SchemaLeaseTest {
 
   private static final UUID OTHER = new UUID(3, 4);

@@ -19,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -141,6 +142,7 @@ class SpeculationTest {
    * gone back to a savepoint before.
    */
   @Test
+  @Tag("integration")
   void whoCannotBeCancelledIsRolledBackAllTheSame() throws Exception {
     engine.define("", "CREATE TABLE t (id INT PRIMARY KEY)");
     engine.define("", "INSERT INTO t VALUES (1)");
@@ -158,6 +160,7 @@ class SpeculationTest {
 
   /** The order's own statement meets such a holder. */
   @Test
+  @Tag("integration")
   void aStatementOfTheOrderDoesNotWaitForEver() throws Exception {
     engine.define("", "CREATE TABLE t (id INT PRIMARY KEY)");
     engine.define("", "INSERT INTO t VALUES (1)");

@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -89,6 +90,7 @@ class UnverifiedStateTest {
   }
 
   @Test
+  @Tag("integration")
   void aStatementWaitsForVerification() throws Exception {
     install(genuine);
     order(new SqlCommand.Begin(TRANSACTION, ""));
@@ -101,6 +103,7 @@ class UnverifiedStateTest {
 
   /** Later commands may overwrite forged rows, so that the state is verified after all. */
   @Test
+  @Tag("integration")
   void aReadSnapshotOfAnUnverifiedStateIsNeverUsed() throws Exception {
     install(genuine);
     order(new SqlCommand.BeginRead(TRANSACTION, ""));

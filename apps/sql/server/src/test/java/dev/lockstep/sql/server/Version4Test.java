@@ -18,12 +18,14 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Under version 4 of the SQL rules, whatever commits can be checkpointed and loaded. */
 @Timeout(120)
+@Tag("integration")
 class Version4Test {
 
   private static final String UNREADABLE = "xmlelement(name note, chr(11))";

@@ -82,6 +82,7 @@ class AdvisoryLockTest {
   }
 
   @Test
+  @Tag("integration")
   void whoWaitsGetsTheLockOfASessionThatIsClosed() throws Exception {
     run(one, "SELECT pg_advisory_lock(1)");
     two.setTimeoutMillis(2000);

@@ -9,6 +9,7 @@ import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.server.engine.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * loses what was done ahead of the order. With one replica, nobody else can vouch for it.
  */
 @Timeout(90)
+@Tag("integration")
 class CheckpointInMigrationTest {
   private static final int PERIOD = 10;
 

@@ -10,11 +10,13 @@ import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A checkpoint can end a read at several replicas. The client need not hear of it from all. */
 @Timeout(90)
+@Tag("integration")
 class EndedReadTest {
   private static final StepResult ENDED =
       new StepResult.Failed(new SqlFailure("40001", SqlFailure.ENDED_BY_GROUP, "run it again"));

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that no replica may refuse must finish on a table that is larger than the heap. */
 @Timeout(ReplicaJvm.TIMEOUT_SECONDS + 30)
+@Tag("integration")
 class LargeTablesTest {
   private static final String COLLECTOR = " -XX:+UseParallelGC -XX:MaxNewSize=24m";
   private static final String RESTART = "checkpoint and restart";

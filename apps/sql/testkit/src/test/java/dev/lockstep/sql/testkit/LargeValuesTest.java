@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statements that would fill the heap, in a JVM that then exits as a replica does. */
 @Timeout(ReplicaJvm.TIMEOUT_SECONDS + 30)
+@Tag("integration")
 class LargeValuesTest {
   private static final String ROWS = " FROM t, SYSTEM_RANGE(1, 4000)";
   private static final List<String> QUERIES =

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Generated statements give the plain engine's answer on a group, or are refused with 0A000. */
+@Tag("integration")
 class DifferentialTest {
   /** A server that refused or failed most statements would pass every comparison. */
   private static final double REFUSED_MAX = 0.15;

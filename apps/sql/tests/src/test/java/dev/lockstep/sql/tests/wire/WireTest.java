@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.postgresql.PGConnection;
 
 /** The front's own rules, on one replica. */
 @Timeout(120)
+@Tag("integration")
 class WireTest {
   @TempDir static Path folder;
   private static Front group;
