@@ -284,10 +284,11 @@ class ReplicaLogTest {
               () -> {
                 SplittableRandom random = new SplittableRandom(1);
                 while (!done.get()) {
-                  long from =
-                      Math.max(1, log.firstDecision() - 5)
-                          + random.nextLong(1 + log.lastDecision() - log.firstDecision() + 5);
                   try {
+                    long first = log.firstDecision();
+                    long from =
+                        Math.max(1, first - 5)
+                            + random.nextLong(1 + log.lastDecision() - first + 5);
                     for (Record.Decided decided : log.readDecisions(from, Long.MAX_VALUE, 2000)) {
                       assertThat(decided).isEqualTo(LogFixture.decided(from++, 200));
                       read.incrementAndGet();

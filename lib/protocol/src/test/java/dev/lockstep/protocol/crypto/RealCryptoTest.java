@@ -77,6 +77,7 @@ class RealCryptoTest {
 
   /** All pairs: another kind, instance, regency, view, value, sender, cluster, list. */
   @TestFactory
+  @Tag("integration")
   Stream<DynamicTest> validForNoOtherStatement() {
     Map<String, byte[]> statements = statements();
     return statements.entrySet().stream()

@@ -31,6 +31,9 @@ class RefusalsTest {
 
   private static void allAreRefused(Object object, Class<?> refused) throws Exception {
     for (Method method : refused.getDeclaredMethods()) {
+      if (method.isSynthetic()) {
+        continue; // the coverage agent adds one
+      }
       if (method.getName().matches("create(Blob|N?Clob)")) {
         continue; // connections override these
       }
