@@ -120,40 +120,42 @@
     <lockstep.relocationPom>artifact.xml</lockstep.relocationPom>
 
     <accp.version>2.5.0</accp.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.10.1</asm.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <cvss-calculator.version>1.5.1</cvss-calculator.version>
     <!-- The interpreter of contracts. Another version must reproduce the gas that its tests record. -->
     <endive.version>1.2.0</endive.version>
-    <maven-artifact.version>3.9.16</maven-artifact.version>
+    <maven-artifact.version>3.10.3</maven-artifact.version>
     <!-- The protocol buffers of Fabric, and the newest gRPC; both want protobuf-java 4. -->
     <fabric-protos.version>0.3.7</fabric-protos.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <h2.version>2.5.252</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.21.8</jackson.version>
-    <jline.version>4.5.0</jline.version>
+    <!-- Typed services and contracts parse commands with it, so it takes only patches. -->
+    <jackson.version>2.21.10</jackson.version>
+    <jline.version>4.7.1</jline.version>
     <!-- jqwik runs on JUnit Platform 1.x, so JUnit stays on the 5.x line with it. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jsqlparser.version>5.3</jsqlparser.version>
-    <junit.version>5.14.4</junit.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <junit.version>5.14.5</junit.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The newest versions whose native files are published for every platform that we name. -->
-    <netty.version>4.2.18.Final</netty.version>
-    <netty-tcnative.version>2.0.84.Final</netty-tcnative.version>
-    <logback.version>1.5.38</logback.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <netty-tcnative.version>2.0.87.Final</netty-tcnative.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Without the pin Maven takes the 3.x of grpc-protobuf, which lacks what fabric-protos needs. -->
-    <protobuf.version>4.33.0</protobuf.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <!-- Later minor versions generate code that fails -Xlint:fallthrough. -->
+    <protobuf.version>4.36.2</protobuf.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <jna.version>5.19.1</jna.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
 
     <!--
       One formatter version for all Java versions: 1.28.0 is the last google-java-format that runs
