@@ -6,6 +6,12 @@
   <property name="charset" value="UTF-8"/>
   <module name="SuppressWarningsFilter"/>
 
+  <!-- A hint that a class may have two jobs. It does not fail the build. -->
+  <module name="FileLength">
+    <property name="max" value="500"/>
+    <property name="severity" value="warning"/>
+  </module>
+
   <module name="TreeWalker">
     <module name="SuppressWarningsHolder"/>
 

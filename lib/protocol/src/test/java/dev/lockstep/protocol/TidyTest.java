@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,12 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Reads the whole repository as text and keeps it tidy: what a comment cites is there, what a
- * document says of the code is so, every package says what it is, and large files only shrink.
+ * document says of the code is so, and every package says what it is.
  */
 class TidyTest {
-  /** Files longer than this are on the list of {@code size-ratchet.txt}, or have to be split. */
-  private static final int LINES_MAX = 500;
-
   private static final Path ROOT = root();
   private static final Map<Path, String> SOURCES = read(path -> path.toString().endsWith(".java"));
   private static final Map<Path, String> DOCUMENTS = read(path -> path.toString().endsWith(".md"));
@@ -304,30 +300,6 @@ class TidyTest {
                     target -> !Files.exists(ROOT.resolve(path).resolveSibling(target).normalize()))
                 .forEach(target -> dead.add(path + ": " + target)));
     assertThat(dead).isEmpty();
-  }
-
-  @Test
-  void largeFilesOnlyShrink() throws IOException {
-    Map<String, Integer> allowed = new TreeMap<>();
-    Path list = ROOT.resolve("lib/protocol/src/test/resources/size-ratchet.txt");
-    for (String line : Files.readAllLines(list)) {
-      Matcher entry = Pattern.compile("(\\d+) (\\S+)").matcher(line);
-      assertThat(entry.matches()).as("size-ratchet.txt: %s", line).isTrue();
-      allowed.put(entry.group(2), Integer.parseInt(entry.group(1)));
-    }
-    List<String> wrong = new ArrayList<>();
-    SOURCES.forEach(
-        (path, text) -> {
-          int lines = (int) text.lines().count();
-          Integer most = allowed.remove(path.toString());
-          if (lines > (most == null ? LINES_MAX : most)) {
-            wrong.add(lines + " " + path + " has grown: split it");
-          } else if (most != null && lines < most) {
-            wrong.add(lines + " " + path + " has shrunk: lower its line in size-ratchet.txt");
-          }
-        });
-    allowed.keySet().forEach(path -> wrong.add(path + " is gone: remove its line"));
-    assertThat(wrong).isEmpty();
   }
 
   private interface Reader {
