@@ -391,7 +391,7 @@ final class ProtocolLoop implements LinkHandler, CheckpointEvents {
             } else if (result instanceof ServiceWork.RollBack undone) {
               core.onRolledBack(undone.instance());
             } else if (result instanceof ServiceWork.Read read && read.timeMicros() >= 0) {
-              core.time().onRead(read.request(), read.replier(), read.result(), read.timeMicros());
+              core.onReadAt(read.request(), read.replier(), read.result(), read.timeMicros());
             } else if (result instanceof ServiceWork.Read read) {
               core.onRead(read.client(), read.request(), read.replier(), read.result());
             } else if (result instanceof ServiceWork.Throttled throttled) {

@@ -321,7 +321,7 @@ final class ReplicaAssembly {
   }
 
   private void tellDeadline() {
-    protocol.post(core -> core.time().onDeadline(timer.wanted()));
+    protocol.post(core -> core.onDeadline(timer.wanted()));
   }
 
   private void followViews(Replica core) {

@@ -65,7 +65,17 @@ import java.util.List;
  * each given the facts that it names. The table of contents of the protocol. {@link Occasions} says
  * who hears of which event, {@link Schedule} who does what when time passes.
  */
-final class Assembly extends CatchUpAssembly {
+final class Assembly extends AllFacts {
+  /** STATUS periods for which a checkpoint is kept after somebody asked for a piece of it. */
+  private static final int PINNED_PERIODS = 64;
+
+  private final ReplicaConfig config;
+  private final ReplicaConfig.Timing timing;
+  private final Rules rules;
+  private final Signer signer;
+  private final Verifier verifier;
+  private final Actions ports;
+
   final Stops stops;
   final Ability ability;
   final SplitWatch splitWatch;
@@ -114,7 +124,13 @@ final class Assembly extends CatchUpAssembly {
   final Inbox inbox;
 
   Assembly(ReplicaConfig config, Rules rules, Signer signer, Verifier verifier, Actions ports) {
-    super(config, rules, signer, verifier, ports);
+    super(config, rules, verifier, ports);
+    this.config = config;
+    timing = config.timing();
+    this.rules = rules;
+    this.signer = signer;
+    this.verifier = verifier;
+    this.ports = ports;
 
     // A change of leader.
     stops = stops();
@@ -177,7 +193,7 @@ final class Assembly extends CatchUpAssembly {
 
     // States: own ones, and those of others.
     checkpoints = checkpoints();
-    checkpointServer = checkpointServer(checkpoints);
+    checkpointServer = checkpointServer();
 
     // The normal phase: a request comes in, is ordered, delivered, answered.
     replies = new Replies(self, views, log, voice, held, ports);
@@ -201,7 +217,7 @@ final class Assembly extends CatchUpAssembly {
             rules.tentative(),
             ports);
     transfer = transfer();
-    stallCheckpoints = stallCheckpoints(checkpoints, executing, runAhead, transfer);
+    stallCheckpoints = stallCheckpoints();
     admission = admission();
     lateBodies = new LateBodies(clock, window, timeouts, pool, carrier);
     valueFetcher = valueFetcher();
@@ -333,6 +349,97 @@ final class Assembly extends CatchUpAssembly {
         new VoteResender(genesis, out, window, regency, pool, costs),
         server,
         timing.statusPeriod());
+  }
+
+  private DecisionFetcher fetcher() {
+    return new DecisionFetcher(
+        self,
+        genesis,
+        views,
+        clock,
+        out,
+        log,
+        window,
+        early,
+        pool,
+        timeouts,
+        rules.progress(),
+        timing.fetchPeriod(),
+        timing.statusPeriod());
+  }
+
+  private Recovery recovery() {
+    return new Recovery(
+        self,
+        genesis,
+        views,
+        clock,
+        out,
+        durable,
+        log,
+        window,
+        regency,
+        voice,
+        incarnations,
+        costs,
+        certificates,
+        claims,
+        signer,
+        rules.restart(),
+        config.entropy(),
+        timing.statusPeriod());
+  }
+
+  private ReadGate reads() {
+    return new ReadGate(
+        self,
+        views,
+        clock,
+        out,
+        log,
+        voice,
+        rules.restart(),
+        config.entropy(),
+        timing.statusPeriod());
+  }
+
+  private Checkpoints checkpoints() {
+    return new Checkpoints(
+        self,
+        views,
+        clock,
+        out,
+        log,
+        voice,
+        peers,
+        protocolState,
+        ports,
+        ports,
+        ports,
+        codecLimits,
+        schedule,
+        rules.transfer(),
+        config.checkpointing().pieceBytes(),
+        PINNED_PERIODS * timing.statusPeriod());
+  }
+
+  private StallCheckpoints stallCheckpoints() {
+    return new StallCheckpoints(
+        views,
+        clock,
+        log,
+        peers,
+        pool,
+        () -> executing.size() == 0 && transfer.mayDeliver(log.last() + 1),
+        runAhead::undoAll,
+        checkpoints,
+        rules.transfer(),
+        timing.statusPeriod());
+  }
+
+  private CheckpointServer checkpointServer() {
+    return new CheckpointServer(
+        views, clock, out, log, costs, ports, checkpoints, config.checkpointing().pieceBytes());
   }
 
   private Transfer transfer() {

@@ -365,9 +365,20 @@ public final class Replica {
     advance();
   }
 
-  /** Events of a service that uses the time. */
-  public TimeEvents time() {
-    return new TimeEvents(parts);
+  /**
+   * The service wants a batch at this time, in place of what it wanted before (RULES 56).
+   *
+   * @param micros since 1970, and later than its last batch; {@link Long#MAX_VALUE} for none
+   */
+  public void onDeadline(long micros) {
+    parts.deadline.set(micros);
+  }
+
+  /** In place of {@link #onRead}, for a read that saw this time, in microseconds since 1970. */
+  public void onReadAt(Request request, int replier, ServiceResult result, long seenMicros) {
+    if (!voice.isHalted()) {
+      parts.readBarrier.onDoneAt(request, replier, result, seenMicros);
+    }
   }
 
   /** Checkpoints outside the schedule. */

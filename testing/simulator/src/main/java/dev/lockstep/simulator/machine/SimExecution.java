@@ -258,12 +258,12 @@ final class SimExecution {
     if (service.time() < 0) {
       process.replica().onRead(client, request, replier, result);
     } else {
-      process.replica().time().onRead(request, replier, result, service.time());
+      process.replica().onReadAt(request, replier, result, service.time());
     }
   }
 
   void tellDeadline() {
-    process.replica().time().onDeadline(service.deadline());
+    process.replica().onDeadline(service.deadline());
   }
 
   void snapshot(long instance) {

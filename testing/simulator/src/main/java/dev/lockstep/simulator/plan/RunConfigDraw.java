@@ -9,9 +9,9 @@ import dev.lockstep.protocol.view.View.Mode;
 import dev.lockstep.protocol.view.View.RequestAuthentication;
 import dev.lockstep.protocol.view.Weights;
 import dev.lockstep.simulator.SimCrypto;
+import dev.lockstep.simulator.adversary.catalogue.Adversaries;
 import dev.lockstep.simulator.adversary.catalogue.AdversaryNames;
 import dev.lockstep.simulator.adversary.catalogue.ClientAdversaries;
-import dev.lockstep.simulator.adversary.catalogue.StoreAdversaries;
 import dev.lockstep.simulator.plan.RunConfig.Distance;
 import dev.lockstep.simulator.plan.RunConfig.Network;
 import dev.lockstep.simulator.plan.RunConfig.Workload;
@@ -378,7 +378,7 @@ public final class RunConfigDraw {
     int number = room > 0 && chance(random, 90) ? between(random, 1, room) : 0;
     boolean together = chance(random, 50);
     boolean wrongClock = chance(random, 12);
-    List<String> names = StoreAdversaries.others();
+    List<String> names = Adversaries.namesWithoutStore();
     SplittableRandom fate = stream(seed, "gone");
     boolean goes =
         restrictions.fault() == null
@@ -394,7 +394,7 @@ public final class RunConfigDraw {
     } else if (restrictions.adversary() != null || restrictions.fault() != null) {
       number = 0;
     } else if (restrictions.store() && chance(stream(seed, "forger"), 25)) {
-      names = List.of(StoreAdversaries.FORGED_SEGMENTS);
+      names = List.of(Adversaries.FORGED_SEGMENTS);
     } else if (restrictions.changes() && chance(stream(seed, "focus"), 30)) {
       // These need more time than a turn among other behaviours gives them.
       names = List.of(inTurn(List.of("forged-view", "withhold-certify", "old-keys"), "focus"));

@@ -2,7 +2,7 @@ package dev.lockstep.simulator.plan;
 
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.RulesVersion;
-import dev.lockstep.simulator.adversary.catalogue.StoreAdversaries;
+import dev.lockstep.simulator.adversary.catalogue.Adversaries;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,7 +27,7 @@ final class StoreDraw {
     ReplicaConfig.Checkpointing drawn = usual.checkpointing();
     boolean grows =
         RunConfigDraw.chance(RunConfigDraw.stream(usual.seed(), "store"), GROWING_PERCENT)
-            && !usual.adversaryNames().contains(StoreAdversaries.FORGED_SEGMENTS);
+            && !usual.adversaryNames().contains(Adversaries.FORGED_SEGMENTS);
     int pieceBytes =
         grows ? GROWING_PIECE_BYTES : Math.min(drawn.pieceBytes(), MAX_ROLLING_PIECE_BYTES);
     RunConfig.Network network = usual.network();

@@ -8,7 +8,6 @@ import dev.lockstep.protocol.port.Event;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.simulator.Violation;
 import dev.lockstep.simulator.adversary.catalogue.Adversaries;
-import dev.lockstep.simulator.adversary.catalogue.StoreAdversaries;
 import dev.lockstep.simulator.machine.Variant;
 import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.ScriptedClient;
@@ -35,7 +34,7 @@ class ForgedSegmentsTest {
             .budgets(
                 new ReplicaConfig.Budgets(
                     usual.peerRequests(), usual.peerBytes(), 1, usual.transferBytes()))
-            .behaves(LIAR, Adversaries.create(StoreAdversaries.FORGED_SEGMENTS))
+            .behaves(LIAR, Adversaries.create(Adversaries.FORGED_SEGMENTS))
             .start();
     ScriptedClient alice = Scenario.client(cluster, "alice");
     MessageRule cut = cluster.isolate(LAGGARD);

@@ -61,6 +61,7 @@ import dev.lockstep.simulator.adversary.transfer.Dripping;
 import dev.lockstep.simulator.adversary.transfer.EndlessTransfer;
 import dev.lockstep.simulator.adversary.transfer.FalseOffers;
 import dev.lockstep.simulator.adversary.transfer.ForgedPushes;
+import dev.lockstep.simulator.adversary.transfer.ForgedSegments;
 import dev.lockstep.simulator.adversary.transfer.ForgedState;
 import dev.lockstep.simulator.adversary.transfer.ForgedView;
 import dev.lockstep.simulator.adversary.transfer.InconsistentState;
@@ -79,6 +80,8 @@ import java.util.function.Supplier;
 
 /** All Byzantine behaviours by name. */
 public final class Adversaries {
+  /** It attacks rolling checkpoints, so only runs with a store draw it. */
+  public static final String FORGED_SEGMENTS = "forged-segments";
 
   /** Where in a combination a behaviour belongs. */
   enum Stage {
@@ -424,7 +427,11 @@ public final class Adversaries {
     add(FalseEffects.NAME, "lies about what instances did", Stage.CONTENT, FalseEffects::new);
     add(FalseSignals.NAME, "seems to leave and return", Stage.CONTENT, FalseSignals::new);
     Obstructers.register();
-    StoreAdversaries.register();
+    add(
+        FORGED_SEGMENTS,
+        "with --store: offers rolling checkpoints with forged segments",
+        Stage.CONTENT,
+        ForgedSegments::new);
   }
 
   private Adversaries() {}
@@ -444,6 +451,11 @@ public final class Adversaries {
           "no adversary is called " + name + "; there are " + String.join(", ", names()));
     }
     return entry;
+  }
+
+  /** The names that a run without a store draws from. */
+  public static List<String> namesWithoutStore() {
+    return names().stream().filter(name -> !name.equals(FORGED_SEGMENTS)).toList();
   }
 
   /** All names, in an order that does not change. */
