@@ -34,6 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -248,13 +251,9 @@ final class SimCommand implements Callable<Integer> {
     if (traceHash) {
       return hashes(TraceHashes.of(ends[0], ends[1], restrictions));
     }
-    int workers = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
-    if (workers < 1 || workers > 256) {
-      throw bad("--threads is " + workers + " but must be 1 to 256");
-    }
     SimulationRunner.Options options =
         SimulationRunner.Options.of(ends[0], ends[1], restrictions, errors())
-            .withThreads(workers)
+            .withThreads(workers())
             .withVariant(variant)
             .withCheckpoint(resume);
     Summary summary = new SimulationRunner(options).run();
@@ -264,6 +263,14 @@ final class SimCommand implements Callable<Integer> {
       print(summary.toMap());
     }
     return summary.isClean() ? 0 : FOUND_SOMETHING;
+  }
+
+  private int workers() {
+    int workers = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
+    if (workers < 1 || workers > 256) {
+      throw bad("--threads is " + workers + " but must be 1 to 256");
+    }
+    return workers;
   }
 
   private int hashes(SortedMap<Long, String> hashes) throws IOException {
@@ -365,17 +372,36 @@ final class SimCommand implements Callable<Integer> {
 
   // ---- mutants ----------------------------------------------------------------------------------
 
+  /** Threads share the mutants, not the seeds of one, because its first seed often suffices. */
   private int hunt(List<Mutant> hunted) {
+    ExecutorService pool = Executors.newFixedThreadPool(workers());
+    try {
+      Map<String, CompletableFuture<MutantHunt.Finding>> findings = new LinkedHashMap<>();
+      for (Mutant mutant : hunted) {
+        if (!mutants || mutant.isReachable()) {
+          findings.put(
+              mutant.name(),
+              CompletableFuture.supplyAsync(() -> MutantHunt.hunt(mutant, MUTANT_SEEDS), pool));
+        }
+      }
+      return report(hunted, findings);
+    } finally {
+      pool.shutdownNow();
+    }
+  }
+
+  private int report(
+      List<Mutant> hunted, Map<String, CompletableFuture<MutantHunt.Finding>> findings) {
     List<Map<String, Object>> rows = new ArrayList<>();
     PrintWriter out = spec.commandLine().getOut();
     boolean all = true;
     for (Mutant mutant : hunted) {
-      if (mutants && !mutant.isReachable()) {
+      if (!findings.containsKey(mutant.name())) {
         rows.add(unreachable(mutant));
         continue;
       }
       errors().println("hunting " + mutant.name() + ": " + mutant.breaks());
-      MutantHunt.Finding finding = MutantHunt.hunt(mutant, MUTANT_SEEDS);
+      MutantHunt.Finding finding = findings.get(mutant.name()).join();
       all &= finding.isCaught();
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("name", mutant.name());

@@ -2,8 +2,6 @@ package dev.lockstep.simulator.mutant;
 
 import dev.lockstep.simulator.run.RunResult;
 import dev.lockstep.simulator.run.SimulationRunner;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 
 /** Runs mutants until the checkers notice them. */
 public final class MutantHunt {
@@ -22,26 +20,19 @@ public final class MutantHunt {
     }
   }
 
-  /** Tries seeds from 1 on, several at a time, and reports the lowest that catches the mutant. */
+  /** Tries seeds from 1 on, and stops at the first that catches the mutant. */
   public static Finding hunt(Mutant mutant, int seedsMax) {
-    AtomicLong lowest = new AtomicLong(Long.MAX_VALUE);
-    IntStream.rangeClosed(1, seedsMax)
-        .parallel()
-        .filter(seed -> seed < lowest.get() && isCaughtBy(run(mutant, seed), mutant))
-        .forEach(seed -> lowest.accumulateAndGet(seed, Math::min));
-    if (lowest.get() > seedsMax) {
-      return new Finding(mutant, null, seedsMax, null);
+    for (int seed = 1; seed <= seedsMax; seed++) {
+      RunResult result = SimulationRunner.runOne(seed, mutant.hunt(), mutant.variant(), null);
+      if (isCaughtBy(result, mutant)) {
+        return new Finding(
+            mutant,
+            result.violation().check(),
+            seed,
+            result.command() + " --mutant " + mutant.name());
+      }
     }
-    RunResult caught = run(mutant, lowest.get());
-    return new Finding(
-        mutant,
-        caught.violation().check(),
-        lowest.get(),
-        caught.command() + " --mutant " + mutant.name());
-  }
-
-  private static RunResult run(Mutant mutant, long seed) {
-    return SimulationRunner.runOne(seed, mutant.hunt(), mutant.variant(), null);
+    return new Finding(mutant, null, seedsMax, null);
   }
 
   /** A broken safety rule must be noticed by a safety checker, not by the standstill it causes. */
