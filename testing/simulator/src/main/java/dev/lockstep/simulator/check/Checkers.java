@@ -20,6 +20,7 @@ public final class Checkers {
         new IncarnationChecker(context),
         new LockChecker(context),
         new SyncChecker(context),
+        new StarterChecker(context),
         new CertificateChecker(context),
         new AgreementChecker(),
         new LogChecker(context),

@@ -91,6 +91,13 @@ class TwoStartersTest {
   }
 
   @Test
+  void withTwoRecipientsTheyDecideDifferently() {
+    play(SimCluster.withReplicas(5).variant(Broken.mutant("two-starters")).unchecked());
+    assertThat(Scenario.decidedDigest(cluster, 1, c + 2))
+        .isNotEqualTo(Scenario.decidedDigest(cluster, 0, c + 2));
+  }
+
+  @Test
   void theCheckersFindNothing() {
     play(SimCluster.withReplicas(5));
     cluster.finish();
