@@ -5,12 +5,24 @@ import dev.lockstep.protocol.rules.ViewChangeRule;
 import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.simulator.adversary.follower.FalseEffects;
+import dev.lockstep.simulator.plan.Restrictions;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Mutants of the comparison of effects and of the service's version (RULES 48, 49). */
 @NullMarked
 final class ServiceMutants {
+  /**
+   * Effects are compared twice a second. Only over long distances, and with many calls, does a
+   * forged state often last that long and change a reply.
+   */
+  private static final Restrictions SLOWLY_REFUTED =
+      Mutants.FULL
+          .withGeo()
+          .withReplicas(4, 1)
+          .withAdversary("forged-state")
+          .withFault(Restrictions.NONE);
+
   private ServiceMutants() {}
 
   static List<Mutant> all() {
@@ -34,7 +46,7 @@ final class ServiceMutants {
                     return true;
                   }
                 })
-            .huntedIn(Mutants.ANY.withAdversary("forged-state")),
+            .huntedIn(SLOWLY_REFUTED),
         Mutants.breaks("versions-go-back", "a change that omits the versions resets them")
             .in(
                 ViewChangeRule.class,
