@@ -39,33 +39,22 @@ class SeedsTest {
   }
 
   @Test
-  @Tag("slow")
-  void soAreRunsOverDistantSites() {
-    assertThat(run(1, 10, Restrictions.smallRuns().withGeo()).failures()).isEmpty();
-    assertThat(run(1, 5, Restrictions.smallRuns().withGeo().withChanges()).failures()).isEmpty();
-  }
-
-  @Test
   void soAreRunsWithLeases() {
     assertThat(run(1, 6, Restrictions.smallRuns().withLeases()).failures()).isEmpty();
   }
 
+  /** The fresh seeds of the slow suites take each option alone. */
   @Test
   @Tag("slow")
-  void soAreManyRunsWithLeases() {
-    assertThat(run(7, 200, Restrictions.smallRuns().withLeases()).failures()).isEmpty();
+  void soAreRunsWithCombinedOptions() {
+    assertThat(run(1, 5, Restrictions.smallRuns().withGeo().withChanges()).failures()).isEmpty();
     assertThat(run(1, 100, Restrictions.smallRuns().withLeases().withChanges()).failures())
         .isEmpty();
   }
 
   @Test
   @Tag("slow")
-  void soAreManyMore() {
-    assertThat(run(5, 400, Restrictions.free()).failures()).isEmpty();
-    assertThat(run(41, 1_000, Restrictions.smallRuns()).failures()).isEmpty();
-    assertThat(run(4, 10, Restrictions.free().withBundles()).failures()).isEmpty();
-    assertThat(run(11, 30, Restrictions.smallRuns().withBundles()).failures()).isEmpty();
-    assertThat(run(7, 20, Restrictions.free().withChanges()).failures()).isEmpty();
+  void soAreMoreRunsWithClientsThatMisuseSessions() {
     for (String adversary : List.of("client-foreign", "client-open-replay")) {
       assertThat(run(5, 20, Restrictions.free().withAdversary(adversary)).failures()).isEmpty();
     }

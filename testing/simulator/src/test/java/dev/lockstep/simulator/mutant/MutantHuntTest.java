@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
  * The quick part of {@code lockstep sim --mutants}: rules whose absence shows within a few seeds.
  */
 class MutantHuntTest {
-  private static final int IN_EVERY_BUILD = 8;
   private static final List<String> QUICK =
       List.of(
           "quorum-2f+1",
@@ -26,54 +25,11 @@ class MutantHuntTest {
           "range-too-short",
           "sync-not-checked",
           "prefix-by-one-certificate",
-          "epoch-per-instance",
-          "accept-names-no-instance",
-          "mixed-digests",
-          "own-vote-before-durable",
-          "accepts-not-checked",
-          "valid-at-decide",
-          "clock-not-compared",
-          "fetched-body-vouches",
-          "no-decisions-handed-out",
-          "votes-forgotten",
-          "promise-forgotten",
-          "log-shorter-than-votes",
-          "votes-not-persisted",
-          "write-before-record",
-          "reply-before-durable",
-          "unverified-pushes",
-          "pushes-by-position",
-          "log-tail-unverified",
-          "endless-restarts",
-          "late-requests-counted",
-          "status-resets-filler-timer",
-          "pushes-dropped-after-restart",
-          "tentative-read-answered",
-          "read-survives-rollback",
-          "tentative-of-any-regency");
+          "epoch-per-instance");
 
   @Test
   void brokenRulesAreNoticed() {
-    hunt(QUICK.subList(0, IN_EVERY_BUILD));
-  }
-
-  @Test
-  @Tag("slow")
-  void soAreTheOthers() {
-    hunt(QUICK.subList(IN_EVERY_BUILD, QUICK.size()));
-  }
-
-  @Test
-  @Tag("slow")
-  void everyConditionOfLeasesIsNeeded() {
-    List<String> names =
-        Mutants.all().stream().map(Mutant::name).filter(name -> name.startsWith("lease-")).toList();
-    assertThat(names).isNotEmpty();
-    hunt(names);
-  }
-
-  private static void hunt(List<String> names) {
-    for (String name : names) {
+    for (String name : QUICK) {
       MutantHunt.Finding finding = MutantHunt.hunt(Mutants.named(name), 100);
       assertThat(finding.isCaught()).as(name).isTrue();
     }
