@@ -15,9 +15,7 @@ import dev.lockstep.services.kv.KeyValueStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,13 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Real processes with default settings behind the five built-in regions. No write may be quicker
- * than its forecast. How much slower it is depends on the machine, so that is only printed.
+ * than its forecast, and some write must be quicker than the distances allow without the options. A
+ * busy machine only needs more attempts for that.
  */
 @Tag("slow")
-@Timeout(900)
+@Timeout(600)
 class EmulatedSitesTest {
   private static final SiteMatrix EC2 = SiteMatrix.ec2();
-  private static final int CALLS = 11;
+  private static final int ATTEMPTS = 150;
   private static final byte[] KEY = {1};
 
   @TempDir private Path root;
@@ -49,43 +48,42 @@ class EmulatedSitesTest {
   }
 
   @Test
-  void standardGroupAndItsRoll() throws Exception {
-    try (RunningGroup group = group()) {
-      start(group);
-      measure("standard", List.of(0, 1, 2, 3));
-
-      assertThat(Commands.run("up", root.resolve("g").toString(), "--wan", "ec2").err())
-          .contains("is running");
-      group.run("roll");
-      assertThat(millis(() -> clients.get(4).put(KEY, KEY))).isGreaterThan(300);
-    }
-    assertThat(root.resolve("g").resolve(EmulatedWan.FILE)).doesNotExist();
-  }
-
-  @Test
   void weightsTentativeRepliesAndTuning() throws Exception {
     List<Integer> sites = List.of(0, 1, 2, 3, 4);
     try (RunningGroup group = group()) {
       start(group, "--heavy", "0,4");
+      noWriteBeatsItsForecast(sites);
       group.run("view", "set-policy", "--replies", "tentative", "--tuning");
-      measure("weights, tentative", sites);
+      noWriteBeatsItsForecast(sites);
+      // The forecast is 171 ms, and at least 241 without the weights or the tentative replies.
+      someWriteBeats(235, "oregon");
 
       assertThat(group.run("view", "plan")).contains("--leader-order 4,");
       assertThat(group.run("view", "tune")).contains("Tuned");
       TestGroup.await("the new leader", () -> group.leaderSeenBy(1) == 4);
       assertThat(group.run("view", "tune")).contains("Unchanged");
-      measure("tuned", sites);
+      noWriteBeatsItsForecast(sites);
+      // The forecast is 165 ms, and 242 under the first leader.
+      someWriteBeats(235, "virginia");
     }
   }
 
   @Test
-  void crashMode() throws Exception {
+  void crashModeAfterARoll() throws Exception {
     try (RunningGroup group = group()) {
       start(group, "--crash-only", "--replicas", "4", "--heavy", "3");
+      assertThat(Commands.run("up", root.resolve("g").toString(), "--wan", "ec2").err())
+          .contains("is running");
+      group.run("roll");
+
       group.run("view", "set-policy", "--replies", "early");
       group.run("view", "set-weights", "--leader-order", "3,0,1,2");
-      measure("crash, best", List.of(0, 1, 2, 4));
+      noWriteBeatsItsForecast(List.of(0, 1, 2, 4));
+      // The forecast is 88 ms, and at least 158 without the weight, the early replies or that
+      // leader.
+      someWriteBeats(150, "ireland");
     }
+    assertThat(root.resolve("g").resolve(EmulatedWan.FILE)).doesNotExist();
   }
 
   private void start(RunningGroup group, String... options) throws IOException {
@@ -106,25 +104,28 @@ class EmulatedSitesTest {
     end();
   }
 
-  private void measure(String name, List<Integer> sites) throws IOException {
+  private void noWriteBeatsItsForecast(List<Integer> sites) throws IOException {
     View view = ClusterDirectory.open(root.resolve("g")).view();
     Forecast forecast = new Forecast(view, EC2, sites, 0);
     int leader = view.indexOf(view.leader(view.regencyBase()));
     for (int site = 0; site < clients.size(); site++) {
       KeyValueStore client = clients.get(site);
-      double model = forecast.writeMicros(leader, site) / 1e3;
-      double write = median(() -> client.put(KEY, KEY));
-      System.out.printf(
-          "[measured] %s, %s: write %.0f ms (model %.0f), read %.0f ms%n",
-          name, EC2.sites().get(site), write, model, median(() -> client.get(KEY)));
-      assertThat(write).isGreaterThanOrEqualTo(model);
+      // The first write opens the session or learns the view, and so is slow anyway.
+      client.put(KEY, KEY);
+      assertThat(millis(() -> client.put(KEY, KEY)))
+          .as("a write from %s, in ms", EC2.sites().get(site))
+          .isGreaterThanOrEqualTo(forecast.writeMicros(leader, site) / 1e3);
     }
   }
 
-  private static double median(Runnable call) {
-    double[] times = LongStream.range(0, CALLS).mapToDouble(i -> millis(call)).toArray();
-    Arrays.sort(times);
-    return times[CALLS / 2];
+  private void someWriteBeats(double limitMillis, String site) {
+    KeyValueStore client = clients.get(EC2.sites().indexOf(site));
+    double quickest = Double.MAX_VALUE;
+    for (int attempt = 0; attempt < ATTEMPTS && quickest >= limitMillis; attempt++) {
+      quickest = Math.min(quickest, millis(() -> client.put(KEY, KEY)));
+    }
+    assertThat(quickest).as("the quickest write from %s, in ms", site).isLessThan(limitMillis);
+    assertThat(client.get(KEY)).isPresent();
   }
 
   private static double millis(Runnable call) {
