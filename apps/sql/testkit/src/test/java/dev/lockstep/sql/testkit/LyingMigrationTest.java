@@ -29,6 +29,8 @@ class LyingMigrationTest {
 
   private static LocalSqlCluster cluster;
 
+  private final AtomicInteger liesTold = new AtomicInteger();
+
   @BeforeAll
   static void start() {
     assumeTrue(PostgresServer.installed().isPresent(), "PostgreSQL is not installed");
@@ -52,7 +54,7 @@ class LyingMigrationTest {
   }
 
   /** The first replica to answer with a write is the master, and only it lies from then on. */
-  private static SqlSession migrating(String table, UnaryOperator<Answer> lie) throws SQLException {
+  private SqlSession migrating(String table, UnaryOperator<Answer> lie) throws SQLException {
     SqlSession session = cluster.newClient(SqlClientSettings.defaults()).openSession();
     run(session, "CREATE TABLE " + table + " (id int PRIMARY KEY)");
     run(session, "INSERT INTO " + table + " VALUES (1), (2)");
@@ -65,12 +67,17 @@ class LyingMigrationTest {
             if (answer.result() instanceof StepResult.Wrote) {
               liar.compareAndSet(-1, replica);
             }
-            return liar.get() == replica ? lie.apply(answer) : answer;
+            Answer told = liar.get() == replica ? lie.apply(answer) : answer;
+            if (told != answer) {
+              liesTold.incrementAndGet();
+            }
+            return told;
           });
     }
     session.useTransactionalDdl();
     session.setAutoCommit(false);
     run(session, "ALTER TABLE " + table + " ADD n int");
+    assertThat(liar).as("the liar, before the statement under test").hasValue(-1);
     return session;
   }
 
@@ -91,6 +98,7 @@ class LyingMigrationTest {
       } catch (SQLException e) {
         session.rollbackTo("s");
       }
+      assertThat(liesTold).as("false errors").hasPositiveValue();
       session.commit();
 
       assertThat(value(session, "SELECT count(*) FROM skipped")).isEqualTo(4L);
@@ -102,6 +110,7 @@ class LyingMigrationTest {
     try (SqlSession session = migrating("failed", Lies.wrongCounts())) {
       assertThat(run(session, "INSERT INTO failed SELECT id + 10 FROM failed").updateCount())
           .isEqualTo(2);
+      assertThat(liesTold).as("false counts").hasPositiveValue();
       assertThatExceptionOfType(SQLException.class)
           .isThrownBy(() -> run(session, "ALTER TABLE failed ALTER n SET NOT NULL"))
           .matches(e -> e.getSQLState().equals("23502"));
