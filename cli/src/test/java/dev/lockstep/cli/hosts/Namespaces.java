@@ -19,9 +19,24 @@ final class Namespaces {
 
   private Namespaces() {}
 
+  /** Fails if a check of the trials does. */
   static void run(Path parent, String system, String plan, String... releasedJar) throws Exception {
-    Stream.of("unshare", "ip", "nft", "strace", "faketime", "etcd").forEach(OutsideProgram::find);
-    Path folder = Files.createDirectory(parent.resolve(system));
+    launch(parent, system, plan, true, releasedJar);
+  }
+
+  /** Prints the times, whatever they are. */
+  static void measure(Path parent, String system, String plan) throws Exception {
+    launch(parent, system, plan, false);
+  }
+
+  private static void launch(
+      Path parent, String system, String plan, boolean isJudged, String... releasedJar)
+      throws Exception {
+    Stream.of("unshare", "ip", "nft", "strace", "faketime").forEach(OutsideProgram::find);
+    if (system.equals("etcd")) {
+      OutsideProgram.find("etcd");
+    }
+    Path folder = Files.createDirectory(parent.resolve(system + "-" + plan));
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -36,7 +51,7 @@ final class Namespaces {
                 "--kill-child"));
     command.addAll(
         JavaCommand.of(
-            List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
+            List.of("-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Dhosts.unjudged=" + !isJudged),
             System.getProperty("java.class.path"),
             HostTrials.class));
     command.addAll(List.of(folder.toString(), system, plan, Long.toString(SEED)));

@@ -16,7 +16,7 @@ class PairedFaultsTest {
   private Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"byzantine", "crash", "etcd"})
+  @ValueSource(strings = {"byzantine", "crash"})
   void writesResumeAndHealthIsTrue(String system) throws Exception {
     Namespaces.run(folder, system, "pairs");
   }

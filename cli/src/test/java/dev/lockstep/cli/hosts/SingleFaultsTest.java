@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each fault on separate hosts, beside etcd. It prints the table of docs/operate/health.md. */
+/** Each fault on separate hosts. */
 @Tag("slow")
 @Timeout(1_000)
 class SingleFaultsTest {
@@ -16,13 +16,13 @@ class SingleFaultsTest {
   private Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"byzantine", "crash", "etcd"})
+  @ValueSource(strings = {"byzantine", "crash"})
   void writesGoOnAndHealthIsTrue(String system) throws Exception {
     Namespaces.run(folder, system, "singles");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"byzantine", "crash", "etcd"})
+  @ValueSource(strings = {"byzantine", "crash"})
   void writesGoOnWhileEachHostGetsANewAddress(String system) throws Exception {
     Namespaces.run(folder, system, "rollout");
   }

@@ -2,7 +2,6 @@ package dev.lockstep.cli.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.config.Durability;
 import dev.lockstep.services.kv.KeyValueService;
@@ -21,23 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Measures the gateway against the Java client, in alternating rounds on one durable group. */
-@Tag("slow")
-@Timeout(600)
-class GatewayCostTest {
-  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(3);
-  private static final int WARM_ROUNDS = 5;
+final class GatewayCost {
+  private static final long ROUND_NANOS =
+      TimeUnit.SECONDS.toNanos(Integer.getInteger("seconds", 3));
+  private static final int ROUNDS = Integer.getInteger("rounds", 5);
+  private static final int WARM_UP_ROUNDS = Integer.getInteger("warm-up", 5);
   private static final String VALUE = "v".repeat(100);
 
-  @Test
-  void measure(@TempDir Path folder) throws Exception {
-    int rounds = Integer.getInteger("gateway.cost.rounds", 0);
-    assumeTrue(rounds > 0, "-Dgateway.cost.rounds asks for the measurement");
+  public static void main(String[] args) throws Exception {
+    Path folder = Path.of(args[0]);
     try (ProcessCluster cluster =
             ProcessCluster.builder(folder.resolve("g"), KeyValueService.class)
                 .durability(Durability.DURABLE)
@@ -49,13 +42,13 @@ class GatewayCostTest {
                 "--service",
                 "kv")) {
       KeyValueStore store = new KeyValueStore(cluster.newClient());
-      for (int round = -WARM_ROUNDS; round < rounds; round++) {
+      for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
         double direct = direct(store, 64);
         double served = served(gateway, 64);
         if (round >= 0) {
           System.out.printf(
               Locale.ROOT,
-              "[measured] 64 in flight: Java %.0f/s, gateway %.0f/s, ratio %.2f; one: Java %.2f ms, gateway %.2f ms%n",
+              "64 in flight: Java %.0f/s, gateway %.0f/s, ratio %.2f; one: Java %.2f ms, gateway %.2f ms%n",
               direct,
               served,
               served / direct,

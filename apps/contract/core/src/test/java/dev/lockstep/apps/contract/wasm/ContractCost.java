@@ -23,8 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import run.endive.runtime.ByteArrayMemory;
 import run.endive.runtime.HostFunction;
 import run.endive.runtime.ImportValues;
@@ -34,10 +32,10 @@ import run.endive.wasm.WasmModule;
 import run.endive.wasm.types.FunctionImport;
 import run.endive.wasm.types.FunctionType;
 
-/** Prints the figures of the manual. */
-@Tag("slow")
-class ContractCostTest {
-  private static final int ROUNDS = 5;
+/** Measures what metering and replication cost, and how long the dearest calls take. */
+final class ContractCost {
+  private static final int ROUNDS = Integer.getInteger("rounds", 5);
+  private static final int WARM_UP_ROUNDS = Integer.getInteger("warm-up", 5);
   private static final long ROUND_NANOS = 1_500_000_000L;
   private static final String TRANSFER = "{\"transfer\":{\"to\":\"c1-2\",\"amount\":1}}";
   private static final String SUPPLY = "{\"supply\":1000000000}";
@@ -61,6 +59,11 @@ class ContractCostTest {
           return null;
         }
       };
+
+  public static void main(String[] args) throws Exception {
+    new ContractCost().meteringAndReplication();
+    new ContractCost().theDearestCalls();
+  }
 
   private static byte[] module(String name) throws IOException {
     return Files.readAllBytes(Path.of("..", "examples", name + ".wasm"));
@@ -110,8 +113,7 @@ class ContractCostTest {
         .apply(arguments(TRANSFER).stream().mapToLong(regions::allocate).toArray());
   }
 
-  @Test
-  void meteringAndReplication() throws Exception {
+  private void meteringAndReplication() throws Exception {
     Program token = Program.of(module("token"));
     WasmModule parsed = Parser.parse(module("token"));
     token.call("instantiate", arguments(SUPPLY), storage, new Gas(Gas.MAX));
@@ -137,7 +139,7 @@ class ContractCostTest {
       List<Double> cost = new ArrayList<>();
       List<Double> share = new ArrayList<>();
       List<Double> rate = new ArrayList<>();
-      for (int round = -ROUNDS; round < ROUNDS; round++) {
+      for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
         double bare = perSecond(() -> bare(parsed));
         double metered =
             perSecond(() -> token.call("execute", arguments(TRANSFER), storage, new Gas(Gas.MAX)));
@@ -153,19 +155,18 @@ class ContractCostTest {
         }
       }
       System.out.printf(
-          "[measured] metering costs %s; the group does %s calls/s, %s of one interpreter%n",
+          "metering costs %s; the group does %s calls/s, %s of one interpreter%n",
           Spread.of(cost), Spread.of(rate), Spread.of(share));
     } finally {
       threads.shutdownNow();
     }
   }
 
-  @Test
-  void theDearestCalls() throws Exception {
+  private void theDearestCalls() throws Exception {
     Program hostile = Program.of(module("hostile"));
     for (char way : "afgjpq".toCharArray()) {
       List<Double> millis = new ArrayList<>();
-      for (int round = 0; round < 2 * ROUNDS; round++) {
+      for (int round = 0; round < WARM_UP_ROUNDS + ROUNDS; round++) {
         long start = System.nanoTime();
         assertThatThrownBy(
                 () ->
@@ -175,8 +176,8 @@ class ContractCostTest {
         millis.add((System.nanoTime() - start) / 1e6);
       }
       System.out.printf(
-          "[measured] all gas in the way '%c': %s ms%n",
-          way, Spread.of(millis.subList(ROUNDS, 2 * ROUNDS)));
+          "all gas in the way '%c': %s ms%n",
+          way, Spread.of(millis.subList(WARM_UP_ROUNDS, millis.size())));
     }
   }
 }

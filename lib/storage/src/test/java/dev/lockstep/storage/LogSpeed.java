@@ -4,26 +4,24 @@ import dev.lockstep.protocol.record.Record;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Prints how fast the log is on this machine; checks nothing. */
-@Tag("slow")
-class LogSpeedTest {
+final class LogSpeed {
   private static final int BYTES = 1024;
   private static final int OPEN = 256;
-  private static final long NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long NANOS = TimeUnit.SECONDS.toNanos(Integer.getInteger("seconds", 3));
 
-  @TempDir Path temporary;
+  public static void main(String[] args) throws Exception {
+    Path folder = Path.of(args[0]);
+    for (LogMode mode : LogMode.values()) {
+      throughput(folder.resolve("throughput-" + mode), mode);
+      latencyOfASingleAppend(folder.resolve("latency-" + mode), mode);
+    }
+    promiseUnderLoad(folder.resolve("promise"));
+  }
 
   /** Records of 1 KB, at most {@link #OPEN} of them unconfirmed. */
-  @ParameterizedTest
-  @EnumSource(LogMode.class)
-  void throughput(LogMode mode) throws Exception {
-    Path directory = temporary.resolve(mode.name());
+  private static void throughput(Path directory, LogMode mode) throws Exception {
     ReplicaLog.create(directory, LogFixture.CLUSTER, 2);
     TestListener listener = new TestListener();
     Record[] records = new Record[1024];
@@ -52,10 +50,7 @@ class LogSpeedTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(LogMode.class)
-  void latencyOfASingleAppend(LogMode mode) throws Exception {
-    Path directory = temporary.resolve(mode.name());
+  private static void latencyOfASingleAppend(Path directory, LogMode mode) throws Exception {
     ReplicaLog.create(directory, LogFixture.CLUSTER, 2);
     TestListener listener = new TestListener();
     long[] nanos = new long[500];
@@ -78,15 +73,13 @@ class LogSpeedTest {
   }
 
   /** How long a promise takes when much was written before it and nothing waits for the disk. */
-  @Test
-  void promiseUnderLoad() throws Exception {
-    Path directory = temporary.resolve("log");
+  private static void promiseUnderLoad(Path directory) throws Exception {
     ReplicaLog.create(directory, LogFixture.CLUSTER, 2);
     TestListener listener = new TestListener();
     try (ReplicaLog log = ReplicaLog.open(directory, LogFixture.MEMORY, listener)) {
       log.start();
       long ticket = 0;
-      for (int round = 0; round < 5; round++) {
+      for (int round = 0; round < Integer.getInteger("rounds", 5); round++) {
         for (int i = 0; i < 100; i++) {
           log.append(++ticket, LogFixture.wrote(ticket, 1 << 20));
           log.flush();

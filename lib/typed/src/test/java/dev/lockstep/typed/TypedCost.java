@@ -20,21 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures a typed service against the same one in bytes, in alternating rounds on two durable
  * groups.
  */
-@Tag("slow")
-@Timeout(900)
-class TypedCostTest {
+final class TypedCost {
   private static final int CLIENTS = 200;
-  private static final int WARM_ROUNDS = 5;
-  private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final int ROUNDS = Integer.getInteger("rounds", 5);
+  private static final int WARM_UP_ROUNDS = Integer.getInteger("warm-up", 5);
+  private static final long ROUND_NANOS =
+      TimeUnit.SECONDS.toNanos(Integer.getInteger("seconds", 5));
 
   public interface Tally {
     record Addition(String name, long amount) {}
@@ -80,8 +76,8 @@ class TypedCostTest {
     }
   }
 
-  @Test
-  void measure(@TempDir Path folder) throws Exception {
+  public static void main(String[] args) throws Exception {
+    Path folder = Path.of(args[0]);
     try (ProcessCluster typed =
             ProcessCluster.builder(folder.resolve("typed"), Typed.class)
                 .durability(Durability.DURABLE)
@@ -113,7 +109,7 @@ class TypedCostTest {
                             .array())
                     .thenApply(sum -> ByteBuffer.wrap(sum).getLong()));
       }
-      for (int round = -WARM_ROUNDS; round < Integer.getInteger("typed.cost.rounds", 1); round++) {
+      for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
         double plain = rate(bytesCalls);
         double rate = rate(typedCalls);
         System.out.printf(

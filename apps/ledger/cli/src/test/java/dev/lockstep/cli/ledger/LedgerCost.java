@@ -27,29 +27,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares two durable groups of 4 replica processes with {@code kv}, with and without a ledger,
  * and a notary. The loads take turns. It prints figures and asserts only that the receipts are
  * valid.
  */
-@Tag("slow")
-@EnabledIfSystemProperty(named = "ledger.cost.rounds", matches = "\\d+")
-class LedgerCostTest {
-  private static final int ROUNDS = Integer.getInteger("ledger.cost.rounds", 0);
-  private static final int SECONDS = Integer.getInteger("ledger.cost.seconds", 3);
-  private static final int WARM_UP_ROUNDS = Integer.getInteger("ledger.cost.warm-up", 8);
+final class LedgerCost {
+  private static final int ROUNDS = Integer.getInteger("rounds", 7);
+  private static final int SECONDS = Integer.getInteger("seconds", 3);
+  private static final int WARM_UP_ROUNDS = Integer.getInteger("warm-up", 6);
   private static final int IN_FLIGHT = 200;
   private static final byte[] VALUE = new byte[256];
 
@@ -57,11 +51,22 @@ class LedgerCostTest {
   private static final int STATES = 3_000_000;
 
   private final Map<String, List<Double>> figures = new LinkedHashMap<>();
-  private final List<RunningGroup> groups = new ArrayList<>();
+  private final List<RunningGroup> groups = new CopyOnWriteArrayList<>();
 
-  @AfterEach
-  void end() {
+  public static void main(String[] args) throws Exception {
+    LedgerCost cost = new LedgerCost();
+    // The replicas run in the background, and would outlive an interruption.
+    Runtime.getRuntime().addShutdownHook(new Thread(cost::stop));
+    try {
+      cost.measure(Path.of(args[0]));
+    } finally {
+      cost.stop();
+    }
+  }
+
+  private void stop() {
     groups.forEach(RunningGroup::close);
+    groups.clear();
   }
 
   private ServiceProxy start(Path folder, String init, String... up) throws IOException {
@@ -131,8 +136,7 @@ class LedgerCostTest {
     figures.computeIfAbsent(name, any -> new ArrayList<>()).add(value);
   }
 
-  @Test
-  void costOfALedger(@TempDir Path folder) throws Exception {
+  private void measure(Path folder) throws Exception {
     ServiceProxy plain = start(folder.resolve("plain"), "init", "--service", "kv");
     ServiceProxy proxy =
         start(
@@ -141,7 +145,7 @@ class LedgerCostTest {
             "--service",
             "kv");
     LedgerClient ledger = new LedgerClient(proxy);
-    List<byte[]> puts = IntStream.range(0, 1000).mapToObj(LedgerCostTest::put).toList();
+    List<byte[]> puts = IntStream.range(0, 1000).mapToObj(LedgerCost::put).toList();
     Supplier<byte[]> put = () -> puts.get(ThreadLocalRandom.current().nextInt(puts.size()));
     for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
       if (round == 0) {
@@ -174,14 +178,14 @@ class LedgerCostTest {
     for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
       if (round == 0) {
         figures.clear();
-        System.out.printf("[measured] states before: %d%n", 2 * notary.size());
+        System.out.printf("states before: %d%n", 2 * notary.size());
       }
       throughput("notary commits of 2 inputs", () -> notary.callAsync(freshCommit()));
       if (round >= 0) {
         throughput("puts with a ledger", () -> ledger.callAsync(put.get()));
       }
     }
-    System.out.printf("[measured] states after: %d%n", 2 * notary.size());
+    System.out.printf("states after: %d%n", 2 * notary.size());
     assertThat(2 * notary.size()).as("a full notary only refuses").isLessThan(STATES);
     report();
   }
@@ -191,7 +195,7 @@ class LedgerCostTest {
         (name, values) -> {
           List<Double> sorted = values.stream().sorted().toList();
           System.out.printf(
-              "[measured] %s: %.0f (%.0f to %.0f)%n",
+              "%s: %.0f (%.0f to %.0f)%n",
               name, sorted.get(sorted.size() / 2), sorted.get(0), sorted.get(sorted.size() - 1));
         });
   }

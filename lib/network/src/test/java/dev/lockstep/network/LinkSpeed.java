@@ -1,32 +1,27 @@
 package dev.lockstep.network;
 
 import static dev.lockstep.network.PeerCluster.await;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.ssl.SslProvider;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Prints how fast a link between two replicas is; to be compared, not to be judged. */
-@Tag("slow")
-class LinkSpeedTest {
+final class LinkSpeed {
   private static final long BYTES_ON_THE_WAY = 4 << 20;
   private static final int ROUND_TRIPS = 20_000;
+  private static final int WARM_UP_ROUNDS_MAX = Integer.getInteger("warm-up", 10);
 
-  static Stream<Arguments> transports() {
-    return PeerLinksTest.transports();
+  public static void main(String[] args) {
+    PeerLinksTest.transports()
+        .map(Arguments::get)
+        .forEach(each -> speed((String) each[0], (boolean) each[1], (SslProvider) each[2]));
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("transports")
-  void speed(String name, boolean tls, SslProvider provider) {
+  private static void speed(String name, boolean tls, SslProvider provider) {
     for (int size : new int[] {64, 1024, 1 << 20}) {
       oneWay(name, tls, provider, size);
     }
@@ -65,7 +60,6 @@ class LinkSpeedTest {
       System.out.printf(
           "%s, %d bytes one way: %,.0f messages/s, %,.1f MB/s%n",
           name, size, perSecond, perSecond * size / 1e6);
-      assertThat(perSecond).isPositive();
     }
   }
 
@@ -73,7 +67,7 @@ class LinkSpeedTest {
   private static double warmSpeed(AtomicLong received) {
     double before = 0;
     double now = measure(received, Duration.ofMillis(1000));
-    for (int i = 0; i < 10 && (i < 4 || now > before * 1.1); i++) {
+    for (int i = 0; i < WARM_UP_ROUNDS_MAX && (i < 4 || now > before * 1.1); i++) {
       before = now;
       now = measure(received, Duration.ofMillis(1000));
     }
