@@ -87,13 +87,14 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
 
   private final long callTimeoutMicros;
   private final UUID id;
+  private final ClientCredentials credentials;
   private final NetworkCounters networkCounters;
   private final AtomicLong nextHandle = new AtomicLong(ProxyLoop.SHARED_HANDLE + 1);
   private final Lane lane = new Lane(nextHandle.getAndIncrement());
 
   private ServiceProxy(Builder builder) {
     cluster = builder.cluster;
-    ClientCredentials credentials = builder.credentials;
+    credentials = builder.credentials;
     View view = cluster.view();
     callTimeoutMicros = builder.settings.timing().callTimeoutMicros();
     inFlight = new Semaphore(builder.maxInFlight);
@@ -269,6 +270,11 @@ public final class ServiceProxy extends Caller implements AutoCloseable {
   /** The identity under which services see this client. */
   public UUID id() {
     return id;
+  }
+
+  /** See {@link ClientCredentials#keyedHash}. */
+  public byte[] keyedHash(byte[] message) {
+    return credentials.keyedHash(message);
   }
 
   /** The digest with which the group was founded, as {@code ServiceHost.cluster} gives it. */

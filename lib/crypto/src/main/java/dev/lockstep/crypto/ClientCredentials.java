@@ -3,10 +3,15 @@ package dev.lockstep.crypto;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * What makes a client the one it is.
@@ -42,6 +47,34 @@ public record ClientCredentials(PrivateKey key, ClientCertificate certified) {
   /** The identity that replicas derive from the key. */
   public ClientId id() {
     return certified.id();
+  }
+
+  /**
+   * A hash that only holders of this identity can compute: HMAC-SHA256 under a key that is derived
+   * from the private one.
+   *
+   * @throws IllegalStateException if the private key cannot be read, as in a hardware token
+   */
+  public byte[] keyedHash(byte[] message) {
+    if (!(key instanceof ECPrivateKey readable)) {
+      throw new IllegalStateException("a keyed hash needs a private key that can be read");
+    }
+    // The number and not its encoding, which differs between providers.
+    byte[] derived =
+        hmac(
+            "lockstep keyed hash 1".getBytes(StandardCharsets.US_ASCII),
+            readable.getS().toByteArray());
+    return hmac(derived, message);
+  }
+
+  private static byte[] hmac(byte[] secret, byte[] message) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(secret, mac.getAlgorithm()));
+      return mac.doFinal(message);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JVM has HMAC-SHA256", e);
+    }
   }
 
   /** Writes two or three files; the one with the key can be read by its owner only. */

@@ -96,12 +96,18 @@ final class Dispatcher {
     return (hasKey ? problem.ofKeyedRequest() : problem).response();
   }
 
-  private static byte[] meaning(Route route, String head, Request call) {
-    if (route.spec.keyedBy != null) {
-      return route.spec.keyedBy.apply(call);
-    }
+  private static byte[] meaning(Route route, String key, String head, Request call) {
+    byte[] plain =
+        route.spec.keyedBy == null ? join(head, call.body()) : route.spec.keyedBy.apply(call);
+    // With the key in it, the hash does not show that two requests have the same body.
+    return route.spec.keyedHash == null
+        ? plain
+        : route.spec.keyedHash.apply(join(IdempotencyKeys.keyOf(key), plain));
+  }
+
+  private static byte[] join(String head, byte[] body) {
     byte[] line = (head + "\n").getBytes(UTF_8);
-    return ByteBuffer.allocate(line.length + call.body().length).put(line).put(call.body()).array();
+    return ByteBuffer.allocate(line.length + body.length).put(line).put(body).array();
   }
 
   /** One request, from its head to its response. */
@@ -271,7 +277,7 @@ final class Dispatcher {
                           ? start(chosen, call)
                           : caller.keys.once(
                               IdempotencyKeys.keyOf(key),
-                              meaning(chosen, head, call),
+                              meaning(chosen, key, head, call),
                               keyed -> start(chosen, call.with(keyed))))
               .exceptionally(failure -> unstarted(failure, key != null));
       isCalling = true;

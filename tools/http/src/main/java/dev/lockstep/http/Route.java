@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,7 @@ public final class Route {
     @Nullable Content reply;
     @Nullable Family family;
     @Nullable Function<Request, byte[]> keyedBy;
+    @Nullable UnaryOperator<byte[]> keyedHash;
     boolean isReadOnly;
     boolean isOpen;
     boolean takesRest;
@@ -201,6 +203,18 @@ public final class Route {
      */
     public Builder keyedBy(Function<Request, byte[]> meaning) {
       keyedBy = meaning;
+      return this;
+    }
+
+    /**
+     * The request holds something that the replicas must not learn. With an {@code Idempotency-Key}
+     * they would get its plain hash, against which they could test guesses.
+     *
+     * @param keyedHash a hash under a key that the replicas lack and all gateways of one identity
+     *     share, such as {@code ServiceProxy::keyedHash}
+     */
+    public Builder confidential(UnaryOperator<byte[]> keyedHash) {
+      this.keyedHash = keyedHash;
       return this;
     }
 

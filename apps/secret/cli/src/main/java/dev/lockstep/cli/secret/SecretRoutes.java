@@ -77,6 +77,7 @@ final class SecretRoutes {
                 "ETags of which the secret must have one, or * if it must have any value.")
             .header(IF_NONE_MATCH, "ETags that it must not have, or * if it must have no value.")
             .accepts(byte[].class)
+            .confidential(proxy::keyedHash)
             .returns(Shown.Secret.class)
             .returnsHeader("ETag", TAG)
             .blocking(explained(this::put)),
