@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -35,7 +36,7 @@ final class Claims {
   private final Set<Integer> plainReads = new HashSet<>();
 
   /** The claims of those that a {@link Renewal} has left out. */
-  private final Map<Integer, SqlCommand.Claim> leftOut = new TreeMap<>();
+  private final NavigableMap<Integer, SqlCommand.Claim> leftOut = new TreeMap<>();
 
   private boolean wrote;
 
@@ -91,7 +92,12 @@ final class Claims {
     if (!Arrays.equals(ResultHash.of(result.visible()), shown.get(index))) {
       return false;
     }
-    claims.set(index, new SqlCommand.Claim(step(index), ResultHash.of(result)));
+    byte[] hash = ResultHash.of(result);
+    // A later query may have shown the rows that this step wrote, and it is not repeated.
+    if (leftOut.higherKey(index) != null && !Arrays.equals(hash, claims.get(index).hash())) {
+      return false;
+    }
+    claims.set(index, new SqlCommand.Claim(step(index), hash));
     noteRows(index, result);
     return true;
   }

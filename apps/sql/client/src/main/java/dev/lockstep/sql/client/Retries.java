@@ -31,7 +31,9 @@ final class Retries {
 
   private static final SqlFailure NOTICEABLE =
       new SqlFailure(
-          "40001", 0, "the new master does not find what the last one showed; run it again");
+          "40001",
+          0,
+          "the transaction had to be repeated, and a statement gave another result; run it again");
 
   private final boolean readCommitted;
   private int timesBegunAgain;
