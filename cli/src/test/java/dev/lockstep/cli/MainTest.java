@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,6 +32,27 @@ class MainTest {
     assertThat(run("--help")).isZero();
     assertThat(out.toString()).contains("Usage: lockstep").contains("sim");
     assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
+  void helpHasEachCommandUnderOneHeading() {
+    run("--help");
+    assertThat(commandsIn(out.toString()))
+        .containsExactlyElementsOf(Main.commandLine().getSubcommands().keySet());
+    String[] sections = out.toString().split("\\R\\R");
+    assertThat(sections).hasSize(6);
+    assertThat(sections[4]).startsWith("Clients and applications:");
+    assertThat(commandsIn(sections[4]))
+        .as("a core command needs a place in HelpSection")
+        .isSubsetOf(Applications.all().stream().flatMap(each -> each.names().stream()).toList());
+  }
+
+  private static List<String> commandsIn(String help) {
+    return Pattern.compile("(?m)^  ([a-z][a-z-]*)")
+        .matcher(help)
+        .results()
+        .map(row -> row.group(1))
+        .toList();
   }
 
   @Test

@@ -35,11 +35,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -84,12 +82,6 @@ public final class Main implements Runnable {
           BackupCommand.class,
           RestoreCommand.class,
           CompletionCommand.class);
-
-  /** The order of the help. Other commands follow by name, and {@code completion} is last. */
-  private static final String ORDER =
-      "demo new init replica-keygen replica-tls-key manager-keygen passphrase client-cert"
-          + " client-revoke client-authority up status view leader trust down roll replay replica"
-          + " kv map log backup restore bench compare timeline torture soak sim plan lab";
 
   /** The exit code for a command that was understood but did not succeed. */
   public static final int FAILED = ExitCodes.FAILED;
@@ -154,6 +146,7 @@ public final class Main implements Runnable {
               .allMatch(Application::expandsArgumentFiles));
     }
     withErrorsReported(main);
+    HelpSection.install(main);
     Grammar.install(main.getCommandSpec());
     main.getSubcommands()
         .forEach(
@@ -177,17 +170,12 @@ public final class Main implements Runnable {
         return List.of(application.command(name));
       }
     }
-    Map<String, Class<?>> byName = new TreeMap<>();
+    Map<String, Class<?>> byName = new TreeMap<>(HelpSection.ORDER);
     COMMANDS.forEach(command -> byName.put(nameOf(command), command));
     for (Application application : Applications.all()) {
       application.names().forEach(each -> byName.put(each, application.command(each)));
     }
-    Class<?> last = byName.remove("completion");
-    List<Class<?>> all = new ArrayList<>();
-    Stream.of(ORDER.split(" ")).map(byName::remove).filter(Objects::nonNull).forEach(all::add);
-    all.addAll(byName.values());
-    all.add(last);
-    return all;
+    return List.copyOf(byName.values());
   }
 
   /** What the command of a class is called: {@code client-cert} is ClientCertCommand. */
