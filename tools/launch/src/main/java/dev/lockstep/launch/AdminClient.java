@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class AdminClient {
   private static final int TIMEOUT_MILLIS = 2_000;
+
+  /** A replica keeps this file of its data folder open. */
+  private static final String LOCK = "lock";
 
   private AdminClient() {}
 
@@ -71,6 +75,37 @@ public final class AdminClient {
 
   /** Asks a replica. Connecting and reading each time out after 2 s. */
   public static Answer status(ReplicaDirectory replica) throws IOException {
+    Answer answer = statusOfAnyCopy(replica);
+    return isOfAnotherCopy(answer, replica)
+        ? new Answer(
+            null,
+            "port %d answers for another copy of this folder"
+                .formatted(replica.settings().adminPort()))
+        : answer;
+  }
+
+  /**
+   * Throws if the replica runs from another copy of its folder. A second process would fail at the
+   * ports, but might first empty a database that both name.
+   */
+  public static void refuseCopy(ReplicaDirectory replica) throws IOException {
+    if (isOfAnotherCopy(statusOfAnyCopy(replica), replica)) {
+      throw new IOException(
+          "replica %d already runs from another copy of %s; use that folder, or stop it there first"
+              .formatted(replica.settings().id(), replica.path()));
+    }
+  }
+
+  private static boolean isOfAnotherCopy(Answer answer, ReplicaDirectory replica) {
+    JsonNode status = answer.statusOrNull();
+    Optional<Path> data = replica.settings().data();
+    return status != null
+        && data.isPresent()
+        && ProcessTable.holdsAnother(status.path("process").asLong(-1), data.get().resolve(LOCK));
+  }
+
+  /** As {@link #status}, but the replica may run from another copy of its folder. */
+  public static Answer statusOfAnyCopy(ReplicaDirectory replica) throws IOException {
     ReplicaSettings settings = replica.settings();
     HttpURLConnection connection;
     try {

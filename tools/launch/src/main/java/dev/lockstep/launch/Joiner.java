@@ -177,7 +177,7 @@ public final class Joiner {
     group.say("Replica %d: started as process %d", id, process.handle().pid());
     long deadline = deadline();
     while (!AdminClient.status(replica).isOf(process.handle())) {
-      if (!process.handle().isAlive() || System.nanoTime() > deadline) {
+      if (!ProcessTable.isRunning(process.handle()) || System.nanoTime() > deadline) {
         throw new GroupException(
             "replica %d does not start; fix the cause and run this command again. The last line in %s: %s"
                 .formatted(id, spec.logFile(), process.lastLine()));

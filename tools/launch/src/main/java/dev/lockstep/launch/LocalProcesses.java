@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -43,6 +44,11 @@ public final class LocalProcesses {
    */
   public boolean up(List<ProcessSpec> processes, Duration timeout)
       throws IOException, InterruptedException {
+    for (ProcessSpec process : processes) {
+      if (!process.probe().isRetired() && launcher.find(process).isEmpty()) {
+        process.probe().checkStart();
+      }
+    }
     List<RunningProcess> waiting = new ArrayList<>();
     for (ProcessSpec process : processes) {
       if (process.probe().isRetired()) {
@@ -100,7 +106,7 @@ public final class LocalProcesses {
     ProcessSpec spec = process.spec();
     Readiness readiness = spec.probe().check(process);
     // Read before isRetired: a replica that retires writes its notice, and then exits.
-    boolean alive = process.handle().isAlive();
+    boolean alive = ProcessTable.isRunning(process.handle());
     if (spec.probe().isRetired()) {
       return Optional.of(new ProcessEvent(spec, Kind.RETIRED, ""));
     }
@@ -177,13 +183,20 @@ public final class LocalProcesses {
   }
 
   private static boolean exits(ProcessHandle process, long nanos) throws InterruptedException {
-    try {
-      process.onExit().get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return !process.isAlive();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("cannot wait for a process to exit", e);
+    long began = System.nanoTime();
+    Future<ProcessHandle> exit = process.onExit();
+    while (true) {
+      try {
+        exit.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return true;
+      } catch (TimeoutException e) {
+        boolean runs = ProcessTable.isRunning(process);
+        if (!runs || System.nanoTime() - began >= nanos) {
+          return !runs;
+        }
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("cannot wait for a process to exit", e);
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.lockstep.launch;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -24,11 +25,8 @@ public record PidFile(Path path) {
   private static final Duration SAME_START = Duration.ofSeconds(5);
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
-  /** Of {@code /proc/PID/stat}, counted from behind the name, which may hold anything. */
-  private static final int START_TICKS = 19;
-
   /**
-   * The process, if it runs.
+   * The process, if it runs, and this file is not a copy from the folder of that process.
    *
    * @throws IOException with one sentence if the file says nothing that makes sense
    */
@@ -41,14 +39,32 @@ public record PidFile(Path path) {
     }
     try {
       return ProcessHandle.of(Long.parseLong(words[0]))
-          .filter(ProcessHandle::isAlive)
+          .filter(ProcessTable::isRunning)
           .filter(
               words.length == 3
                   ? process -> start(process).equals(words[1] + " " + words[2])
-                  : startedAround(Long.parseLong(words[words.length - 1])));
+                  : startedAround(Long.parseLong(words[words.length - 1])))
+          .filter(process -> !isCopy(process));
     } catch (NumberFormatException e) {
       throw new IOException(
           path + " is damaged; stop the process manually, and remove the file", e);
+    }
+  }
+
+  private boolean isCopy(ProcessHandle process) {
+    try {
+      Optional<Path> home = ProcessTable.folders(process).filter(this::isAlsoIn).findFirst();
+      return home.isPresent() && !Files.isSameFile(home.get(), path.resolveSibling("."));
+    } catch (IOException | InvalidPathException e) {
+      return false;
+    }
+  }
+
+  private boolean isAlsoIn(Path folder) {
+    try {
+      return Files.mismatch(path, folder.resolve(path.getFileName())) < 0;
+    } catch (IOException e) {
+      return false;
     }
   }
 
@@ -65,9 +81,9 @@ public record PidFile(Path path) {
   /** When it started, in words that are its own as long as it lives. */
   private static String start(ProcessHandle process) {
     try {
-      String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
-      String[] behindName = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-      return Files.readString(BOOT).strip() + " " + behindName[START_TICKS];
+      return Files.readString(BOOT).strip()
+          + " "
+          + ProcessTable.stat(process)[ProcessTable.START_TICKS];
     } catch (IOException | RuntimeException e) {
       // No Linux, or the process is gone.
       return Long.toString(process.info().startInstant().orElseGet(Instant::now).toEpochMilli());

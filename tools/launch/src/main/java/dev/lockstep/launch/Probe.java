@@ -10,6 +10,9 @@ public interface Probe {
   /** Called repeatedly after a start, until the result is not {@link Readiness.State#WAITING}. */
   Readiness check(RunningProcess process) throws IOException;
 
+  /** Called before any process is started. Throws if this one must not be. */
+  default void checkStart() throws IOException {}
+
   /** Whether the process has left its group for good and must not be started. */
   default boolean isRetired() {
     return false;

@@ -37,6 +37,11 @@ record ReplicaProbe(ReplicaDirectory replica, boolean mustBeHealthy, @Nullable S
   }
 
   @Override
+  public void checkStart() throws IOException {
+    AdminClient.refuseCopy(replica);
+  }
+
+  @Override
   public boolean isRetired() {
     return replica.isRetired();
   }

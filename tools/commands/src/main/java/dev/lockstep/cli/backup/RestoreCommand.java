@@ -17,6 +17,7 @@ import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReleaseMark;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
@@ -307,7 +308,9 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       ReplicaDirectory replica = ReplicaDirectory.open(target.replica(id));
       LocalReplica local = new LocalReplica(replica);
-      if (local.process().isPresent() || local.isInUse() || local.ask().statusOrNull() != null) {
+      if (local.process().isPresent()
+          || local.isInUse()
+          || AdminClient.statusOfAnyCopy(replica).statusOrNull() != null) {
         throw new IOException(
             "replica " + id + " is running; stop all replicas of the group first");
       }

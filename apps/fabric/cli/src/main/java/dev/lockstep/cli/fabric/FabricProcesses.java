@@ -1,7 +1,9 @@
 package dev.lockstep.cli.fabric;
 
 import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.Probe;
 import dev.lockstep.launch.ProcessLog;
 import dev.lockstep.launch.ProcessSpec;
@@ -64,6 +66,13 @@ final class FabricProcesses {
       return ready >= (isNode && FabricFolder.hasFrontend(folder) ? 2 : 1)
           ? new Readiness(Readiness.State.READY, "ready")
           : new Readiness(Readiness.State.WAITING, "is not ready");
+    }
+
+    @Override
+    public void checkStart() throws IOException {
+      if (isNode) {
+        AdminClient.refuseCopy(ReplicaDirectory.openWithoutKeys(folder));
+      }
     }
 
     @Override

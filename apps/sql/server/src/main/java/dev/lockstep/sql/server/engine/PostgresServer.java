@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -175,10 +176,25 @@ public final class PostgresServer implements AutoCloseable {
    * @return empty if it does not run
    */
   public static Optional<ProcessHandle> process(Path folder) throws IOException {
+    return processIn(place(folder).resolve("data"));
+  }
+
+  /** A copy of a server's files names that server too, so ask where the process works. */
+  private static Optional<ProcessHandle> processIn(Path data) throws IOException {
     try {
-      String lines = Files.readString(place(folder).resolve("data").resolve("postmaster.pid"));
-      return ProcessHandle.of(Long.parseLong(lines.lines().findFirst().orElse("").strip()));
-    } catch (NoSuchFileException | NumberFormatException e) {
+      String[] lines =
+          new String(Files.readAllBytes(data.resolve("postmaster.pid")), StandardCharsets.UTF_8)
+              .split("\n", -1);
+      long pid = Long.parseLong(lines[0].strip());
+      Optional<Path> home =
+          Stream.concat(Stream.of("/proc/" + pid + "/cwd"), Stream.of(lines).skip(1).limit(1))
+              .map(Path::of)
+              .filter(Files::exists)
+              .findFirst();
+      return home.isEmpty() || Files.isSameFile(home.get(), data)
+          ? ProcessHandle.of(pid)
+          : Optional.empty();
+    } catch (NoSuchFileException | NumberFormatException | InvalidPathException e) {
       return Optional.empty();
     }
   }
@@ -192,7 +208,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private void removeOld() throws IOException {
-    if (Files.exists(folder.resolve("data").resolve("postmaster.pid"))) {
+    if (processIn(folder.resolve("data")).isPresent()) {
       try {
         run("pg_ctl", "-D", data(), "-m", "immediate", "stop");
       } catch (IOException e) {

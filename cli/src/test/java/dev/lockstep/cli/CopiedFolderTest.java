@@ -1,0 +1,27 @@
+package dev.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.lockstep.cli.fixtures.GroupTest;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@EnabledOnOs(OS.LINUX)
+@Tag("integration")
+class CopiedFolderTest extends GroupTest {
+  @Test
+  void aCopyDoesNotTakeTheRunningReplicaForItsOwn() throws Exception {
+    group.ok("init @g --replicas 1 --base-port " + group.basePort());
+    group.ok("up @g --service kv");
+    group.copy("g", "copy");
+    var status = group.run("status @copy");
+    assertThat(status.code()).isOne();
+    assertThat(status.out()).contains("0 of 1", "another copy");
+    assertThat(group.refused("up @copy")).contains("already runs from another copy");
+    Files.createSymbolicLink(group.path("link"), group.path("g"));
+    group.ok("status @link");
+  }
+}
