@@ -8,6 +8,7 @@ import dev.lockstep.crypto.NoteKey;
 import dev.lockstep.crypto.ReplicaSigner;
 import dev.lockstep.network.wire.DirectQuery;
 import dev.lockstep.network.wire.HealthQuery;
+import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.network.wire.ServiceRange;
 import dev.lockstep.protocol.bytes.Bytes;
@@ -107,6 +108,7 @@ final class DirectQueryServer {
       return service instanceof DirectQueries
               || asks(query, RulesQuery.QUESTION)
               || asks(query, HealthQuery.QUESTION)
+              || asks(query, ProgressQuery.QUESTION)
               || asks(query, ServiceRange.QUESTION)
           ? null
           : "its service answers no direct queries";
@@ -137,6 +139,9 @@ final class DirectQueryServer {
         return;
       } else if (asks(query, HealthQuery.QUESTION)) {
         finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, status.summary(core).encode()));
+        return;
+      } else if (asks(query, ProgressQuery.QUESTION)) {
+        finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, status.progress().encode()));
         return;
       } else if (asks(query, ServiceRange.QUESTION)) {
         finish(

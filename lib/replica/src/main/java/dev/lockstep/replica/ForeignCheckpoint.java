@@ -209,7 +209,7 @@ final class ForeignCheckpoint {
 
   /** False if it is not a state of the service, or damaged. */
   private boolean restore(CheckpointReader checkpoint, Restoring service) throws IOException {
-    CheckpointContent content = new CheckpointContent(checkpoint.content());
+    CheckpointContent content = new CheckpointContent(StepLog.content(checkpoint, LOG));
     long at = checkpoint.manifest().instance();
     try {
       service.from(content);

@@ -19,7 +19,6 @@ final class LogReplay {
   private static final int PART_INSTANCES = 32;
   private static final int PART_BYTES = 4 << 20;
   private static final long LOOK_MILLIS = 100;
-  private static final long NEWS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final int self;
   private final VoteLog log;
@@ -44,17 +43,27 @@ final class LogReplay {
   void run(long covered, BiConsumer<List<Record.Decided>, Runnable> core)
       throws IOException, InterruptedException {
     long last = log.readableUpTo(covered);
-    long toldAt = System.nanoTime();
+    StepLog replayed =
+        new StepLog(
+            done ->
+                LOG.info(
+                    "replica {} instance {}: replaying its log up to {}, {} of {} decisions",
+                    self,
+                    covered + done,
+                    last,
+                    done,
+                    last - covered));
     int underWay = 0;
     for (long next = covered + 1; next <= last; next += underWay) {
       List<Record.Decided> part = readPart(log, next, last);
       await(underWay);
-      core.accept(part, executed::release);
+      core.accept(
+          part,
+          () -> {
+            replayed.add(1);
+            executed.release();
+          });
       underWay = part.size();
-      if (System.nanoTime() - toldAt > NEWS_NANOS) {
-        toldAt = System.nanoTime();
-        LOG.info("replica {} instance {}: replaying its log up to {}", self, next, last);
-      }
     }
     await(underWay);
   }

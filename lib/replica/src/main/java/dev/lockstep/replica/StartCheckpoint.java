@@ -46,7 +46,7 @@ final class StartCheckpoint {
       stored.restore(checkpoint);
       return;
     }
-    InputStream content = checkpoint.content();
+    InputStream content = StepLog.content(checkpoint, LOG);
     state.restore(content);
     if (content.read() >= 0) {
       throw new IOException("it did not read to the end");

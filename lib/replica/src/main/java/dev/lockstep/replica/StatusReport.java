@@ -3,6 +3,7 @@ package dev.lockstep.replica;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.Durability;
 import dev.lockstep.network.wire.HealthQuery;
+import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.protocol.replica.CoreStatus;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.protocol.replica.transfer.TransferStatus;
@@ -80,6 +81,18 @@ final class StatusReport {
             .distinct()
             .map(Condition::label)
             .toList());
+  }
+
+  /** For a manager who waits for this replica. On the protocol loop. */
+  ProgressQuery progress() {
+    ReplicaStatus now = now();
+    TransferStatus transfer = now.transfer();
+    return new ProgressQuery(
+        now.lastDelivered(),
+        now.lag(),
+        transfer.phase().name().toLowerCase(Locale.ROOT),
+        transfer.piecesDone(),
+        transfer.pieces());
   }
 
   /** If the protocol thread does not answer within two seconds, the replica is stopped. */

@@ -17,7 +17,6 @@ import dev.lockstep.storage.rolling.RollingStore;
 import dev.lockstep.storage.rolling.SegmentQueue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -107,7 +106,7 @@ final class StoredState implements Recoverable {
     if (RollingContent.isRolling(checkpoint.content())) {
       store.restore(manifest.instance(), manifest.pieces(), service::restore);
     } else {
-      restore(new Reporting(checkpoint.content(), manifest.totalBytes()));
+      restore(StepLog.content(checkpoint, LOG));
     }
   }
 
@@ -126,31 +125,6 @@ final class StoredState implements Recoverable {
     service.restore(in);
     if (in.read() >= 0) {
       throw new IOException("the service did not read its snapshot to the end");
-    }
-  }
-
-  private final class Reporting extends FilterInputStream {
-    private final long total;
-    private long done;
-
-    Reporting(InputStream in, long total) {
-      super(in);
-      this.total = total;
-    }
-
-    @Override
-    public int read(byte[] target, int from, int length) throws IOException {
-      int count = super.read(target, from, length);
-      done += Math.max(0, count);
-      if (System.nanoTime() - toldAt > NEWS_NANOS) {
-        toldAt = System.nanoTime();
-        LOG.info(
-            "replica {}: moved {} of {} MiB of a snapshot into its store",
-            self,
-            done >> 20,
-            total >> 20);
-      }
-      return count;
     }
   }
 

@@ -61,6 +61,11 @@ public final class CheckpointReader implements Closeable {
 
   /** The content from its beginning, piece by piece, each verified before it is given out. */
   public InputStream content() {
+    return content(() -> {});
+  }
+
+  /** The same, with a call for each piece that is begun. */
+  public InputStream content(Runnable onPiece) {
     return new InputStream() {
       private byte[] piece = new byte[0];
       private int position;
@@ -88,6 +93,7 @@ public final class CheckpointReader implements Closeable {
       private boolean fill() throws IOException {
         if (position == piece.length && next < manifest.pieces().size()) {
           piece = piece(next++);
+          onPiece.run();
           position = 0;
         }
         return position < piece.length;

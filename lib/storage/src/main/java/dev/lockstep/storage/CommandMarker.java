@@ -69,13 +69,22 @@ public final class CommandMarker {
    * invalid.
    */
   public static Optional<RunningCommand> read(Path directory) throws IOException {
+    return copyOf(directory).flatMap(CommandMarker::running);
+  }
+
+  /** The instance of the command that began last, also if it has ended. */
+  public static Optional<Long> lastInstance(Path directory) throws IOException {
+    return copyOf(directory).map(marker -> marker.bytes.getLong(INSTANCE));
+  }
+
+  private static Optional<CommandMarker> copyOf(Path directory) throws IOException {
     if (!Files.isReadable(directory.resolve(FILE))) {
       return Optional.empty();
     }
     try (InputStream in = Files.newInputStream(directory.resolve(FILE))) {
       ByteBuffer found = ByteBuffer.wrap(in.readNBytes(BYTES));
       return found.capacity() == BYTES && found.getInt(0) == VERSION
-          ? new CommandMarker(found).running()
+          ? Optional.of(new CommandMarker(found))
           : Optional.empty();
     }
   }

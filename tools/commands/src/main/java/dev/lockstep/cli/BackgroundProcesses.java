@@ -72,7 +72,7 @@ public final class BackgroundProcesses {
       case STARTED -> "started as process " + detail;
       case ALREADY_RUNNING -> "runs already as process " + detail;
       case WAITING -> "not yet; its last line: " + detail;
-      case READY, WRONG -> detail;
+      case READY, WRONG, ADVANCING -> detail;
       case EXITED -> "ENDED; the last line in " + log + ": " + detail;
       case TIMED_OUT -> detail + "; see " + log;
       case STOPPED -> "ended";

@@ -138,7 +138,8 @@ public final class LocalReplica {
     }
   }
 
-  Path log() {
+  /** Where the process that is started from here logs. */
+  public Path log() {
     return spec().logFile();
   }
 

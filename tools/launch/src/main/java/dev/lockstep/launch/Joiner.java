@@ -7,6 +7,7 @@ import dev.lockstep.config.Contact;
 import dev.lockstep.config.Durability;
 import dev.lockstep.config.Owner;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.ReplicaLog;
@@ -16,8 +17,11 @@ import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -175,9 +179,12 @@ public final class Joiner {
     }
     RunningProcess process = processes.start(spec);
     group.say("Replica %d: started as process %d", id, process.handle().pid());
-    long deadline = deadline();
+    ProgressWatch watch = watch();
     while (!AdminClient.status(replica).isOf(process.handle())) {
-      if (!ProcessTable.isRunning(process.handle()) || System.nanoTime() > deadline) {
+      watch
+          .look(spec.logFile(), List.of())
+          .ifPresent(news -> group.say("Replica %d: %s", id, news));
+      if (!ProcessTable.isRunning(process.handle()) || watch.hasStalled()) {
         throw new GroupException(
             "replica %d does not start; fix the cause and run this command again. The last line in %s: %s"
                 .formatted(id, spec.logFile(), process.lastLine()));
@@ -200,8 +207,8 @@ public final class Joiner {
     awaitReady();
   }
 
-  private long deadline() {
-    return System.nanoTime() + TimeUnit.SECONDS.toNanos(group.timeoutSeconds());
+  private ProgressWatch watch() {
+    return new ProgressWatch(Duration.ofSeconds(group.timeoutSeconds()));
   }
 
   /** Makes it a learner. */
@@ -212,36 +219,55 @@ public final class Joiner {
     }
   }
 
-  /** Waits until it has the state of the group. */
+  /** Waits until it has the state of the group, for as long as it advances. */
   public void awaitReady() throws IOException, InterruptedException {
-    long deadline = deadline();
+    ProgressWatch watch = watch();
     while (!group.manager().view().contains(id)) {
       try {
         group.manager().awaitReady(id, Math.min(PROGRESS_SECONDS, group.timeoutSeconds()));
         group.say("Replica %d: has the state", id);
         return;
       } catch (TimeoutException e) {
-        if (System.nanoTime() > deadline) {
+        String progress = look(watch);
+        if (watch.hasStalled()) {
           throw new GroupException(
-              "replica %d has not caught up after %d s and stays a learner; run this command again to continue"
-                  .formatted(id, group.timeoutSeconds()));
+              "replica %d has not caught up after %s and stays a learner; run this command again to continue"
+                  .formatted(id, watch.standstill()));
         }
-        group.say("Replica %d: %s", id, progress());
+        group.say("Replica %d: %s", id, progress);
       }
     }
   }
 
-  private String progress() throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return "catches up";
+  /** Returns what to tell the operator. */
+  private String look(ProgressWatch watch) throws IOException {
+    Path log = folder.resolve("replica.log");
+    boolean isHere = Files.isDirectory(folder);
+    JsonNode status = isHere ? AdminClient.status(directory()).statusOrNull() : null;
+    return (status == null
+            ? watch.hear(log, askProgress())
+            : watch.look(log, Progress.inStatus(status)))
+        .orElse("has not caught up yet" + (isHere ? "; its log is " + log : ""));
+  }
+
+  /** Empty if it does not answer, or runs an earlier release. */
+  private List<Progress> askProgress() {
+    if (group.manager().view().anyOrNull(id) == null) {
+      return List.of();
     }
-    ReplicaDirectory replica = directory();
-    JsonNode status = AdminClient.status(replica).statusOrNull();
-    if (status == null) {
-      return "does not answer yet; its log is " + ReplicaProcesses.existing(replica).logFile();
+    try {
+      Optional<ProgressQuery> answer =
+          ProgressQuery.decode(
+              group
+                  .proxy()
+                  .askOne(id, ProgressQuery.QUESTION.array())
+                  .orTimeout(1, TimeUnit.SECONDS)
+                  .join());
+
+      return answer.map(Progress::of).orElse(List.of());
+    } catch (CompletionException e) {
+      return List.of();
     }
-    return "at instance %d, behind by %s"
-        .formatted(status.path("lastDelivered").asLong(), status.path("lag").asText("?"));
   }
 
   /** Gives it a vote. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Starts, awaits and stops background processes. They need not belong to one group. */
@@ -23,10 +25,16 @@ public final class LocalProcesses {
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Launcher launcher;
+  private final LongSupplier nanos;
   private final Consumer<ProcessEvent> listener;
 
   /** The listener is called on the caller's thread. */
   public LocalProcesses(Launcher launcher, Consumer<ProcessEvent> listener) {
+    this(launcher, listener, System::nanoTime);
+  }
+
+  LocalProcesses(Launcher launcher, Consumer<ProcessEvent> listener, LongSupplier nanos) {
+    this.nanos = nanos;
     this.launcher = launcher;
     this.listener = listener;
   }
@@ -37,9 +45,10 @@ public final class LocalProcesses {
   }
 
   /**
-   * Starts the processes that do not run, and waits for all. A process that is not ready in time
-   * keeps running.
+   * Starts the processes that do not run, and waits for all. A process that is given up keeps
+   * running.
    *
+   * @param timeout the longest time in which none of them advances
    * @return whether all are ready or retired
    */
   public boolean up(List<ProcessSpec> processes, Duration timeout)
@@ -75,25 +84,46 @@ public final class LocalProcesses {
 
   private boolean await(List<RunningProcess> waiting, Duration timeout)
       throws IOException, InterruptedException {
-    long began = System.nanoTime();
-    long reported = began;
+    ProgressWatch watch = new ProgressWatch(timeout, nanos);
+    Map<RunningProcess, Long> reportedAt = new HashMap<>();
     boolean all = true;
     while (!waiting.isEmpty()) {
-      long now = System.nanoTime();
-      boolean isLast = now - began >= timeout.toNanos();
-      boolean reports = now - reported > PROGRESS_NANOS;
-      reported = reports ? now : reported;
+      List<ProcessEvent> timeouts = new ArrayList<>();
+      // Asked before the round too, because slow probes must not use up the time of the others.
+      boolean hadStalled = watch.hasStalled();
       for (RunningProcess process : List.copyOf(waiting)) {
-        Optional<ProcessEvent> outcome = outcome(process, isLast, timeout);
+        ProcessSpec spec = process.spec();
+        Readiness readiness = spec.probe().check(process);
+        Optional<ProcessEvent> outcome = outcome(process, readiness);
         if (outcome.isPresent()) {
           waiting.remove(process);
+          watch.advance();
           listener.accept(outcome.get());
           all &= outcome.get().kind() == Kind.READY || outcome.get().kind() == Kind.RETIRED;
-        } else if (reports) {
-          report(process.spec(), Kind.WAITING, process.lastLine());
+          continue;
         }
+        long now = nanos.getAsLong();
+        Optional<String> news = watch.look(spec.logFile(), readiness.progress());
+        if (news.isPresent()
+            || now - reportedAt.computeIfAbsent(process, any -> now) > PROGRESS_NANOS) {
+          reportedAt.put(process, now);
+          report(
+              spec,
+              news.isPresent() ? Kind.ADVANCING : Kind.WAITING,
+              news.orElse(process.lastLine()));
+        }
+        String cause = readiness.cause().isEmpty() ? "" : " (" + readiness.cause() + ")";
+        timeouts.add(
+            new ProcessEvent(
+                spec,
+                Kind.TIMED_OUT,
+                readiness.description() + " after " + watch.standstill() + cause));
       }
       if (!waiting.isEmpty()) {
+        if (hadStalled && watch.hasStalled()) {
+          timeouts.forEach(listener);
+          return false;
+        }
         Thread.sleep(POLL_MILLIS);
       }
     }
@@ -101,10 +131,9 @@ public final class LocalProcesses {
   }
 
   /** Empty while the process is worth waiting for. */
-  private static Optional<ProcessEvent> outcome(
-      RunningProcess process, boolean isLast, Duration timeout) throws IOException {
+  private static Optional<ProcessEvent> outcome(RunningProcess process, Readiness readiness)
+      throws IOException {
     ProcessSpec spec = process.spec();
-    Readiness readiness = spec.probe().check(process);
     // Read before isRetired: a replica that retires writes its notice, and then exits.
     boolean alive = ProcessTable.isRunning(process.handle());
     if (spec.probe().isRetired()) {
@@ -118,12 +147,7 @@ public final class LocalProcesses {
       Kind kind = readiness.state() == Readiness.State.READY ? Kind.READY : Kind.WRONG;
       return Optional.of(new ProcessEvent(spec, kind, readiness.description()));
     }
-    if (!isLast) {
-      return Optional.empty();
-    }
-    String cause = readiness.cause().isEmpty() ? "" : " (" + readiness.cause() + ")";
-    String detail = readiness.description() + " after " + timeout.toSeconds() + " s" + cause;
-    return Optional.of(new ProcessEvent(spec, Kind.TIMED_OUT, detail));
+    return Optional.empty();
   }
 
   /**

@@ -17,7 +17,7 @@ public record ProcessEvent(ProcessSpec process, Kind kind, String detail) {
     STARTED,
     /** The detail is the process id. */
     ALREADY_RUNNING,
-    /** Sent every 10 s. The detail is the last line of its log. */
+    /** Sent after 10 s without another event. The detail is the last line of its log. */
     WAITING,
     /** The detail is the probe's description. */
     READY,
@@ -31,6 +31,8 @@ public record ProcessEvent(ProcessSpec process, Kind kind, String detail) {
     KILLED,
     NOT_RUNNING,
     /** Something else started it, so it is not stopped. The detail is its process id, if known. */
-    UNMANAGED
+    UNMANAGED,
+    /** Sent every few seconds while its start advances. The detail says how far it is. */
+    ADVANCING
   }
 }

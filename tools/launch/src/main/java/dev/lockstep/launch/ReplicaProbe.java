@@ -33,7 +33,10 @@ record ReplicaProbe(ReplicaDirectory replica, boolean mustBeHealthy, @Nullable S
     }
     String stranger = answer.strangerOrNull();
     return new Readiness(
-        State.WAITING, "does not take part", stranger == null ? answer.hindrances() : stranger);
+        State.WAITING,
+        "does not take part",
+        stranger == null ? answer.hindrances() : stranger,
+        Progress.inStatus(answer.statusOrNull()));
   }
 
   @Override

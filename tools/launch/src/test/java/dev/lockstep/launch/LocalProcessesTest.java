@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -76,8 +78,32 @@ class LocalProcessesTest {
     assertThat(processes.up(List.of(silent), Duration.ZERO)).isFalse();
     assertThat(events)
         .last()
-        .isEqualTo(new ProcessEvent(silent, Kind.TIMED_OUT, "is not ready after 0 s (no line)"));
+        .isEqualTo(
+            new ProcessEvent(
+                silent, Kind.TIMED_OUT, "is not ready after 0 s without progress (no line)"));
     assertThat(processes.find(silent)).isPresent();
+  }
+
+  @Test
+  void waitsForAllWhileOneAdvances() throws Exception {
+    AtomicLong minutes = new AtomicLong();
+    Probe needsQuorum =
+        process ->
+            new Readiness(minutes.get() < 4 ? Readiness.State.WAITING : Readiness.State.READY, "");
+    Probe replays =
+        process -> {
+          long done = minutes.incrementAndGet();
+          return new Readiness(
+              needsQuorum.check(process).state(),
+              "",
+              "",
+              List.of(new Progress("replay", done, 4, done + " of 4")));
+        };
+    List<ProcessSpec> two = List.of(spec("a", SERVES, needsQuorum), spec("b", SERVES, replays));
+    LocalProcesses timed =
+        new LocalProcesses(new Shell(), events::add, () -> TimeUnit.MINUTES.toNanos(minutes.get()));
+    assertThat(timed.up(two, LONG)).isTrue();
+    assertThat(events).contains(new ProcessEvent(two.get(1), Kind.ADVANCING, "3 of 4"));
   }
 
   @Test

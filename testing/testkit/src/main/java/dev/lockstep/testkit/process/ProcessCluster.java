@@ -12,6 +12,7 @@ import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.crypto.ClientCredentials;
 import dev.lockstep.crypto.ReplicaCredentials;
 import dev.lockstep.launch.JavaCommand;
+import dev.lockstep.launch.ProgressWatch;
 import dev.lockstep.network.Transports;
 import dev.lockstep.protocol.replica.ReplicaConfig;
 import dev.lockstep.protocol.view.Limits;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +90,9 @@ public final class ProcessCluster implements AutoCloseable {
 
   private static final Duration START = Duration.ofSeconds(120);
   private static final long POLL_MILLIS = 50;
+
+  /** Few, because a look at a paused replica takes seconds. */
+  private static final int LOOKS_PER_TIMEOUT = 10;
 
   private final ClusterDirectory directory;
   private final ClusterKeys keys;
@@ -339,30 +344,20 @@ public final class ProcessCluster implements AutoCloseable {
     deleteTree(directory.replica(id).resolve("data"));
   }
 
-  /** Waits until a replica takes part. */
+  /**
+   * Waits until a replica takes part.
+   *
+   * @param within the longest time without {@linkplain ProgressWatch progress}
+   */
   public void awaitHealthy(int id, Duration within) throws IOException {
-    ReplicaHandle replica = replicas.get(id);
-    long deadline = System.nanoTime() + within.toNanos();
-    while (!replica.isHealthy()) {
-      if (!replica.isRunning()) {
-        throw new IOException("replica " + id + " has ended; its log:\n" + replica.logTail());
-      }
-      if (System.nanoTime() > deadline) {
-        throw new IOException(
-            "replica "
-                + id
-                + " is not healthy after "
-                + within.toSeconds()
-                + " s: "
-                + replica.status().map(ReplicaHandle.Status::json).orElse("no status")
-                + "; its log:\n"
-                + replica.logTail());
-      }
-      pauseBriefly();
-    }
+    await(replicas.get(id), ReplicaHandle::isHealthy, "is not healthy", within);
   }
 
-  /** Waits until a replica has delivered at least what the one that is furthest ahead has now. */
+  /**
+   * Waits until a replica has delivered at least what the one that is furthest ahead has now.
+   *
+   * @param within the longest time without {@linkplain ProgressWatch progress}
+   */
   public void awaitCaughtUp(int id, Duration within) throws IOException {
     long target =
         replicas.stream()
@@ -371,21 +366,39 @@ public final class ProcessCluster implements AutoCloseable {
             .mapToLong(ReplicaHandle.Status::lastDelivered)
             .max()
             .orElseThrow(() -> new IOException("no replica reports its last instance"));
-    long deadline = System.nanoTime() + within.toNanos();
-    while (replicas.get(id).status().map(ReplicaHandle.Status::lastDelivered).orElse(-1L)
-        < target) {
-      if (System.nanoTime() > deadline) {
+    await(
+        replicas.get(id),
+        replica -> replica.status().filter(now -> now.lastDelivered() >= target).isPresent(),
+        "has not delivered " + target,
+        within);
+  }
+
+  private void await(
+      ReplicaHandle replica, Predicate<ReplicaHandle> isDone, String otherwise, Duration within)
+      throws IOException {
+    ProgressWatch watch = new ProgressWatch(within);
+    long lookedAt = System.nanoTime();
+    while (!isDone.test(replica)) {
+      if (!replica.isRunning()) {
         throw new IOException(
-            "replica "
-                + id
-                + " has not delivered "
-                + target
-                + " after "
-                + within.toSeconds()
-                + " s: "
-                + replicas.get(id).status().map(ReplicaHandle.Status::json).orElse("no status")
-                + "; its log:\n"
-                + replicas.get(id).logTail());
+            "replica " + replica.id() + " has ended; its log:\n" + replica.logTail());
+      }
+      if (watch.hasStalled()) {
+        throw new IOException(
+            "replica %d %s after %s: %s; its log:\n%s"
+                .formatted(
+                    replica.id(),
+                    otherwise,
+                    watch.standstill(),
+                    replica.status().map(ReplicaHandle.Status::json).orElse("no status"),
+                    replica.logTail()));
+      }
+      if (System.nanoTime() - lookedAt > within.toNanos() / LOOKS_PER_TIMEOUT) {
+        // It may be waiting for the others.
+        for (ReplicaHandle each : replicas) {
+          watch.look(each.logFile(), each.progress());
+        }
+        lookedAt = System.nanoTime();
       }
       pauseBriefly();
     }

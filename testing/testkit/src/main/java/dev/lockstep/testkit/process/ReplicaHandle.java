@@ -2,7 +2,9 @@ package dev.lockstep.testkit.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.lockstep.launch.Progress;
 import dev.lockstep.report.ProcessUsage;
+import dev.lockstep.storage.CommandMarker;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -31,6 +33,7 @@ public final class ReplicaHandle {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(ANSWER).build();
 
   private Process process;
+  private volatile boolean hasAnswered;
 
   /** What a replica says of itself at {@code /status}. */
   public record Status(
@@ -60,6 +63,7 @@ public final class ReplicaHandle {
     if (isRunning()) {
       throw new IllegalStateException("replica " + id + " runs already");
     }
+    hasAnswered = false;
     File log = logFile().toFile();
     process =
         new ProcessBuilder(command)
@@ -141,6 +145,20 @@ public final class ReplicaHandle {
   /** What it says of itself; empty if it does not answer. */
   public Optional<Status> status() {
     return get("/status").map(HttpResponse::body).map(ReplicaHandle::parse);
+  }
+
+  /** Its logging is the test's own, so a replay is followed by the command that it executes. */
+  List<Progress> progress() throws IOException {
+    Optional<Status> status = status();
+    if (status.isPresent()) {
+      hasAnswered = true;
+      return Progress.inStatus(JSON.readTree(status.get().json()));
+    }
+    return hasAnswered
+        ? List.of()
+        : CommandMarker.lastInstance(folder.resolve("data")).stream()
+            .map(instance -> new Progress("replay", instance, Long.MAX_VALUE, "replays its log"))
+            .toList();
   }
 
   private static Status parse(String json) {

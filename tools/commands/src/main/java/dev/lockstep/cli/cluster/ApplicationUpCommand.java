@@ -26,7 +26,7 @@ public abstract class ApplicationUpCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       converter = Quantities.Seconds.class,
-      description = "How long to wait until all are ready (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait while none makes progress (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
   @Spec private CommandSpec spec;

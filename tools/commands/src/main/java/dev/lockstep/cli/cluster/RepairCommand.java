@@ -65,7 +65,8 @@ public final class RepairCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = Quantities.Seconds.class,
       defaultValue = "600",
-      description = "How long to wait for each replica (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait for a replica that makes no progress (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
   @Spec private CommandSpec spec;

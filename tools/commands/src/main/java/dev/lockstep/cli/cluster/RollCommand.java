@@ -18,6 +18,8 @@ import dev.lockstep.config.Units;
 import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.LocalProcesses;
 import dev.lockstep.launch.ProcessSpec;
+import dev.lockstep.launch.Progress;
+import dev.lockstep.launch.ProgressWatch;
 import dev.lockstep.launch.Quorum;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.storage.RunningCommand;
@@ -72,7 +74,7 @@ public final class RollCommand implements Callable<Integer> {
       converter = Quantities.Seconds.class,
       defaultValue = "60",
       description =
-          "How long to wait for each replica (default: ${DEFAULT-VALUE}; longer for SQL and Fabric).")
+          "How long to wait for a replica that makes no progress (default: ${DEFAULT-VALUE}; longer for SQL and Fabric).")
   private int timeout;
 
   @Spec private CommandSpec spec;
@@ -207,7 +209,7 @@ public final class RollCommand implements Callable<Integer> {
       }
       if (!hasCaughtUp(replica, before)) {
         throw new CommandFailure(
-            ("replica %d restarted, but after %d s it still lags or is not connected to all of"
+            ("replica %d restarted, but after %d s without progress it still lags or is not connected to all of"
                     + " replicas %s; see its replica.log. The others were left alone")
                 .formatted(replica.id(), timeout, before.available()));
       }
@@ -295,14 +297,18 @@ public final class RollCommand implements Callable<Integer> {
   /** Waits until the replica may be stopped: others may be just coming back. */
   private Redundancy awaitRedundancy(LocalReplica replica, ClusterDirectory directory, int seconds)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(seconds));
+    List<LocalReplica> here = LocalReplicas.of(directory);
     for (int polls = 0; ; polls++) {
       AdminClient.Answer answer = replica.ask();
       Redundancy now = answer.takesPart() ? Redundancy.of(answer.statusOrNull(), directory) : null;
       if (now != null && now.mayStop()) {
         return now;
       }
-      if (System.nanoTime() > deadline) {
+      for (LocalReplica each : here) {
+        look(watch, each, each.id() == replica.id() ? answer : each.ask());
+      }
+      if (watch.hasStalled()) {
         if (answer.statusOrNull() != null) {
           HealthLines.sentences(answer.statusOrNull())
               .forEach(each -> say("replica %d: %s", replica.id(), Text.printable(each)));
@@ -323,6 +329,13 @@ public final class RollCommand implements Callable<Integer> {
     }
   }
 
+  private void look(ProgressWatch watch, LocalReplica replica, AdminClient.Answer answer)
+      throws IOException {
+    watch
+        .look(replica.log(), Progress.inStatus(answer.statusOrNull()))
+        .ifPresent(news -> say("replica %d: %s", replica.id(), news));
+  }
+
   private void say(String format, Object... values) {
     spec.commandLine().getOut().println(String.format(format, values));
     spec.commandLine().getOut().flush();
@@ -335,9 +348,10 @@ public final class RollCommand implements Callable<Integer> {
   private boolean hasCaughtUp(LocalReplica replica, Redundancy before)
       throws IOException, InterruptedException {
     List<Integer> members = before.available().stream().filter(before.view()::contains).toList();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeout);
-    while (System.nanoTime() < deadline) {
+    ProgressWatch watch = new ProgressWatch(Duration.ofSeconds(timeout));
+    while (!watch.hasStalled()) {
       AdminClient.Answer answer = replica.ask();
+      look(watch, replica, answer);
       if (answer.takesPart()
           && Redundancy.ids(answer.statusOrNull().path("connected")).containsAll(members)
           && answer.statusOrNull().path("lag").asLong() == 0) {

@@ -52,7 +52,7 @@ public final class UpCommand implements Callable<Integer> {
       converter = Quantities.Seconds.class,
       defaultValue = "60",
       description =
-          "How long to wait until all are ready (default: ${DEFAULT-VALUE}; longer for SQL and Fabric).")
+          "How long to wait while none makes progress (default: ${DEFAULT-VALUE}; longer for SQL and Fabric).")
   private int timeout;
 
   @Mixin private WanOptions wan;

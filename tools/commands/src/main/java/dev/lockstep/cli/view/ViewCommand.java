@@ -72,7 +72,8 @@ public final class ViewCommand implements Runnable {
       converter = Quantities.Seconds.class,
       defaultValue = "60",
       scope = ScopeType.INHERIT,
-      description = "How long to wait for each step (default: ${DEFAULT-VALUE}).")
+      description =
+          "How long to wait for each step, or for a new replica that makes no progress (default: ${DEFAULT-VALUE}).")
   private int timeout;
 
   @Option(

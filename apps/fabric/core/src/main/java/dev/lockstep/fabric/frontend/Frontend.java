@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Frontend implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
+  private static final int PROGRESS_SECONDS = 5;
   private static final long SENDING_BYTES = 256L << 20;
   private static final int MOST_STREAMS = 4_096;
 
@@ -230,8 +232,25 @@ public final class Frontend implements AutoCloseable {
                 CompletableFuture.allOf(
                     heights.stream()
                         .filter(each -> channels.containsKey(each.channel()))
-                        .map(each -> channels.get(each.channel()).whenCaughtUp(each.height()))
+                        .map(each -> catchUp(channels.get(each.channel()), each.height()))
                         .toArray(CompletableFuture<?>[]::new)));
+  }
+
+  /** {@code up} and {@code roll} wait while these lines show progress. */
+  private CompletableFuture<?> catchUp(FrontendChannel channel, long height) {
+    CompletableFuture<?> done = channel.whenCaughtUp(height);
+    Future<?> lines =
+        executor.scheduleWithFixedDelay(
+            () ->
+                LOG.info(
+                    "channel {}: has {} of {} blocks",
+                    channel.ledger().channel(),
+                    channel.ledger().height(),
+                    height),
+            PROGRESS_SECONDS,
+            PROGRESS_SECONDS,
+            TimeUnit.SECONDS);
+    return done.whenComplete((any, failure) -> lines.cancel(false));
   }
 
   private void onConfig() {
