@@ -2,7 +2,7 @@
 # Writes the folders that the Release*Test classes open, with the jar of release 0.3 or later.
 # Usage: make-fixtures.sh JAR OUT [FIXTURE]...
 # Without names it writes each fixture that the release has and OUT lacks. Never replace a committed one.
-# It needs Linux, etcdctl and the ports 6700 to 6799. The keys are for tests only.
+# It needs Linux, a JDK, etcdctl and the ports 6700 to 6799. The keys are for tests only.
 set -euo pipefail
 export LC_ALL=C.UTF-8
 jar=$(realpath "$1")
@@ -31,6 +31,8 @@ clean_up() {
 }
 trap clean_up EXIT
 
+# Release 0.5 brought typed services, and version 2 of contracts and secrets.
+since_05() { [[ $(jar tf "$jar") == *dev/lockstep/typed/* ]]; }
 period() { sed -i -E "s/^(  period:) [0-9]+/\1 $2/" "$1/cluster.yaml"; }
 puts() { for i in $(seq "$1" "$2"); do echo "put key$i värde$i"; done; }
 put() { puts "$1" "$2" | lockstep kv kv --timeout 120 >/dev/null; }
@@ -156,6 +158,10 @@ write_contract() {
   lockstep contract deployers g --add client
   lockstep contract store g "$root/apps/contract/examples/token.wasm" >code
   lockstep contract instantiate g "$(cat code)" '{"supply":1000}' >token
+  if since_05; then
+    lockstep contract instantiate g "$(cat code)" '{"supply":5}' --admin client --label managed >managed
+    lockstep contract limits g --query-gas 4321000
+  fi
   write_past_checkpoint pay
   lockstep down g
 }
@@ -165,9 +171,27 @@ write_secret() {
   found secret init
   lockstep client-cert g bob
   lockstep up g --timeout 300
+  if since_05; then lockstep secret creators g bob/ --add bob; fi
   write_past_checkpoint put_secret
   lockstep secret revoke g key1 bob
+  if since_05; then lockstep secret promote g key2 bob; fi
   lockstep down g
+}
+
+# The log ends with a repetition, whose idempotency key only the checkpoint has.
+add_once() { lockstep call g add 7 --idempotency-key "key$1"; }
+alarm() { lockstep call g set '{"name":"'"$1"'","after":"'"$2"'"}' >"$1"; }
+write_call() {
+  javac --release 17 -proc:none -cp "$jar" -d classes "$root/cli/src/test/resources/releases/Till.java"
+  found init --replicas 1
+  lockstep up g --service 'Till$Service' --classpath classes --timeout 300
+  alarm past PT0.1S
+  alarm soon PT2M
+  alarm distant P36500D
+  write_past_checkpoint add_once
+  add_once 1
+  lockstep down g
+  sed -i "s|$PWD|FIXTURE_FOLDER|" g/replica-0/data/service.yaml
 }
 
 # Replica 4 has replaced replica 0, and its own replacement by replica 5 waits for approval.
@@ -242,6 +266,7 @@ if [ $# = 0 ]; then
   if [[ $(lockstep init --help) == *--store* ]]; then
     set -- "$@" contract secret {kv,ledger,notary,etcd,shards,contract,secret}-disk
   fi
+  if since_05; then set -- "$@" call call-disk; fi
 fi
 for name; do
   [ ! -e "$out/$name.zip" ] || continue

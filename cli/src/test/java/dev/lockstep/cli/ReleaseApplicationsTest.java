@@ -13,6 +13,9 @@ import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.frontend.Frontend;
+import dev.lockstep.storage.CheckpointReader;
+import dev.lockstep.storage.CheckpointStore;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,10 +47,16 @@ class ReleaseApplicationsTest extends GroupTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** These fixtures of the last release are part of the default tests. */
-  private static final Set<String> QUICK = Set.of("map", "kv-disk", "ledger", "notary", "contract");
+  private static final Set<String> QUICK =
+      Set.of("map", "kv-disk", "ledger", "notary", "contract", "call");
+
+  /** These had only version 1 of contracts, secrets and etcd, and earlier SQL rules. */
+  private static final Set<String> BEFORE_05 = Set.of("c3efe50e", "f31d5d4a");
 
   /** Replicas of SQL and Fabric, whose commands stop only with their JVM. */
   private final List<AutoCloseable> running = new ArrayList<>();
+
+  private boolean isSince05;
 
   /** Only the commands that run a replica set this level. The group resets it. */
   @BeforeEach
@@ -86,6 +96,7 @@ class ReleaseApplicationsTest extends GroupTest {
   @MethodSource("quick")
   void aFolderContinues(String release, String name) throws Exception {
     ReleaseFolders.unpack(group, release, name);
+    isSince05 = !BEFORE_05.contains(release);
     switch (name) {
       case "kv" -> kv();
       case "kv-disk" -> kvOnDisk();
@@ -96,6 +107,7 @@ class ReleaseApplicationsTest extends GroupTest {
       case "shards", "shards-disk" -> shards();
       case "contract", "contract-disk" -> contract();
       case "secret", "secret-disk" -> secret();
+      case "call", "call-disk" -> typedService();
       case "sql" -> sql();
       case "fabric" -> fabric();
       case "diversity" -> diversity();
@@ -169,6 +181,7 @@ class ReleaseApplicationsTest extends GroupTest {
 
   private void etcd() throws Exception {
     up("g", 0);
+    assertServiceVersion();
     List<String> command = group.arguments("etcd gateway @g/client --listen " + etcdAddress());
     try (ServingCommand gateway = ServingCommand.onThread(group.path(""), command)) {
       gateway.await("(" + etcdAddress() + ")");
@@ -223,6 +236,13 @@ class ReleaseApplicationsTest extends GroupTest {
 
   private void contract() throws IOException {
     up("g", 0);
+    assertServiceVersion();
+    if (isSince05) {
+      assertThat(group.ok("contract limits @g")).containsPattern("4,?321,?000");
+      assertThat(group.ok("contract info @g " + text("managed"))).contains("managed");
+      // Only its admin may do this.
+      group.ok("contract clear-admin @g " + text("managed"));
+    }
     group.ok(
         "contract execute @g %s {\"transfer\":{\"to\":\"c12ab-34cd\",\"amount\":100}}"
             .formatted(text("token")));
@@ -250,9 +270,48 @@ class ReleaseApplicationsTest extends GroupTest {
     group.ok("secret put @g key1 @value2");
     group.ok("secret get @g key1 --out @new");
     assertThat(text("new")).isEqualTo("värde2");
+    assertServiceVersion();
+    if (isSince05) {
+      // The prefix is reserved for bob, whom the managers have also made an owner of key2.
+      group.refused("secret put @g bob/own @value2");
+      group.ok("secret put @g/client-bob bob/own @value2");
+      group.ok("secret delete @g/client-bob key2");
+    }
+  }
+
+  private void assertServiceVersion() throws IOException {
+    assertThat(JSON.readTree(group.run("status @g --json").out()).findValues("serviceVersion"))
+        .isNotEmpty()
+        .allMatch(version -> version.asInt() == (isSince05 ? 2 : 1));
+  }
+
+  private void typedService() throws IOException {
+    up("g", 0);
+    // The stored keys may have expired by now. Without them, the replay would have added 7 more.
+    for (int i = 0; i < 2; i++) {
+      assertThat(group.ok("call @g add 1 --idempotency-key new").strip())
+          .isEqualTo(Integer.toString(7 * count() + 1));
+    }
+    for (String name : List.of("past", "soon", "distant")) {
+      String due = JSON.readTree(text(name)).asText();
+      JsonNode alarm = JSON.readTree(group.ok("call @g alarm \"" + name + "\""));
+      boolean isPending = Instant.parse(alarm.path("now").asText()).isBefore(Instant.parse(due));
+      assertThat(alarm.required("rings").asInt()).as(name).isEqualTo(isPending ? 0 : 1);
+      assertThat(alarm.path("due").textValue()).as(name).isEqualTo(isPending ? due : null);
+    }
   }
 
   private void sql() throws Exception {
+    if (isSince05) {
+      try (CheckpointReader newest =
+          CheckpointStore.readNewest(
+              group.path("sql/replica-0/data"),
+              ClusterDirectory.open(group.path("sql")).cluster().clusterDigest())) {
+        assertThat(new DataInputStream(newest.content()).readInt())
+            .as("the snapshot format of version 4 of the SQL rules")
+            .isEqualTo(5);
+      }
+    }
     List<String> restores = expectedRestores("sql", 0, 1, 2, 3);
     for (int id = 0; id < 4; id++) {
       running.add(ReleaseFolders.startSqlReplica(group, id));

@@ -17,14 +17,17 @@ class ReleaseCoverageTest {
   private static final Set<String> HAS_NO_STORE_ON_DISK =
       Set.of("map", "sql", "fabric", "diversity");
 
+  /** It is the user's code, so no application stands for it. */
+  private static final List<String> TYPED_SERVICE = List.of("call", "call-disk");
+
   /** Patterns of the fixtures that a release was too early for. */
   private static final Map<String, String> ADDED_AFTER =
-      Map.of("c3efe50e", "contract|secret|.*-disk");
+      Map.of("c3efe50e", "call|contract|secret|.*-disk", "f31d5d4a", "call.*");
 
   @ParameterizedTest
   @MethodSource("dev.lockstep.cli.ReleaseFolders#releases")
   void everyApplicationHasAFixtureOrAReason(String release) throws IOException {
-    List<String> wanted = new ArrayList<>();
+    List<String> wanted = new ArrayList<>(TYPED_SERVICE);
     for (Application application : ServiceLoader.load(Application.class)) {
       if (!STORES_NO_STATE.contains(application.getClass().getSimpleName())) {
         for (String name : application.names()) {

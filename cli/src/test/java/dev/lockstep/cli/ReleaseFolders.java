@@ -69,7 +69,10 @@ final class ReleaseFolders {
         if (entry.getName().endsWith(".yaml") && !entry.getName().startsWith("backup/")) {
           Files.writeString(
               file,
-              PORT.matcher(Files.readString(file).replace("FABRIC_TEST_DATA", FABRIC))
+              PORT.matcher(
+                      Files.readString(file)
+                          .replace("FABRIC_TEST_DATA", FABRIC)
+                          .replace("FIXTURE_FOLDER", group.path("").toString()))
                   .replaceAll(
                       port ->
                           port.group(1) + (group.basePort() + Integer.parseInt(port.group(2)))));

@@ -76,8 +76,10 @@ class RollingUpgradeTest {
     step("two replicas upgraded", List.of(0, 3), List.of(1, 2));
     Commands.Output early = Commands.run(changeTooNewForTheRelease().toArray(String[]::new));
     assertThat(early.code()).isNotZero();
+    // From 0.5 on, a replica names the versions of the service that it has.
     assertThat(early.err())
-        .containsPattern("replicas \\[0, 3]|replica 0 runs an older.*replica 3 runs an older");
+        .containsPattern(
+            "replicas \\[0, 3]|replica 0 (runs an older|has version 1).*replica 3 \\1");
 
     group.moveLeaderTo(0);
     group.kill(0);
