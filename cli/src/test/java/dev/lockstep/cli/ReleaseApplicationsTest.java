@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * Starts each application from the folders of release 0.3 and later, reads all that {@code
  * releases/make-fixtures.sh} stored, and writes more.
  */
+@Tag("integration")
 class ReleaseApplicationsTest extends GroupTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens folders that releases wrote; see {@code releases/make-fixtures.sh} in the resources. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
+@Tag("integration")
 class ReleaseFixturesTest {
   @TempDir private Path folder;
   private TestGroup group;

@@ -17,6 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -223,6 +224,7 @@ class TidyTest {
   }
 
   @Test
+  @Tag("integration")
   void nothingIsCitedThatIsNotHere() {
     Pattern elsewhere =
         Pattern.compile("\\bPROTOCOL \\d|SYNC\\.md|\\bDESIGN (?:section )?\\d|RULES\\.md");
@@ -247,6 +249,7 @@ class TidyTest {
       Pattern.compile("`((?:[a-z]+[./])*)([A-Z]\\w*[a-z]\\w*)(?:\\.(\\w+))?`");
 
   @Test
+  @Tag("integration")
   void whatADocumentNamesOfTheCodeIsThere() {
     Pattern declaration = Pattern.compile("\\b(?:class|interface|enum|record) (\\w+)");
     Set<String> types =

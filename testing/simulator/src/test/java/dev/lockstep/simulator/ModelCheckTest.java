@@ -12,10 +12,12 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the small searches of the Spin models (docs/internals/model.md). */
+@Tag("integration")
 class ModelCheckTest {
   private static final Path MODELS = Path.of("..", "model").toAbsolutePath();
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A fixed set of seeds, so that every build sees clusters under all faults and many attacks. */
 class SeedsTest {
   @Test
+  @Tag("integration")
   void fullRunsAreClean() {
     Summary summary = run(1, 4, Restrictions.free());
     assertThat(summary.failures()).isEmpty();
@@ -33,6 +34,7 @@ class SeedsTest {
   }
 
   @Test
+  @Tag("integration")
   void soAreRunsWithBundles() {
     assertThat(run(1, 3, Restrictions.free().withBundles()).failures()).isEmpty();
     assertThat(run(1, 10, Restrictions.smallRuns().withBundles()).failures()).isEmpty();
@@ -62,6 +64,7 @@ class SeedsTest {
 
   /** Once failed: a client that used another's session made every leader's batch look malformed. */
   @Test
+  @Tag("integration")
   void aForeignSessionInABatchBlamesNobody() {
     Restrictions hunt = Restrictions.free().withAdversary("client-foreign");
     assertThat(run(1, 4, hunt).failures()).isEmpty();
@@ -71,6 +74,7 @@ class SeedsTest {
    * Once failed: one client's flood of OPENs deposed correct leaders, its own fairness delaying it.
    */
   @Test
+  @Tag("integration")
   void aFloodOfOpensDeposesNobodyForLong() {
     Restrictions hunt = Restrictions.free().withAdversary("client-open-replay");
     assertThat(run(1, 4, hunt).failures()).isEmpty();
@@ -119,6 +123,7 @@ class SeedsTest {
    * Once failed: a client that reached six of ten replicas never learned that its session ended.
    */
   @Test
+  @Tag("integration")
   void theEndOfASessionIsToldByThoseWhomTheClientCannotReach() {
     assertThat(run(33004243, 33004243, Restrictions.free()).failures()).isEmpty();
   }
@@ -134,6 +139,7 @@ class SeedsTest {
 
   /** Once failed: reads that had to be ordered took each place in the window that became free. */
   @Test
+  @Tag("integration")
   void orderedCallsAreNotOvertakenByReadsForEver() {
     assertThat(run(54000069, 54000069, Restrictions.free().withBundles()).failures()).isEmpty();
   }
@@ -157,6 +163,7 @@ class SeedsTest {
    * were of no use any more, and clients waited for ever.
    */
   @Test
+  @Tag("integration")
   void newcomersAloneOutliveAPowerFailure() {
     Restrictions changing = Restrictions.free().withChanges();
     assertThat(run(12000369, 12000369, changing).failures()).isEmpty();
@@ -165,12 +172,14 @@ class SeedsTest {
 
   /** Once failed: a leader took the word of a learner into its SYNC, which all others refused. */
   @Test
+  @Tag("integration")
   void aLearnerHasNoSayInARegency() {
     assertThat(run(15000388, 15000388, Restrictions.free().withChanges()).failures()).isEmpty();
   }
 
   /** The same seed gives the same run, event by event. */
   @Test
+  @Tag("integration")
   void aRunReplaysExactly() {
     for (long seed = 7; seed <= 9; seed++) {
       assertThat(trace(seed)).isEqualTo(trace(seed)).hasSizeGreaterThan(100);
@@ -189,6 +198,7 @@ class SeedsTest {
   }
 
   @Test
+  @Tag("integration")
   void soAreRunsWithChanges() {
     assertThat(run(1, 6, Restrictions.free().withChanges()).failures()).isEmpty();
   }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BenchCommandTest {
@@ -44,6 +45,7 @@ class BenchCommandTest {
   }
 
   @Test
+  @Tag("integration")
   void replicasRunAsProcessesAndNothingIsLeft() throws IOException {
     List<Path> before = directories();
     int exit =

@@ -10,6 +10,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -65,6 +66,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("integration")
   void takesUpALongRunWhereItStopped() throws Exception {
     String file = folder.resolve("runs").toString();
     assertThat(run("sim", "--seeds", "1-3", "--small", "--resume", file).code).isZero();
@@ -73,6 +75,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("integration")
   void noticesThatATraceHasChanged() throws Exception {
     Result before = run("sim", "--seeds", "1-3", "--small", "--trace-hash");
     assertThat(before.out.lines()).hasSize(3).allMatch(line -> line.matches("[123] [0-9a-f]{32}"));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AdversariesTest {
@@ -62,6 +63,7 @@ class AdversariesTest {
   }
 
   @Test
+  @Tag("integration")
   void noBehaviourThrowsOrRunsAwayWhateverItIsGiven() {
     for (String name : Adversaries.names()) {
       for (int seed = 0; seed < 3; seed++) {
@@ -71,6 +73,7 @@ class AdversariesTest {
   }
 
   @Test
+  @Tag("integration")
   void noDrawnCombinationThrowsOrRunsAway() {
     SplittableRandom random = new SplittableRandom(2);
     for (int seed = 0; seed < 60; seed++) {
@@ -79,6 +82,7 @@ class AdversariesTest {
   }
 
   @Test
+  @Tag("integration")
   void theSameSeedGivesTheSameMessages() {
     for (String name : Adversaries.names()) {
       assertEquals(

@@ -28,6 +28,7 @@ class MutantHuntTest {
           "epoch-per-instance");
 
   @Test
+  @Tag("integration")
   void brokenRulesAreNoticed() {
     for (String name : QUICK) {
       MutantHunt.Finding finding = MutantHunt.hunt(Mutants.named(name), 100);

@@ -17,6 +17,7 @@ import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A replica is thousands of instances behind a group that goes on deciding as fast as it can. It
  * must gain on the group, whatever some of its sources do.
  */
+@Tag("integration")
 class CatchingUpUnderLoadTest {
   private static final int D = 3;
 

@@ -17,6 +17,7 @@ import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * that it has checkpoints at each of the next instances. What it says there is wrong, which the
  * laggard sees at the first of them; it must not take a checkpoint of its own at all others.
  */
+@Tag("integration")
 class EndlessProofTest {
   private static final int B = 1;
   private static final int D = 3;

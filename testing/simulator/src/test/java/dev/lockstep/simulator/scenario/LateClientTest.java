@@ -17,6 +17,7 @@ import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,17 +90,20 @@ class LateClientTest {
   }
 
   @Test
+  @Tag("integration")
   void lateByMostOfATimeout() {
     assertThat(partOfTheTimeThatAliceIsHeldUp(300_000, Set.of(1, 2, 3))).isLessThan(0.15);
   }
 
   @Test
+  @Tag("integration")
   void lateByLessThanAnybodyWaitsBeforeHeAsks() {
     assertThat(partOfTheTimeThatAliceIsHeldUp(40_000, Set.of(1, 2, 3))).isLessThan(0.1);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {40_000, 300_000})
+  @Tag("integration")
   void withSignedRequests(long lateMicros) {
     start(SimCluster.withReplicas(4));
     assertThat(partOfTheTimeThatAliceIsHeldUp(lateMicros, Set.of(1, 2, 3))).isLessThan(0.1);
@@ -199,6 +203,7 @@ class LateClientTest {
   }
 
   @Test
+  @Tag("integration")
   void lateAtOneFollowerWhileAnotherIsDown() {
     cluster.runUntil(() -> alice.hasSession() && mallory.hasSession());
     cluster.isolate(3);

@@ -13,12 +13,14 @@ import dev.lockstep.simulator.script.MessageRule;
 import dev.lockstep.simulator.script.ScriptedClient;
 import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Trace F93. While C installs a state, it asks for neither pieces nor decisions. The others take
  * several checkpoints meanwhile, and its source must still have the decisions after that state.
  */
+@Tag("integration")
 class SlowInstallTest {
   private static final int C = 2;
 

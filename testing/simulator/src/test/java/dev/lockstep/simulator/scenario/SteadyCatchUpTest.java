@@ -15,12 +15,14 @@ import dev.lockstep.simulator.script.SimCluster;
 import dev.lockstep.simulator.script.SimClusterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The defence against trace F91 must not disturb a slow but honest catch-up. C has installed a true
  * state, and its source gives it the later decisions over a thin link, which the script stands for.
  */
+@Tag("integration")
 class SteadyCatchUpTest {
   private static final int C = 2;
   private static final int D = 3;
