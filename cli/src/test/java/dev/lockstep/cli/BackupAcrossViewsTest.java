@@ -6,6 +6,7 @@ import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +92,7 @@ class BackupAcrossViewsTest {
   /** A backup holds what one replica has, so that one must have the last write. */
   private void backup(int replica, String name) throws Exception {
     awaitHealthy("g", replica);
-    TestGroup.await(
+    Await.until(
         "all replicas are level",
         () -> new HashSet<>(group.json("status @g").findValues("lastDelivered")).size() == 1);
     ok("backup @g/replica-" + replica + " @" + name);
@@ -100,7 +101,7 @@ class BackupAcrossViewsTest {
   private void awaitHealthy(String cluster, int replica) throws Exception {
     LocalReplica local =
         new LocalReplica(ReplicaDirectory.open(folder.resolve(cluster + "/replica-" + replica)));
-    TestGroup.await("replica " + replica + " is healthy", () -> local.ask().isHealthy());
+    Await.until("replica " + replica + " is healthy", () -> local.ask().isHealthy());
   }
 
   @Test

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ClientCertificate;
 import dev.lockstep.services.kv.KeyValueStore;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,7 @@ class CertificateEndTest extends GroupTest {
       KeyValueStore store = new KeyValueStore(proxy);
       store.put(new byte[1], new byte[1]);
       assertThat(group.ok("status @g")).containsPattern("certificate of client .* expires");
-      TestGroup.await("the end", () -> Instant.now().isAfter(end.plusSeconds(7)));
+      Await.until("the end", () -> Instant.now().isAfter(end.plusSeconds(7)));
 
       assertThatThrownBy(() -> store.put(new byte[1], new byte[1]))
           .hasMessageContaining("expired")

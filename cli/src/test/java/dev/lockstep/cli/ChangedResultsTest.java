@@ -3,7 +3,7 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,7 +105,7 @@ class ChangedResultsTest extends GroupTest {
     Shop.start(group, Shop.ANY_STEP);
     Shop.bid(group, new long[30]);
     Shop.bid(group, 7);
-    TestGroup.await(
+    Await.until(
         "a checkpoint", () -> LocalReplica.in(group.path("g/replica-0")).checkpoint() == 24);
     group.ok("down @g");
     group.delete("g/replica-0/data/checkpoint-%019d.ckpt".formatted(24));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +98,7 @@ final class CodeSequence implements AutoCloseable {
     for (int done = 0; done < length; done++) {
       pick(actions).run();
       useAndCheck();
-      TestGroup.await("all replicas are healthy", () -> group.run("status @g").code() == 0);
+      Await.until("all replicas are healthy", () -> group.run("status @g").code() == 0);
     }
   }
 
@@ -206,7 +207,7 @@ final class CodeSequence implements AutoCloseable {
     story.add("# replica " + id + " is in another environment");
     Files.createFile(group.path("elsewhere-" + id));
     useAndCheck();
-    TestGroup.await(
+    Await.until(
         "status names the diverged replica",
         () -> group.run("status @g").out().contains("Replica " + id + ": its writes"));
     group.delete("elsewhere-" + id);

@@ -3,6 +3,7 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class CombinedOperationsTest {
   }
 
   private void backup(int replica) throws Exception {
-    TestGroup.await(
+    Await.until(
         "all replicas are level",
         () -> new HashSet<>(group.json("status @g").findValues("lastDelivered")).size() == 1);
     assertThat(group.json("backup @g/replica-" + replica + " @b").path("checkpoint").asLong())

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.launch.JvmLauncher;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ class ConformanceTest extends GroupTest {
     group.ok("down @g --replica 6");
     try (Jvms supervisor = Jvms.ofThisBuild(group)) {
       supervisor.startReplica("g/replica-6", command);
-      TestGroup.await(
+      Await.until(
           "it is ready", () -> LocalReplica.in(group.path("g/replica-6")).ask().isHealthy());
       writeAndCheck(CLIENT, "started");
     }
@@ -131,12 +131,12 @@ class ConformanceTest extends GroupTest {
   private void fillTheDisk() throws Exception {
     long free = Files.getFileStore(group.path("g")).getUsableSpace();
     assertThat(shell("fallocate -l " + (free - (400 << 20)) + " @g/filler")).isZero();
-    TestGroup.await("all report disk_full", () -> fullReplicas() >= Usage.OWNERS);
+    Await.until("all report disk_full", () -> fullReplicas() >= Usage.OWNERS);
     assertThat(group.run("status @g").code()).isOne();
     assertThatThrownBy(() -> usage.write(CLIENT, writes))
         .hasMessageFindingMatch("disk is full|space exceeded");
     group.delete("g/filler");
-    TestGroup.await("the condition ends", () -> fullReplicas() == 0);
+    Await.until("the condition ends", () -> fullReplicas() == 0);
     writeAndCheck(CLIENT, "filled");
   }
 
@@ -169,6 +169,6 @@ class ConformanceTest extends GroupTest {
     writes -= hasLatest ? 0 : 1;
     assertThat(usage.state(writes)).isEqualTo(hasLatest ? latest : saved);
     writeAndCheck(CLIENT, "restored");
-    TestGroup.await("the group is healthy", () -> group.run("status @g").code() == 0);
+    Await.until("the group is healthy", () -> group.run("status @g").code() == 0);
   }
 }

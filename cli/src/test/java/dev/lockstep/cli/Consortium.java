@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -177,7 +178,7 @@ final class Consortium implements AutoCloseable {
     }
     for (int id : ids) {
       LocalReplica local = LocalReplica.in(group.path(replica(id)));
-      TestGroup.await("replica " + id + " is healthy", () -> local.ask().isHealthy());
+      Await.until("replica " + id + " is healthy", () -> local.ask().isHealthy());
     }
   }
 
@@ -208,7 +209,7 @@ final class Consortium implements AutoCloseable {
       newest = Math.max(newest, lastDelivered(member));
     }
     long needed = newest;
-    TestGroup.await("replica " + id + " has caught up", () -> lastDelivered(id) >= needed);
+    Await.until("replica " + id + " has caught up", () -> lastDelivered(id) >= needed);
   }
 
   private long lastDelivered(int id) throws IOException {

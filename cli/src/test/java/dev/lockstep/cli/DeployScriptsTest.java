@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.YamlDocument;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +68,7 @@ class DeployScriptsTest extends GroupTest {
     Files.createDirectory(group.path("volume"));
     Process first = prepare();
     try {
-      TestGroup.await(
-          "it waits or ends", () -> !first.isAlive() || output().contains("Waiting for"));
+      Await.until("it waits or ends", () -> !first.isAlive() || output().contains("Waiting for"));
       assertThat(output()).contains("Waiting for g/cluster.yaml");
       group.ok("init @g --join @volume/replica-0/public.yaml");
       assertThat(first.waitFor()).as(output()).isZero();

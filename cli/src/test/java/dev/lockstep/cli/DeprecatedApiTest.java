@@ -15,6 +15,7 @@ import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceReplica;
 import dev.lockstep.services.counter.CounterService;
 import dev.lockstep.testkit.workload.History;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ class DeprecatedApiTest {
             cluster.withPorts(
                 id, replica.peerAddress().getPort(), replica.clientAddress().getPort());
       }
-      TestGroup.await("the hint", () -> Files.readString(logs.log()).contains("call firstStart()"));
+      Await.until("the hint", () -> Files.readString(logs.log()).contains("call firstStart()"));
     } finally {
       replicas.forEach(ServiceReplica::close);
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.launch.Launcher;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -35,7 +35,7 @@ class DivergenceTest extends GroupTest {
 
   private void awaitDiverged(int... ids) throws Exception {
     for (int id : ids) {
-      TestGroup.await(
+      Await.until(
           "replica " + id + " diverges",
           () ->
               status(id).path("divergedAt").asLong() > 0
@@ -53,7 +53,7 @@ class DivergenceTest extends GroupTest {
     assertThat(group.ok("log @g/replica-0 show --commands --from %d --to %<d".formatted(instance)))
         .contains("105");
     assertThat(group.run("status @g").code()).isOne();
-    TestGroup.await("the others do without it", () -> status(0).path("available").size() == 1);
+    Await.until("the others do without it", () -> status(0).path("available").size() == 1);
 
     group.delete("elsewhere-1");
     group.ok("down @g --replica 1");
@@ -200,7 +200,7 @@ class DivergenceTest extends GroupTest {
     Shop.build(group, "v1", "if (x == 1) reply += host.replica();");
     group.ok("up @g --service shop.Shop --classpath @v1");
     Shop.bid(group, 2);
-    TestGroup.await("it logs the bid", () -> group.run("backup @g/replica-0 @running").code() == 0);
+    Await.until("it logs the bid", () -> group.run("backup @g/replica-0 @running").code() == 0);
     group.ok("backup @g/replica-0 @stopped");
     try (ServiceProxy proxy = Shop.connect(group)) {
       proxy.invokeOrderedAsync(new byte[] {'1'});
@@ -273,7 +273,7 @@ class DivergenceTest extends GroupTest {
     startWithField();
     CompletableFuture<String> roll =
         CompletableFuture.supplyAsync(() -> group.refused("roll @g --classpath @v2"));
-    TestGroup.await(
+    Await.until(
         "one has the new code",
         () -> Set.copyOf(group.json("status @g").findValuesAsText("fingerprint")).size() == 2);
     Shop.bid(group, 7);

@@ -12,6 +12,7 @@ import dev.lockstep.protocol.rules.Forecast;
 import dev.lockstep.protocol.view.SiteMatrix;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.services.kv.KeyValueStore;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ class EmulatedSitesTest {
 
       assertThat(group.run("view", "plan")).contains("--leader-order 4,");
       assertThat(group.run("view", "tune")).contains("Tuned");
-      TestGroup.await("the new leader", () -> group.leaderSeenBy(1) == 4);
+      Await.until("the new leader", () -> group.leaderSeenBy(1) == 4);
       assertThat(group.run("view", "tune")).contains("Unchanged");
       noWriteBeatsItsForecast(sites);
       // The forecast is 165 ms, and 242 under the first leader.

@@ -2,12 +2,12 @@ package dev.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.fabric.deliver.Wire;
 import dev.lockstep.fabric.ledger.LedgerReader;
 import dev.lockstep.fabric.load.Envelopes;
 import dev.lockstep.fabric.msp.MspFolder;
 import dev.lockstep.fabric.sample.SampleNetwork;
+import dev.lockstep.testsupport.Await;
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -93,7 +93,7 @@ final class FabricUsage extends Usage.Counted {
   Object state(int writes) throws Exception {
     int height = group.json("fabric status @g").findValue("height").asInt();
     String blocks = "g/frontend-1/blocks/" + CHANNEL;
-    TestGroup.await(
+    Await.until(
         "the frontend has all blocks",
         () -> LedgerReader.read(group.path(blocks), block -> {}).height() == height);
     group.ok("fabric block verify @" + blocks);
@@ -107,7 +107,7 @@ final class FabricUsage extends Usage.Counted {
     group.ok("fabric invite @g " + card + " @invitation");
     group.ok("fabric install @g @invitation");
     group.ok("up @g --timeout 180");
-    TestGroup.await("node 0 retires", () -> Files.exists(group.path("g/replica-0/retired")));
+    Await.until("node 0 retires", () -> Files.exists(group.path("g/replica-0/retired")));
   }
 
   @Override

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.lockstep.cli.fixtures.Commands;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.replica.Condition;
+import dev.lockstep.testsupport.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ class HealthTest extends KvGroupTest {
 
   private void stallTheDiskOfReplica2() throws Exception {
     Files.createDirectory(group.path("g/replica-2/data/probe.tmp"));
-    TestGroup.await(
+    Await.until(
         "the others know",
         () ->
             group.json("status @g").at("/replicas/0/available").toString().equals("[1]")

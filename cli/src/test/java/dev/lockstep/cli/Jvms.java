@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ final class Jvms implements AutoCloseable {
     Process process = start(command + " @" + folder, log);
     replicas.put(folder, process);
     LocalReplica replica = LocalReplica.in(group.path(folder));
-    TestGroup.await(
+    Await.until(
         folder + " answers", () -> !process.isAlive() || replica.ask().statusOrNull() != null);
     return log;
   }

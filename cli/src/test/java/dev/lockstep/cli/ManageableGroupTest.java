@@ -10,6 +10,7 @@ import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.view.View;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -67,7 +68,7 @@ class ManageableGroupTest {
     group.ok("view @g replace 4");
     group.ok("up @g");
     group.ok("down @g --replica 0,1");
-    TestGroup.await("none is ready", () -> group.json("status @g").path("healthy").asInt() == 0);
+    Await.until("none is ready", () -> group.json("status @g").path("healthy").asInt() == 0);
   }
 
   @Test
@@ -103,7 +104,7 @@ class ManageableGroupTest {
     group.ok("up @g");
     // A learner in reach is no substitute for a member.
     group.ok("down @g --replica 0,1");
-    TestGroup.await("none is ready", () -> group.json("status @g").path("healthy").asInt() == 0);
+    Await.until("none is ready", () -> group.json("status @g").path("healthy").asInt() == 0);
   }
 
   @Test

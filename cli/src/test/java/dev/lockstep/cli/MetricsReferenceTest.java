@@ -6,6 +6,7 @@ import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.testsupport.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -66,8 +67,7 @@ class MetricsReferenceTest {
     try (ServiceProxy proxy =
         ServiceProxy.builder(ClientDirectory.open(client)).meterRegistry(registry).build()) {
       proxy.invokeOrdered(new byte[0]);
-      TestGroup.await(
-          "the call is timed", () -> registry.find("lockstep.proxy.calls").timer() != null);
+      Await.until("the call is timed", () -> registry.find("lockstep.proxy.calls").timer() != null);
       return registry.getMeters().stream().map(meter -> meter.getId().getName()).toList();
     }
   }

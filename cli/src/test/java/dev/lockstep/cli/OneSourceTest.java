@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ class OneSourceTest {
     group.ok("up @other --service kv");
     int port = group.basePort() + 50;
     group.ok("view @g set-address 2 --base-port " + port);
-    TestGroup.await("it says so", () -> group.run("status @other").out().contains(":" + port));
+    Await.until("it says so", () -> group.run("status @other").out().contains(":" + port));
   }
 
   @Test
@@ -134,7 +135,7 @@ class OneSourceTest {
     group.moveToMachine(1, "new");
     group.ok("up @g --service kv");
     group.ok("up @old --service kv");
-    TestGroup.await(
+    Await.until(
         "the old key was tried",
         () -> isConnected() || Files.readString(group.log()).contains("handshake"));
     assertThat(isConnected()).isFalse();
@@ -142,7 +143,7 @@ class OneSourceTest {
     group.ok("down @old");
     Files.copy(group.path("g/views"), group.path("new/views"));
     group.ok("up @new");
-    TestGroup.await("the new key is accepted", this::isConnected);
+    Await.until("the new key is accepted", this::isConnected);
   }
 
   private boolean isConnected() throws IOException {

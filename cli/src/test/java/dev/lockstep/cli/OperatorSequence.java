@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,7 +149,7 @@ final class OperatorSequence implements AutoCloseable {
       assertThat(view.path("batch_bytes").asInt()).isEqualTo(batchKibibytes << 10);
     }
     try {
-      TestGroup.await("all live replicas are healthy", () -> areHealthy(view.path("view").asInt()));
+      Await.until("all live replicas are healthy", () -> areHealthy(view.path("view").asInt()));
     } catch (AssertionError e) {
       throw new AssertionError(group.run("status @g").out(), e);
     }
@@ -178,7 +179,7 @@ final class OperatorSequence implements AutoCloseable {
     for (int id : model.alive()) {
       if (!next.everybody().contains(id)) {
         Path key = group.path("g/replica-" + id + "/signing-key.pem");
-        TestGroup.await("replica " + id + " erases its key", () -> !Files.exists(key));
+        Await.until("replica " + id + " erases its key", () -> !Files.exists(key));
       }
     }
     model = next;
@@ -339,7 +340,7 @@ final class OperatorSequence implements AutoCloseable {
       decided = Math.max(decided, lastDelivered(id));
     }
     long needed = decided;
-    TestGroup.await("the source has caught up", () -> lastDelivered(source) >= needed);
+    Await.until("the source has caught up", () -> lastDelivered(source) >= needed);
     String name = "backup-" + names++;
     ok("backup @g/replica-" + source + " @" + name);
     backups.add(new Saved(name, kept, writer.next()));

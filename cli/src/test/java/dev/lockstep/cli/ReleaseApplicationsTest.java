@@ -9,12 +9,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.ServingCommand;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
 import dev.lockstep.fabric.frontend.Frontend;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
+import dev.lockstep.testsupport.Await;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -344,7 +344,7 @@ class ReleaseApplicationsTest extends GroupTest {
     }
     awaitInLog(restores);
     for (FabricFolder.RunningNode node : nodes) {
-      TestGroup.await("the node is healthy", () -> node.node().replica().status().isHealthy());
+      Await.until("the node is healthy", () -> node.node().replica().status().isHealthy());
     }
     Frontend frontend = nodes.get(0).frontend().orElseThrow();
     frontend.whenCaughtUp().get();
@@ -357,7 +357,7 @@ class ReleaseApplicationsTest extends GroupTest {
     group.ok(
         "fabric bench @fabric --channel raftsig10 --user @user/msp --streams 1 --window 20"
             + " --envelope 10 --warm-up 0 --seconds 5");
-    TestGroup.await(
+    Await.until(
         "a new block",
         () -> group.json("fabric block show " + blocks).path("number").asLong() > number);
     stopEmbeddedReplicas();
@@ -410,7 +410,7 @@ class ReleaseApplicationsTest extends GroupTest {
 
   private void awaitInLog(List<String> lines) throws Exception {
     for (String line : lines) {
-      TestGroup.await(line, () -> Files.readString(group.log()).contains(line));
+      Await.until(line, () -> Files.readString(group.log()).contains(line));
     }
   }
 

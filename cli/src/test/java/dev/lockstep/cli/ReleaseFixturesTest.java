@@ -6,6 +6,7 @@ import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.fabric.folder.FabricFolder;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,9 +141,9 @@ class ReleaseFixturesTest {
       running.add(nodes.get(id));
     }
     var ledger = nodes.get(0).frontend().orElseThrow().ledgerOrNull("raftsig10");
-    TestGroup.await("all blocks are back", () -> ledger.height() >= height);
+    Await.until("all blocks are back", () -> ledger.height() >= height);
     for (FabricFolder.RunningNode node : nodes) {
-      TestGroup.await("the node is healthy", () -> node.node().replica().status().isHealthy());
+      Await.until("the node is healthy", () -> node.node().replica().status().isHealthy());
     }
   }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.testkit.RecordedHistory;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
@@ -141,9 +141,9 @@ class ReplayCommandTest extends GroupTest {
       while (replica.ask().statusOrNull().path("lastDelivered").asLong() < 16) {
         proxy.invokeOrdered(new byte[] {'1'});
       }
-      TestGroup.await("a checkpoint", () -> replica.checkpoint() == 16);
+      Await.until("a checkpoint", () -> replica.checkpoint() == 16);
       proxy.invokeOrderedAsync(new byte[] {'1'});
-      TestGroup.await("it ends", () -> replica.process().isEmpty());
+      Await.until("it ends", () -> replica.process().isEmpty());
     }
     group.delete("ran");
     group.ok("up @g --classpath @v2");

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ManagerFiles;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Digest;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -252,7 +252,7 @@ class RestoreSafetyTest extends GroupTest {
 
   private static void assertNobodyDials(int port) throws Exception {
     ServerSocket[] free = {null};
-    TestGroup.await(
+    Await.until(
         "the removed replica has stopped",
         () -> {
           try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ class RetiredReplicaTest {
     Path link = Files.createLink(group.path("link.pem"), key);
 
     group.ok("view @g remove 1");
-    TestGroup.await("the key is erased", () -> !Files.exists(key));
+    Await.until("the key is erased", () -> !Files.exists(key));
     assertThat(Files.readAllBytes(link)).containsOnly(0);
     assertThat(group.path("g/replica-0/signing-key.pem")).exists();
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ManagerApprovals;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ class RulesSwitchTest extends GroupTest {
       group.copy("g/cluster.yaml", "o/cluster.yaml");
       group.copy("g/views", "o/views");
       Path log = older.startReplica("o/replica-5", "replica --service kv");
-      TestGroup.await(
+      Await.until(
           "it is told to upgrade", () -> Files.readString(log).contains("upgrade this program"));
       assertThat(
               LocalReplica.in(group.path("o/replica-5"))
@@ -107,7 +107,7 @@ class RulesSwitchTest extends GroupTest {
       IntStream.range(0, 20).forEach(key -> group.ok("kv @g put " + key + " 1"));
       older.ok("kv @g put a 2");
       older.startReplica("m/replica-0", "replica --service kv");
-      TestGroup.await("it is refused", () -> Files.readString(group.log()).contains("upgrade it"));
+      Await.until("it is refused", () -> Files.readString(group.log()).contains("upgrade it"));
       assertThat(LocalReplica.in(group.path("m/replica-0")).ask().statusOrNull().path("connected"))
           .isEmpty();
 

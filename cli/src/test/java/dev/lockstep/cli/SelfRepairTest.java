@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.kv.KeyValueStore;
+import dev.lockstep.testsupport.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ class SelfRepairTest extends KvGroupTest {
     assertAllIsThere();
     assertThat(logged()).contains("seg is damaged");
     group.ok("log @g/replica-4 verify");
-    TestGroup.await("health", () -> group.run("status @g").out().contains("Members to spare: 1."));
+    Await.until("health", () -> group.run("status @g").out().contains("Members to spare: 1."));
   }
 
   /** Those that all replicas have. */
@@ -127,15 +127,15 @@ class SelfRepairTest extends KvGroupTest {
     assertThat(logged()).doesNotContain("state transfer");
 
     group.delete(data(2) + "/pieces");
-    TestGroup.await("the folder", () -> sharedPieces().containsAll(pieces));
+    Await.until("the folder", () -> sharedPieces().containsAll(pieces));
 
     String last = pieces.get(5);
     Files.move(group.path(data(0) + last), group.path("kept"));
     group.delete(data(1) + last, data(2) + last, data(3) + last);
-    TestGroup.await("a warning", () -> group.run("status @g").out().contains(last));
+    Await.until("a warning", () -> group.run("status @g").out().contains(last));
     Files.move(group.path("kept"), group.path(data(0) + last));
-    TestGroup.await("the repair", () -> sharedPieces().contains(last));
-    TestGroup.await("no warning", () -> !group.run("status @g").out().contains("damaged"));
+    Await.until("the repair", () -> sharedPieces().contains(last));
+    Await.until("no warning", () -> !group.run("status @g").out().contains("damaged"));
   }
 
   @Test
@@ -143,12 +143,12 @@ class SelfRepairTest extends KvGroupTest {
     System.setProperty(SPEED, "100");
     start("--replicas 1", 10);
     write(25, 10);
-    TestGroup.await("checkpoints", () -> files(data(0), ".*ckpt").size() == 2);
+    Await.until("checkpoints", () -> files(data(0), ".*ckpt").size() == 2);
     List<Path> damaged = files(data(0), ".*(seg|ckpt)");
     for (Path file : damaged) {
       flip(file, "key-0001");
     }
-    TestGroup.await("new files", () -> damaged.stream().noneMatch(Files::exists));
+    Await.until("new files", () -> damaged.stream().noneMatch(Files::exists));
     group.ok("down @g");
     group.ok("log @g/replica-0 verify");
     group.ok("up @g");
@@ -197,7 +197,7 @@ class SelfRepairTest extends KvGroupTest {
     try (ServiceProxy proxy = client()) {
       written.keySet().forEach(key -> new KeyValueStore(proxy).delete(key.getBytes(UTF_8)));
     }
-    TestGroup.await("free space", () -> bytes(group.path(data(0)).toFile()) < 30 << 20);
+    Await.until("free space", () -> bytes(group.path(data(0)).toFile()) < 30 << 20);
   }
 
   private static long bytes(File file) {

@@ -3,9 +3,9 @@ package dev.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ClusterDirectory;
+import dev.lockstep.testsupport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class SeparateMachinesAdviceTest extends GroupTest {
     group.init("");
     group.moveToMachine(0, "m");
     group.ok("up @m --service kv");
-    TestGroup.await("no quorum", () -> group.run("status @m").out().contains("no_quorum"));
+    Await.until("no quorum", () -> group.run("status @m").out().contains("no_quorum"));
 
     assertThat(group.run("status @m").out()).contains("log", "cluster.yaml");
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +29,7 @@ class ServiceVersionsTest extends GroupTest {
 
   private void awaitCheckpoints(int... replicas) throws Exception {
     for (int id : replicas) {
-      TestGroup.await(
+      Await.until(
           "a checkpoint after the switch",
           () -> {
             Shop.bid(group, 0);
@@ -77,8 +77,7 @@ class ServiceVersionsTest extends GroupTest {
         .contains("onUpgrade(3) fails", "Shop.java");
     group.ok("roll @g --classpath @bad --no-replay");
     group.run("view @g upgrade-service --timeout 2");
-    TestGroup.await(
-        "it stops", () -> LocalReplica.in(group.path("g/replica-0")).process().isEmpty());
+    Await.until("it stops", () -> LocalReplica.in(group.path("g/replica-0")).process().isEmpty());
     Shop.build(group, "v3", BY_VERSION, 1, 3, MIGRATE);
     group.ok("up @g --classpath @v3");
     assertThat(Shop.highest(group)).isEqualTo(10523);
@@ -112,7 +111,7 @@ class ServiceVersionsTest extends GroupTest {
         .doesNotContain("ViewChange[");
     assertThat(group.refused("view @g submit @p")).contains("replica 3 has version 1");
     group.ok("view @g submit @p --force");
-    TestGroup.await(
+    Await.until(
         "old code stops", () -> LocalReplica.in(group.path("g/replica-3")).process().isEmpty());
     group.ok("up @g --classpath @v2");
     Shop.bid(group, 500, 1053, 1062);

@@ -9,9 +9,9 @@ import dev.lockstep.api.Snapshot;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.ServingCommand;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.cli.options.ClientNames;
 import dev.lockstep.client.ServiceProxy;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -56,7 +56,7 @@ class StuckServiceTest extends GroupTest {
   private long poison(String key) throws Exception {
     try (ServiceProxy proxy = Shop.connect(group)) {
       proxy.invokeOrderedAsync("666".getBytes(UTF_8));
-      TestGroup.await(
+      Await.until(
           key,
           () ->
               group
@@ -91,9 +91,9 @@ class StuckServiceTest extends GroupTest {
             group.path(""),
             group.arguments("gateway @g/client --listen 127.0.0.1:" + (group.basePort() + 90)))) {
       gateway.await("(listens)");
-      TestGroup.await("a healthy gateway", () -> get(90, "/health") == 200);
+      Await.until("a healthy gateway", () -> get(90, "/health") == 200);
       poison("stuck");
-      TestGroup.await("an unhealthy gateway", () -> get(90, "/health") == 503);
+      Await.until("an unhealthy gateway", () -> get(90, "/health") == 503);
     }
     assertThat(get(2, "/ready")).isEqualTo(503);
     assertThat(get(2, "/live")).isEqualTo(200);
@@ -210,11 +210,11 @@ class StuckServiceTest extends GroupTest {
     assertThat(get(2, "/live")).isEqualTo(200);
     assertThat(group.run("status @g").out()).contains("Quick.executeOrdered");
     release();
-    TestGroup.await("ready", () -> get(2, "/ready") == 200);
+    Await.until("ready", () -> get(2, "/ready") == 200);
     System.setProperty(HOLD, "true");
     try (ServiceProxy proxy = Shop.connect(group)) {
       proxy.invokeUnorderedAsync(new byte[1]);
-      TestGroup.await("the read", () -> group.run("status @g").out().contains("stuck in a read"));
+      Await.until("the read", () -> group.run("status @g").out().contains("stuck in a read"));
       release();
     }
   }

@@ -11,6 +11,7 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.crypto.SigningPublicKey;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.view.RulesVersion;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -273,7 +274,7 @@ final class YearsSequence implements AutoCloseable {
             .certificate()
             .getNotAfter()
             .toInstant();
-    TestGroup.await("the certificate's end", () -> Instant.now().isAfter(end));
+    Await.until("the certificate's end", () -> Instant.now().isAfter(end));
     assertThatThrownBy(() -> workload.stored(group, writes))
         .hasMessageContaining("expired")
         .hasMessageContaining("--renew");
@@ -378,7 +379,7 @@ final class YearsSequence implements AutoCloseable {
     List<Integer> machines = new ArrayList<>(owners.members);
     int view = cluster().view().id();
     for (int id : machines) {
-      TestGroup.await(
+      Await.until(
           "replica " + id + " has recorded the view",
           () -> ClusterDirectory.open(group.path(owners.home(id))).view().id() >= view);
     }

@@ -1,9 +1,9 @@
 package dev.lockstep.cli.hosts;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -71,7 +71,7 @@ record HealthAudit(HostedLockstep group, SoftAssertions checks) {
   }
 
   void awaitAllWell() throws Exception {
-    TestGroup.await(
+    Await.until(
         "no conditions",
         () ->
             codes().isEmpty()

@@ -1,6 +1,6 @@
 package dev.lockstep.cli.hosts;
 
-import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.util.List;
 import java.util.Set;
 
@@ -43,7 +43,7 @@ enum HostFault {
             hosts.move(host);
           }
           group.start(host);
-          TestGroup.await("its start", () -> !group.status(host).isMissingNode());
+          Await.until("its start", () -> !group.status(host).isMissingNode());
         };
       }
       case SLOW_LINK -> hosts.throttle(host, "48kbit");

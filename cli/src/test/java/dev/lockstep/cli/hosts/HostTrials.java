@@ -1,8 +1,8 @@
 package dev.lockstep.cli.hosts;
 
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.services.map.BftMapList;
 import dev.lockstep.testkit.workload.MapWorkload;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -208,7 +208,7 @@ final class HostTrials {
     group.hosts.throttle(follower, "10mbit");
     away.close();
     long since = HostedGroup.now();
-    TestGroup.await(
+    Await.until(
         "it has caught up", () -> group.status(follower).path("lastDelivered").asLong() >= target);
     System.out.printf(
         "caught up in %d ms, longest pause %d ms%n",

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
@@ -60,7 +60,7 @@ abstract class HostedGroup {
   }
 
   void awaitReady() throws Exception {
-    TestGroup.await("all are ready", () -> ids().stream().allMatch(this::isReady));
+    Await.until("all are ready", () -> ids().stream().allMatch(this::isReady));
   }
 
   void start(int host) throws IOException {
@@ -84,7 +84,7 @@ abstract class HostedGroup {
             });
     writer.setDaemon(true);
     writer.start();
-    TestGroup.await("writes", () -> writes.size() > 40);
+    Await.until("writes", () -> writes.size() > 40);
   }
 
   static long now() {

@@ -8,6 +8,7 @@ import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
 import dev.lockstep.services.kv.KeyValueStore;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -125,7 +126,7 @@ class DiversityRotationTest {
   void noCallFailed() throws Exception {
     try {
       int before = written.get();
-      TestGroup.await(
+      Await.until(
           "the clients go on",
           () -> written.get() > before + WRITERS || tasks.stream().anyMatch(Future::isDone));
       running.set(false);
@@ -270,7 +271,7 @@ class DiversityRotationTest {
               .redirectOutput(group.path("rotate.out").toFile())
               .start();
       try {
-        TestGroup.await(name + " runs", () -> Files.exists(group.path("waiting")));
+        Await.until(name + " runs", () -> Files.exists(group.path("waiting")));
         assertThat(files.run(1, APPLY)).contains("another rotate is running");
       } finally {
         List<ProcessHandle> programs = rotate.descendants().toList();

@@ -6,6 +6,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.launch.JavaCommand;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ class EtcdCommandsTest {
     shell.run("etcdctl put k second");
     group.ok("view @g replace 0");
     shell.run("etcdctl put k third");
-    TestGroup.await("the events", () -> shell.log("watch").contains("third"));
+    Await.until("the events", () -> shell.log("watch").contains("third"));
     assertThat(shell.log("watch")).isEqualTo("PUT\nk\nfirst\nPUT\nk\nsecond\nPUT\nk\nthird\n");
     group.ok("etcd down @g");
     group.ok("backup @g/replica-4 @b");

@@ -6,11 +6,11 @@ import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.cli.BackgroundProcesses;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.RunningGroup;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.launch.JavaCommand;
 import dev.lockstep.launch.ProcessSpec;
 import dev.lockstep.testkit.process.FreePorts;
 import dev.lockstep.testkit.process.ReplicaProcess;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ class EtcdKubernetesTest {
   private void awaitEvents(String type, int count) throws Exception {
     for (long seen = events(type); seen < count; seen = events(type)) {
       long before = seen;
-      TestGroup.await("more than " + before + " " + type, () -> events(type) > before);
+      Await.until("more than " + before + " " + type, () -> events(type) > before);
     }
   }
 
@@ -151,7 +151,7 @@ class EtcdKubernetesTest {
     command.addAll(
         List.of(store + "/replica-" + leader, EtcdService.class.getName(), "false-replies"));
     Process liar = shell.start("liar", command);
-    TestGroup.await(
+    Await.until(
         "the lying replica is healthy",
         () -> {
           assertThat(liar.isAlive()).as(shell.log("liar")).isTrue();

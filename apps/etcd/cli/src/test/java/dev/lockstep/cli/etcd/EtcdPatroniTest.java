@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.lockstep.apps.etcd.store.EtcdService;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.RunningGroup;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.launch.JavaCommand;
 import dev.lockstep.testkit.process.FreePorts;
 import dev.lockstep.testkit.process.ReplicaProcess;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,8 +131,7 @@ class EtcdPatroniTest {
     command.addAll(
         List.of(store + "/replica-" + leader, EtcdService.class.getName(), "false-replies"));
     Process liar = shell.start("liar", command);
-    TestGroup.await(
-        "the lying replica is healthy", () -> Commands.run("status", store).code() == 0);
+    Await.until("the lying replica is healthy", () -> Commands.run("status", store).code() == 0);
     assertThat(shell.log("a")).as("the primary has kept its lock").doesNotContain("demot");
     assertThat(shell.run("etcdctl get /service/demo/leader --print-value-only")).isEqualTo("a\n");
 

@@ -7,6 +7,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.launch.JavaCommand;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,7 +43,7 @@ class EtcdProgramsTest {
             Main.class);
     command.addAll(List.of("etcd", "gateway", "g", "--listen", "127.0.0.1:" + port));
     gateway = shell.start("gateway", command);
-    TestGroup.await("the gateway", () -> shell.log("gateway").contains("ready at"));
+    Await.until("the gateway", () -> shell.log("gateway").contains("ready at"));
   }
 
   @AfterAll

@@ -7,11 +7,11 @@ import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.OutsideProgram;
 import dev.lockstep.cli.fixtures.ServingCommand;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.Durability;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
 import dev.lockstep.testkit.process.ProcessCluster;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -81,7 +81,7 @@ class ConsoleTest extends GroupTest {
   }
 
   private void await(String id, String words) throws Exception {
-    TestGroup.await(id + " shows " + words, () -> text(id).contains(words));
+    Await.until(id + " shows " + words, () -> text(id).contains(words));
   }
 
   private void screenshot(String name) throws IOException {
@@ -184,14 +184,13 @@ class ConsoleTest extends GroupTest {
       await("summary", "No quorum");
       screenshot("no-quorum");
       cluster.resume(3);
-      TestGroup.await("recovery", () -> write.call() > 0 && text("replica-0").contains("Healthy"));
+      Await.until("recovery", () -> write.call() > 0 && text("replica-0").contains("Healthy"));
       await("summary", "It can take 1 more fault");
 
       cluster.kill(2);
       cluster.startMisbehaving(2, "flood:1");
       cluster.awaitHealthy(2, PATIENCE);
-      TestGroup.await(
-          "the liar", () -> write.call() > 0 && text("replica-2").contains("Byzantine"));
+      Await.until("the liar", () -> write.call() > 0 && text("replica-2").contains("Byzantine"));
       browser.executeCdpCommand(
           "Emulation.setDeviceMetricsOverride",
           Map.of("width", 390, "height", 1900, "deviceScaleFactor", 1, "mobile", true));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.ServingCommand;
-import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -112,7 +112,7 @@ class ExactlyOnceTest extends GroupTest {
   }
 
   private void awaitReplicas() throws Exception {
-    TestGroup.await("all replicas", () -> group.run("status @g").code() == 0);
+    Await.until("all replicas", () -> group.run("status @g").code() == 0);
   }
 
   private int port(int index) {

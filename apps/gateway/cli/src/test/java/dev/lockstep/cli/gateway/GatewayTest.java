@@ -14,7 +14,7 @@ import dev.lockstep.cli.fixtures.GroupTest;
 import dev.lockstep.cli.fixtures.ManualPage;
 import dev.lockstep.cli.fixtures.OutsideProgram;
 import dev.lockstep.cli.fixtures.ServingCommand;
-import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
@@ -190,7 +190,7 @@ class GatewayTest extends GroupTest {
           .contains("\"leader\":0", "\"healthy\":true");
       assertThat(group.refused("gateway @g --start --service kv")).contains("leave --service out");
       group.ok("down @g");
-      TestGroup.await("no health", () -> gateway.ask("GET", "/health", null).startsWith("503"));
+      Await.until("no health", () -> gateway.ask("GET", "/health", null).startsWith("503"));
       assertThat(gateway.ask("POST", "/v1/queries", "ask"))
           .contains("503", "not_executed")
           .doesNotContain("may still");
@@ -310,8 +310,7 @@ class GatewayTest extends GroupTest {
       for (String change : List.of("leader @g move 2", "view @g replace 0", "roll @g")) {
         group.ok(change);
         int before = written.get();
-        TestGroup.await(
-            "calls after " + change, () -> writer.isDone() || written.get() > before + 5);
+        Await.until("calls after " + change, () -> writer.isDone() || written.get() > before + 5);
       }
       stop.set(true);
       writer.get();

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.config.ClientDirectory;
+import dev.lockstep.testsupport.Await;
 import dev.lockstep.typed.TypedClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -66,14 +66,14 @@ class TypedRoutesTest extends GroupTest {
           .contains(bob);
       assertThat(call(one, "me", null)).startsWith("200").doesNotContain(bob);
       assertThat(call(one, "schedule", "\"PT0.1S\"")).isEqualTo("204 ");
-      TestGroup.await("the timer", () -> call(one, "total", null).equals("200 110"));
+      Await.until("the timer", () -> call(one, "total", null).equals("200 110"));
       Instant idle = Instant.now();
       Thread.sleep(1500);
       assertThat(Instant.parse(call(one, "time", null).split("\"")[1])).isAfter(idle);
       assertThat(group.ok("call @g pay " + TEN)).isEqualToIgnoringNewLines("120");
       assertThat(group.refused("call @g pay {}")).contains("invalid-argument");
       group.ok("view upgrade-service @g");
-      TestGroup.await("the new route", () -> call(one, "reset", null).equals("204 "));
+      Await.until("the new route", () -> call(one, "reset", null).equals("204 "));
     }
     group.ok("ledger mirror @g @mirror --commands");
     group.ok("trust @g @trust");

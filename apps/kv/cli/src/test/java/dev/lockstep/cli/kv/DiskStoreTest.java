@@ -8,6 +8,7 @@ import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.client.ServiceProxy;
 import dev.lockstep.services.kv.KeyValueService;
 import dev.lockstep.services.kv.KeyValueStore;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +130,7 @@ class DiskStoreTest {
     group.ok("down @g --replica 3");
     write(0, 80);
     group.ok("up @g --timeout 200");
-    TestGroup.await("a transfer", () -> logged("state transfer complete") == 1);
+    Await.until("a transfer", () -> logged("state transfer complete") == 1);
     assertThat(logged("pieces already")).isPositive();
 
     group.ok("down @g --replica 2");

@@ -3,6 +3,7 @@ package dev.lockstep.cli.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -129,7 +130,7 @@ class LedgerCommandsTest {
     Files.delete(group.path("g/replica-0/data/service/ledger/commands"));
     assertThat(group.refused("backup @g/replica-0 @b")).contains("incomplete");
     group.ok("up @g");
-    TestGroup.await("a warning", () -> group.run("status @g").out().contains("archive lacks"));
+    Await.until("a warning", () -> group.run("status @g").out().contains("archive lacks"));
     group.ok("view @g add");
     assertThat(group.refused("view @g --timeout 10 remove 0")).contains("whole ledger archive");
     group.ok("view @g remove 0 --force");

@@ -3,7 +3,7 @@ package dev.lockstep.cli.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class SecretResumeTest extends GroupTest {
     group.ok("secret init @g --base-port " + group.basePort());
     group.edit("g/cluster.yaml", text -> text.replaceFirst("(?m)^  period: .*", "  period: 10"));
     group.ok("up @g");
-    TestGroup.await(
+    Await.until(
         "a checkpoint",
         () -> {
           group.ok("secret list @g");

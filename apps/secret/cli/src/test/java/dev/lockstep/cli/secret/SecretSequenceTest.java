@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.lockstep.apps.secret.Recovery;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.GroupTest;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.config.Clients;
 import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.crypto.ReplicaCredentials;
+import dev.lockstep.testsupport.Await;
 import dev.lockstep.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -244,7 +244,7 @@ class SecretSequenceTest extends GroupTest {
     story.add("the owner of " + name + " expires");
     Clients.renew(
         ClusterDirectory.open(group.path("g")), secrets.get(name).owner, Duration.ofMillis(1));
-    TestGroup.await(
+    Await.until(
         "the expiry",
         () ->
             group

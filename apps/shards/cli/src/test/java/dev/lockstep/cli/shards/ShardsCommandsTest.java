@@ -11,6 +11,7 @@ import dev.lockstep.cli.Main;
 import dev.lockstep.cli.Text;
 import dev.lockstep.cli.fixtures.Commands;
 import dev.lockstep.cli.fixtures.TestGroup;
+import dev.lockstep.testsupport.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -294,7 +295,7 @@ class ShardsCommandsTest {
             .redirectOutput(output.toFile())
             .start();
     try {
-      TestGroup.await("a slice", () -> ranges().contains(":b"));
+      Await.until("a slice", () -> ranges().contains(":b"));
     } finally {
       mover.destroy();
       mover.waitFor();
@@ -319,7 +320,7 @@ class ShardsCommandsTest {
               },
               task -> new Thread(task).start());
       try {
-        TestGroup.await(
+        Await.until(
             "load",
             () -> group.json("shards show @s").at("/ranges/0/calls_per_second").asInt() > 100);
         assertThat(group.ok("shards balance @s")).contains("add --apply");

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.lockstep.cli.fixtures.OutsideProgram;
-import dev.lockstep.cli.fixtures.TestGroup;
 import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.message.SqlResult;
 import dev.lockstep.sql.message.SqlStatement;
 import dev.lockstep.sql.message.StepResult;
+import dev.lockstep.testsupport.Await;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +125,7 @@ class WireClientsTest {
             "-c",
             "SELECT count(*) FROM generate_series(1, 100000) a, generate_series(1, 100000) b");
     try {
-      TestGroup.await("psql's start", () -> Files.readString(log).contains("running"));
+      Await.until("psql's start", () -> Files.readString(log).contains("running"));
       Thread.sleep(1000);
       group.run(group.front, "sh", "-c", "kill -INT " + psql.pid());
       assertThat(psql.waitFor(20, TimeUnit.SECONDS)).isTrue();
@@ -419,7 +419,7 @@ class WireClientsTest {
       new Thread(run).start();
       if (mode.equals("extended")) {
         int before = transactions;
-        TestGroup.await(
+        Await.until(
             "some transactions",
             () ->
                 Integer.parseInt(group.value("SELECT count(*) FROM pgbench_history"))
