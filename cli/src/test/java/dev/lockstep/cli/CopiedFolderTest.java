@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
 @Tag("integration")
@@ -23,5 +25,23 @@ class CopiedFolderTest extends GroupTest {
     assertThat(group.refused("up @copy")).contains("already runs from another copy");
     Files.createSymbolicLink(group.path("link"), group.path("g"));
     group.ok("status @link");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"view replace @copy 0", "kv quota @copy 1MiB", "roll @copy"})
+  void aCopyDoesNotManageTheOriginal(String command) throws Exception {
+    startOne("");
+    group.copy("g", "copy");
+    assertThat(group.refused(command)).contains("already runs from another copy");
+  }
+
+  /** The folder from which the replicas were handed out looks like this. */
+  @Test
+  void aCopyWithoutDataManagesTheGroupButStartsNothing() throws Exception {
+    startOne("");
+    group.copy("g", "copy");
+    group.delete("copy/replica-0/data");
+    assertThat(group.refused("up @copy --service kv")).contains("already runs from another copy");
+    group.ok("view set-limits @copy --request-timeout 2s");
   }
 }

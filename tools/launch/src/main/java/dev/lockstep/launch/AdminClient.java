@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReplicaSettings;
 import java.io.FileNotFoundException;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -89,11 +91,48 @@ public final class AdminClient {
    * ports, but might first empty a database that both name.
    */
   public static void refuseCopy(ReplicaDirectory replica) throws IOException {
-    if (isOfAnotherCopy(statusOfAnyCopy(replica), replica)) {
-      throw new IOException(
-          "replica %d already runs from another copy of %s; use that folder, or stop it there first"
-              .formatted(replica.settings().id(), replica.path()));
+    Answer answer = statusOfAnyCopy(replica);
+    boolean isUnused = replica.settings().data().isPresent() && !hasRun(replica);
+    if (isUnused ? answer.statusOrNull() != null : isOfAnotherCopy(answer, replica)) {
+      throw runsElsewhere(replica);
     }
+  }
+
+  /**
+   * Throws if this is a copy, with data, of the folder from which the group runs. A change that is
+   * rehearsed there would reach the real group.
+   */
+  public static void refuseCopy(ClusterDirectory cluster) throws IOException {
+    ReplicaDirectory copied = null;
+    for (Path folder : cluster.replicas()) {
+      try {
+        ReplicaDirectory replica = ReplicaDirectory.openWithoutKeys(folder);
+        if (!hasRun(replica)) {
+          continue;
+        }
+        Answer answer = statusOfAnyCopy(replica);
+        if (isOfAnotherCopy(answer, replica)) {
+          copied = replica;
+        } else if (answer.statusOrNull() != null) {
+          return;
+        }
+      } catch (IOException e) {
+        continue; // a replica with a damaged folder must stay replaceable
+      }
+    }
+    if (copied != null) {
+      throw runsElsewhere(copied);
+    }
+  }
+
+  private static boolean hasRun(ReplicaDirectory replica) {
+    return replica.settings().data().filter(data -> Files.exists(data.resolve(LOCK))).isPresent();
+  }
+
+  private static IOException runsElsewhere(ReplicaDirectory replica) {
+    return new IOException(
+        "replica %d already runs from another copy of %s; use that folder, or stop it there first"
+            .formatted(replica.settings().id(), replica.path()));
   }
 
   private static boolean isOfAnotherCopy(Answer answer, ReplicaDirectory replica) {

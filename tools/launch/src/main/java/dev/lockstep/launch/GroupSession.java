@@ -93,6 +93,7 @@ public final class GroupSession implements AutoCloseable {
     if (directory.view().managers().needed() == 0) {
       throw new IOException(NO_MANAGERS);
     }
+    AdminClient.refuseCopy(directory);
     ClientDirectory client = Clients.forManagement(directory);
     Timing timing =
         client.settings().timing().withCallTimeout(TimeUnit.SECONDS.toMicros(timeoutSeconds));

@@ -94,6 +94,7 @@ public final class RollCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClusterDirectory directory = folder.open();
     Applications.checkUse(Application.CoreCommand.ROLL, directory.path());
+    AdminClient.refuseCopy(directory);
     nodes = Applications.extensionOf(directory).nodes();
     if (nodes.isPresent()) {
       ServiceOptions.refuseAll(spec);

@@ -10,6 +10,7 @@ import dev.lockstep.config.ClusterDirectory;
 import dev.lockstep.config.CommandProposal;
 import dev.lockstep.config.ManagerApprovals;
 import dev.lockstep.crypto.ManagerKey;
+import dev.lockstep.launch.AdminClient;
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.bytes.Bytes;
 import java.io.IOException;
@@ -67,10 +68,12 @@ public class ApprovalOptions {
       out.printf(GroupSession.PROPOSED + "%n", proposal, needed).flush();
       return false;
     }
-    List<ManagerKey> keys =
-        Files.exists(folder.resolve("cluster.yaml"))
-            ? ClusterDirectory.open(folder).managerKeys()
-            : List.of();
+    List<ManagerKey> keys = List.of();
+    if (Files.exists(folder.resolve("cluster.yaml"))) {
+      ClusterDirectory directory = ClusterDirectory.open(folder);
+      AdminClient.refuseCopy(directory);
+      keys = directory.managerKeys();
+    }
     byte[] own = managers.extend(command.statement(), new byte[0], keys);
     byte[] approval = own.length == 0 ? own : collect(managers, command.statement(), own, out);
     if (approval == null) {
