@@ -29,13 +29,17 @@ def parse() -> argparse.Namespace:
     add = parser.add_argument
     add("names", nargs="*", metavar="NAME", help="all, changed, release, a suite or CLASS[#METHOD]; none lists the suites")
     add("--again", action="store_true", help="also run the steps that have passed")
-    add("--since", default="@{upstream}", metavar="COMMIT", help="what 'changed' compares with (default: %(default)s)")
+    add("--since", metavar="COMMIT", help="what 'changed' compares with (default: the upstream branch)")
     add("--jobs", type=int, default=2, metavar="N", help="steps that run at once (default: %(default)s)")
     add("--list", action="store_true", help="only print the steps that would run")
     add("-D", action="append", default=[], dest="properties", metavar="KEY=VALUE", help="a system property for the tests")
     arguments = parser.parse_intermixed_args()
     if arguments.jobs < 1:
         raise Failure("--jobs must be at least 1")
+    if arguments.since and "changed" not in arguments.names:
+        raise Failure("--since goes with 'changed'")
+    if arguments.properties and not arguments.names:
+        raise Failure("name a suite or a test class")
     return arguments
 
 
@@ -48,7 +52,7 @@ def main() -> int:
         return 0
     if sys.platform != "linux":
         raise Failure("the suites need Linux; HACKING.md says how to run a slow test with Maven")
-    chosen = selection.select(suites, arguments.names, arguments.since)
+    chosen = selection.select(suites, arguments.names, arguments.since or "@{upstream}")
     for step in chosen:
         if step.module:
             step.line += "".join(f" -D{each}" if "=" in each else f" -D{each}=true" for each in arguments.properties)
@@ -123,7 +127,7 @@ def report(chosen: list[Step], results: dict[str, Result]) -> None:
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    workers.on_stop(signal.default_int_handler)
     # Whole lines, because several steps print at once.
     sys.stdout.reconfigure(line_buffering=True, write_through=False)
     try:

@@ -74,6 +74,8 @@ def read(file: Path) -> list[Suite]:
             suites[-1].alone = True
         else:
             raise Failure(f"{file}, line {number}: expected a new suite, a setting or a step, in UTF-8")
+    if not suites:
+        raise Failure(f"{file} has no suite")
     for suite in suites:
         if not suite.steps:
             raise Failure(f"{file}: the suite {suite.name} has no step")

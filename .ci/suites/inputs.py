@@ -22,8 +22,16 @@ def fingerprint(step: Step) -> str:
 
 
 def changed_since(commit: str) -> list[str]:
-    changed = _git("diff", "-z", "--name-only", "--no-renames", "--merge-base", commit, "--")
+    try:
+        changed = _git("diff", "-z", "--name-only", "--no-renames", "--merge-base", commit, "--")
+    except Failure as failure:
+        raise Failure(f"cannot compare with {commit}; name a commit with --since ({failure})") from None
     return changed + _git("ls-files", "-zo", "--exclude-standard")
+
+
+def is_new_since(commit: str, step: Step) -> bool:
+    difference = "".join(_git("diff", "--no-color", "--merge-base", commit, "--", ".ci/suites.txt"))
+    return f"+{step.line}" in difference.splitlines()
 
 
 def used(step: Step, files: list[str]) -> list[str]:

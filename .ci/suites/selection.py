@@ -1,6 +1,7 @@
 """Turns the names on the command line into steps."""
 
 from dataclasses import replace
+from pathlib import Path
 
 import inputs
 from definitions import Failure, Step, Suite
@@ -19,17 +20,25 @@ def select(suites: list[Suite], names: list[str], since: str) -> list[Step]:
     for suite in suites:
         for number, line in enumerate(suite.steps, 1):
             step = Step(suite, f"{suite.name}-{number}", line)
-            if suite.name in groups or suite.tier in groups or suite.tier == "all" and inputs.used(step, changed):
+            is_changed = changed and suite.tier == "all" and (inputs.used(step, changed) or inputs.is_new_since(since, step))
+            if suite.name in groups or suite.tier in groups or is_changed:
                 step.tests()  # a wrong name is refused before the build
                 steps.append(step)
     for test in tests:
         if not any(_has(step, test) for step in steps):
-            raise Failure(f"there is no test '{test}' in {', '.join(groups)}")
+            raise Failure(f"there is no test '{test}' in {', '.join(groups)}; it may be one of 'release', or one that Maven runs")
     return [narrowed for step in steps if (narrowed := _narrow(step, tests))] if tests else steps
 
 
 def _has(step: Step, test: str) -> bool:
-    return test.partition("#")[0] in [name.rpartition(".")[2] for name in step.tests()]
+    wanted, _, method = test.partition("#")
+    for name in step.tests():
+        if name.rpartition(".")[2] == wanted:
+            source = Path(f"{step.module}/src/test/java/{name.replace('.', '/')}.java").read_text("utf-8")
+            is_tagged = step.kind == "every" or ('"release")' if step.kind == "release" else '"slow")') in source
+            if is_tagged and (f"{method}(" in source or f"{wanted} extends " in source):
+                return True
+    return False
 
 
 def _narrow(step: Step, tests: list[str]) -> Step | None:

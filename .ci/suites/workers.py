@@ -38,10 +38,16 @@ def run(steps: list[Step], jobs: int, action: Callable[[Step], Result]) -> Itera
             worker.join()
 
 
+def on_stop(handler: Callable[..., None]) -> None:
+    """A signal that is ignored, as under nohup, stays so."""
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, handler)
+
+
 def _work(action: Callable[[Step], Result], step: Step, writer: Connection) -> None:
     # Only the first request to stop counts, because a second one would interrupt the clean-up.
-    signal.signal(signal.SIGINT, _stop)
-    signal.signal(signal.SIGTERM, _stop)
+    on_stop(_stop)
     try:
         writer.send(action(step))
     except (Failure, OSError) as error:
@@ -49,6 +55,5 @@ def _work(action: Callable[[Step], Result], step: Step, writer: Connection) -> N
 
 
 def _stop(*_: object) -> None:
-    signal.signal(signal.SIGINT, lambda *_: None)
-    signal.signal(signal.SIGTERM, lambda *_: None)
+    on_stop(lambda *_: None)
     raise SystemExit(1)

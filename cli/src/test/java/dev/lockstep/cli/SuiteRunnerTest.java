@@ -38,7 +38,9 @@ class SuiteRunnerTest {
     Files.writeString(folder.resolve("tree/.ci/suites.txt"), "suite one A suite\n" + lines);
     Path log = folder.resolve("log");
     int code =
-        OutsideProgram.start(log, Map.of(), "bash", "-c", "tree/.ci/slow " + arguments).waitFor();
+        OutsideProgram.start(
+                log, Map.of(), "bash", "-c", "env --default-signal tree/.ci/slow " + arguments)
+            .waitFor();
     assertThat(code).as(Files.readString(log)).isEqualTo(exitCode);
     return Files.readString(log);
   }
@@ -68,8 +70,8 @@ class SuiteRunnerTest {
     write("app/pom.xml", pom.formatted("a", "<dependency><artifactId>b</artifactId></dependency>"));
     write("base/pom.xml", pom.formatted("b", ""));
     write("other/pom.xml", pom.formatted("o", ""));
-    write("app/src/test/java/AppTest.java", "");
-    write("other/src/test/java/OtherTest.java", "");
+    write("app/src/test/java/AppTest.java", "(\"slow\")");
+    write("other/src/test/java/OtherTest.java", "(\"slow\") void a()");
   }
 
   @Test
@@ -90,11 +92,16 @@ class SuiteRunnerTest {
   @Test
   void stepsAreChosenByChangeByTierAndByTest() throws Exception {
     makeModules();
+    String steps = "slow app *\nslow other *\nrelease-suite two\nlarge app *\n";
+    run(0, steps, "");
     String commit = "cd tree && git add -A && git -c user.name=a -c user.email=a@b commit -qm a";
     OutsideProgram.run(folder, Map.of(), "sh", "-c", commit);
     write("base/src/main/java/New.java", "");
-    String steps = "slow app *\nslow other *\nrelease-suite two\nlarge app *\n";
+
     assertThat(run(0, steps, "changed --since HEAD --list")).matches("one-1 +slow app \\*\n");
+    assertThat(run(0, "slow other O*", "changed --since HEAD --list")).contains("slow other O*");
+    assertThat(run(1, steps, "changed")).contains("--since").hasLineCount(1);
+    assertThat(run(1, steps, "OtherTest#b")).contains("no test 'OtherTest#b'").hasLineCount(1);
     assertThat(run(0, steps, "release --list")).matches("two-1 +large app \\*\n");
     assertThat(run(0, steps, "OtherTest#a --list")).matches("\\S+ +slow other OtherTest#a\n");
   }
@@ -109,6 +116,13 @@ class SuiteRunnerTest {
   void aProcessThatIsLeftBehindFailsTheSuiteAndIsEnded() throws Exception {
     assertThat(run(1, "run setsid -f env -i sh -c 'echo $$ >../pid; exec sleep 50'"))
         .contains("process left behind: sleep 50");
+    long pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
+    assertThat(ProcessHandle.of(pid)).isEmpty();
+  }
+
+  @Test
+  void aClosedTerminalEndsTheProcessesOfAStep() throws Exception {
+    run(1, "run setsid sleep 50 & echo $! >../pid; kill -HUP $PPID; wait");
     long pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
     assertThat(ProcessHandle.of(pid)).isEmpty();
   }
