@@ -42,6 +42,9 @@ class DocumentedApiTest {
           // Named as source code to read.
           "fabric.consortium.Directory",
           "fabric.node.OrderingService",
+          // For the tests of this repository.
+          "testsupport.Await",
+          "testsupport.Sizes",
           // Named in the notes on upgrading, as deprecated or moved.
           "benchmarks.Axis",
           "benchmarks.LinePlot",

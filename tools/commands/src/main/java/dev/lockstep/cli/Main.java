@@ -22,6 +22,7 @@ import dev.lockstep.cli.keys.TrustCommand;
 import dev.lockstep.cli.options.BuildVersion;
 import dev.lockstep.cli.options.ExitCodes;
 import dev.lockstep.cli.options.Grammar;
+import dev.lockstep.cli.options.HelpSection;
 import dev.lockstep.cli.options.Synopses;
 import dev.lockstep.cli.setup.CompletionCommand;
 import dev.lockstep.cli.setup.NewCommand;

@@ -1,4 +1,4 @@
-package dev.lockstep.cli;
+package dev.lockstep.cli.options;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** The headings of {@code lockstep --help}, each with its commands in their order. */
 @NullMarked
-enum HelpSection {
+public enum HelpSection {
   RUN("Create and run a group", "demo new init up status down replica completion"),
   MAINTAIN("Change and repair a group", "view leader roll replay repair log backup restore"),
   KEYS(
@@ -23,7 +23,7 @@ enum HelpSection {
   MEASURE("Measure and test", "bench compare timeline torture soak sim plan lab");
 
   /** Within a section, the commands that it does not name come last, by name. */
-  static final Comparator<String> ORDER =
+  public static final Comparator<String> ORDER =
       Comparator.comparing(HelpSection::of)
           .thenComparingInt(HelpSection::position)
           .thenComparing(Comparator.naturalOrder());
@@ -49,7 +49,7 @@ enum HelpSection {
   }
 
   /** Replaces the flat list of this command alone. */
-  static void install(CommandLine main) {
+  public static void install(CommandLine main) {
     main.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     main.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpSection::render);
   }
