@@ -15,10 +15,6 @@
   <name>Lockstep Storage</name>
   <description>The durable log and the checkpoints of a replica</description>
 
-  <properties>
-    <lockstep.testForks>2</lockstep.testForks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.lockstep</groupId>

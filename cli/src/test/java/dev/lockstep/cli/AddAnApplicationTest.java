@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the example of "Add an application" in HACKING.md. */
+@Tag("integration")
 class AddAnApplicationTest {
   private static final Pattern SOURCE =
       Pattern.compile("(?s)```java\\n(.*?public final class (\\w+).*?)```");

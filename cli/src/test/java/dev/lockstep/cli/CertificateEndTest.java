@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The end of a client's certificate is announced and enforced. */
+@Tag("integration")
 class CertificateEndTest extends GroupTest {
   @Test
   @Tag("slow")

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A test that CI leaves out is run by a suite of {@code .ci/suites.txt}. */
+@Tag("integration")
 class SlowSuitesTest {
   private static final Path ROOT = Path.of("..");
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands for groups over distant sites, with real sockets and files. */
 @Timeout(900)
+@Tag("integration")
 class WideAreaCommandsTest {
   private TestGroup group;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Replicas that are not what they say, or misbehave on their links. */
+@Tag("integration")
 class HostilePeersTest {
   private static final NetworkLimits SMALL =
       new NetworkLimits(1 << 20, 1 << 20, 8 << 20, 8 << 20, 250, 3000, 600, 64, 32, 1, 1, 20, 200);
@@ -111,7 +112,6 @@ class HostilePeersTest {
   }
 
   @Test
-  @Tag("integration")
   void theNewerConnectionCounts() throws IOException, InterruptedException {
     try (PeerCluster cluster = plaintext(1)) {
       expectNine(cluster);
@@ -151,7 +151,6 @@ class HostilePeersTest {
   }
 
   @Test
-  @Tag("integration")
   void aSilentConnectionIsGivenUpAndAQuietOneIsKept() throws IOException {
     try (PeerCluster cluster = plaintext(2)) {
       expectNine(cluster);
@@ -246,7 +245,6 @@ class HostilePeersTest {
   }
 
   @Test
-  @Tag("integration")
   void longMessagesArriveWhole() throws InterruptedException {
     try (PeerCluster cluster = PeerCluster.withTls(2).startAll()) {
       await("connected", cluster::isComplete);

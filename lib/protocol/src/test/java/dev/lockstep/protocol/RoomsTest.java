@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.TestFactory;
  * How the rooms of the protocol are laid out: nothing points up, no part knows another, and none is
  * so large that nobody reads it.
  */
+@Tag("integration")
 class RoomsTest {
   private static final String ROOT = "dev.lockstep.protocol.";
   private static final String REPLICA = ROOT + "replica.";

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whichever thread of a replica meets an Error, all of it stops, and says why. */
 @Timeout(60)
+@Tag("integration")
 class EveryThreadTest {
   private static final ClusterKeys KEYS = ClusterKeys.generate(1);
 
@@ -167,7 +168,6 @@ class EveryThreadTest {
 
   @ParameterizedTest
   @MethodSource("threadsThatDie")
-  @Tag("integration")
   void oneDeadThreadStopsTheReplica(String thread) throws Exception {
     try (ServiceReplica replica = start()) {
       KILLS.get(thread).accept(replica.parts);
@@ -193,7 +193,6 @@ class EveryThreadTest {
 
   /** A thread that nobody kills here would be one whose death nobody notices. */
   @Test
-  @Tag("integration")
   void theseAreAllThreadsThatThereAre() throws Exception {
     try (ServiceReplica replica = start()) {
       // Those that begin with their first task.

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("integration")
 class DirectQueriesTest {
   @TempDir static Path disk;
   private static LocalCluster<Diary> cluster;
@@ -193,7 +194,6 @@ class DirectQueriesTest {
   }
 
   @Test
-  @Tag("integration")
   void aProxyFollowsTheViewBeforeItReturnsANote() throws Exception {
     ServiceProxy stale = cluster.newClient();
     byte[] index = stale.invokeOrdered(bytes("before the change"));

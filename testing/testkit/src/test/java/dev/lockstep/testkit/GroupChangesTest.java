@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real replicas and connections: all members are replaced, and a client is served all the time. */
 @Timeout(120)
+@Tag("integration")
 class GroupChangesTest {
   private static final int SECONDS = 30;
 

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("integration")
 class IdempotencyKeyTest {
   /** Takes whole batches, and only commands of one byte. */
   static final class Sum implements BatchExecutable, Recoverable, RequestVerifier {

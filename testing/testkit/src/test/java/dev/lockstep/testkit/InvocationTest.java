@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What a caller can do and rely on, against a real cluster in this JVM. */
 @Timeout(60)
+@Tag("integration")
 class InvocationTest {
   /** Remembers everything, in order; replies with the number of what it was told. */
   static final class Journal implements Service {
@@ -160,7 +161,6 @@ class InvocationTest {
   }
 
   @Test
-  @Tag("integration")
   void withoutAGroupACallEndsWithWhatIsKnown() {
     try (LocalCluster<Journal> cluster = LocalCluster.of(4, 1, Journal::new)) {
       ServiceProxy started = cluster.newClient(patience(1500));

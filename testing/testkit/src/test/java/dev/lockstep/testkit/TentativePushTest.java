@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * true state does not. A correct replica installs the forged checkpoint and executes decisions on
  * it to verify it. A push that it sent meanwhile would be the second vote that a client needs.
  */
+@Tag("integration")
 class TentativePushTest {
   private static final int RETURNS = 1;
   private static final int OTHER = 2;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Trace F93 without data folders: the group goes on writing while a replica installs a state. */
 @Timeout(240)
+@Tag("integration")
 class TransferInMemoryTest {
   private static final int LAGGARD = 3;
   private static final int UNLIMITED = 1000;

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real replicas. One returns without its state and first installs a forged checkpoint. */
 @Timeout(180)
+@Tag("integration")
 class VerificationCallbacksTest {
   private static final int RETURNING = 1;
   private static final int OTHER = 2;

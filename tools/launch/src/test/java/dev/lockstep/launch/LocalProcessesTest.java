@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The processes are shell scripts, which start faster than JVMs. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("integration")
 class LocalProcessesTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final String SERVES = "echo ready; exec sleep 600";

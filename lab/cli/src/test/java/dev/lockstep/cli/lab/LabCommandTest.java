@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class LabCommandTest {
   private static final String MATRIX =
       "site,a,Zürich,c\na,0,20,100.5\nZürich,20,0,60\nc,100.5,60,0\n";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Tag("integration")
 class SimCommandTest {
   @TempDir private Path folder;
 
@@ -66,7 +67,6 @@ class SimCommandTest {
   }
 
   @Test
-  @Tag("integration")
   void takesUpALongRunWhereItStopped() throws Exception {
     String file = folder.resolve("runs").toString();
     assertThat(run("sim", "--seeds", "1-3", "--small", "--resume", file).code).isZero();
@@ -75,7 +75,6 @@ class SimCommandTest {
   }
 
   @Test
-  @Tag("integration")
   void noticesThatATraceHasChanged() throws Exception {
     Result before = run("sim", "--seeds", "1-3", "--small", "--trace-hash");
     assertThat(before.out.lines()).hasSize(3).allMatch(line -> line.matches("[123] [0-9a-f]{32}"));

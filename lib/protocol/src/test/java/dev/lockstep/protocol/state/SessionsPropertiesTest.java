@@ -29,6 +29,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /** Random histories of few clients, small bounds and many collisions. */
+@net.jqwik.api.Tag("integration")
 class SessionsPropertiesTest {
   private static final int CACHE_BYTES = 1500;
   private static final Limits LIMITS = limits(3, 3, 6, CACHE_BYTES);

@@ -12,12 +12,14 @@ import dev.lockstep.testkit.LocalCluster;
 import dev.lockstep.testsupport.Await;
 import java.nio.file.Path;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On a busy machine, heartbeats reach a restarted replica late and with gaps. */
 @Timeout(120)
+@Tag("integration")
 class LateHeartbeatsTest {
   private static final int LATE = 2;
   private static final int MISSED = 50;

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What {@code check} says about one flaw on the replicas 0 and 1, which were built on 2024-01-01.
  * Single quotes in records stand for double quotes.
  */
+@Tag("integration")
 class DiversityVerdictsTest {
   private static final String ID = "CVE-2023-1000";
   private static final String CRITICAL =

@@ -48,6 +48,7 @@ class EtcdCommandsTest {
   }
 
   @Test
+  @Tag("integration")
   void mistakesGetOneLineBeforeAnythingStarts() throws IOException {
     assertThat(group.refused("etcd init @g --parameter etcd.quota=lots")).contains("512MiB");
     assertThat(group.refused("etcd init @g --parameter etcd.qouta=1GiB")).contains("etcd.qouta");

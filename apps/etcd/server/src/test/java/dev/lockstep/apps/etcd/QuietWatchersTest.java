@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What watchers cost, and what happens to those that get no events or do not read them. */
 @Timeout(120)
+@Tag("integration")
 class QuietWatchersTest {
   private final DirectStore store = new DirectStore("64MiB");
 

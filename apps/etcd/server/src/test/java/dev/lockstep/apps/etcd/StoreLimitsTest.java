@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Paging, the quota, and the limits of one request and one batch. */
 @Timeout(120)
+@Tag("integration")
 class StoreLimitsTest {
   private static final String MEGABYTE = "v".repeat(1 << 20);
 

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.zip.GZIPInputStream;
 import org.hyperledger.fabric.protos.common.Block;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * blocks and checkpoints that they gave there. So its logs replay, and its nodes run beside these.
  * The expected text is the output of {@link #main} with that release's jar on the class path.
  */
+@Tag("integration")
 class ReleaseReplayTest {
   private static final Path DATA = Path.of("src/test/resources/fabric/cases");
   private static final UUID CLIENT = new UUID(1, 2);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv} with its store on disk, through the commands of an operator. */
 @Timeout(600)
+@Tag("integration")
 class DiskStoreTest {
   private static final int VALUE_BYTES = 90_000;
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A secret keeps a record for each client that has read its version, also after a revocation. */
 @Timeout(300)
+@Tag("integration")
 class SmallHeapTest {
   private static final int READERS = 2000;
 

@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Restores any subset of three groups from any earlier backups, in any order, and follows the
  * advice of {@code reconcile}. {@code -Drestores=N} runs more seeds.
  */
+@Tag("integration")
 class RestoreOrderTest {
   private static final List<String> KEYS = List.of("", "b", "c", "d", "e", "f", "g", "h");
   private static final Pattern EARLIER = Pattern.compile("an earlier one of group ([abc or]+)\\b");

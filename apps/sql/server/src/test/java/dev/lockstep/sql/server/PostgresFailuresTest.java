@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tells the failures of one PostgreSQL server from those that a statement has on all of them. */
 @Timeout(120)
+@Tag("integration")
 class PostgresFailuresTest {
   @TempDir static Path folder;
 
@@ -120,7 +121,6 @@ class PostgresFailuresTest {
   /** The second is cancelled while it is probed for times such as 'now'. */
   @ParameterizedTest
   @ValueSource(strings = {"create index on t (id)", "alter table t add day date default 'today'"})
-  @Tag("integration")
   void aCancelledDefinitionHasNoResult(String sql) throws Exception {
     PostgresServer ownServer = LoneReplica.startPostgres(folder.resolve("own" + sql.length()));
     try (LoneReplica own = LoneReplica.on(ownServer);

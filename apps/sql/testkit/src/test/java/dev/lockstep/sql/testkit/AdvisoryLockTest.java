@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Advisory locks, and what else programs for PostgreSQL ask of their sessions. */
 @Timeout(120)
+@Tag("integration")
 class AdvisoryLockTest {
   private static final String TRY = "SELECT pg_try_advisory_xact_lock(1)";
 
@@ -82,7 +83,6 @@ class AdvisoryLockTest {
   }
 
   @Test
-  @Tag("integration")
   void whoWaitsGetsTheLockOfASessionThatIsClosed() throws Exception {
     run(one, "SELECT pg_advisory_lock(1)");
     two.setTimeoutMillis(2000);

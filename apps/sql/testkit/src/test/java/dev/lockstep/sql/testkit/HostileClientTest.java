@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A client sends what no good one sends. Databases of correct replicas must outlive it. */
 @Timeout(180)
+@Tag("integration")
 class HostileClientTest {
   private LocalSqlCluster cluster;
   private SqlSession session;

@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /** One of four replicas is not correct, the master or another one. */
 @Timeout(180)
+@Tag("integration")
 class HostileTest {
   /** For masters that answer, however busy the machine is. */
   private static final int PATIENCE_MILLIS = 60_000;

@@ -9,11 +9,13 @@ import dev.lockstep.sql.client.SqlSession;
 import dev.lockstep.sql.message.SessionMessage.Answer;
 import dev.lockstep.sql.message.StepResult;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A master's rows may differ without a lie: after a restart it scans them in another order. */
 @Timeout(90)
+@Tag("integration")
 class OutvotedMasterTest {
   private static final int MASTER = 0;
   private static final String COPY = "INSERT INTO t SELECT id + 10 FROM t";

@@ -35,12 +35,14 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.util.PGobject;
 
 /** Makes the same JDBC calls on the engine's own driver and on Lockstep's, in Berlin's zone. */
 @Timeout(180)
+@Tag("integration")
 class DriverValuesTest {
   private static final TimeZone ORIGINAL = TimeZone.getDefault();
   private static final Timestamp NOON = Timestamp.from(Instant.parse("2024-06-01T12:00:00.123Z"));

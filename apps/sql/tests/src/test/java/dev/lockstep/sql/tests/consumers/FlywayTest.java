@@ -14,7 +14,9 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 class FlywayTest {
 
   @ConsumerTest

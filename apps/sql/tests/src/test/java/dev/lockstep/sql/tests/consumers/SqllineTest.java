@@ -6,8 +6,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import sqlline.SqlLine;
 
+@Tag("integration")
 class SqllineTest {
 
   @ConsumerTest
