@@ -58,6 +58,16 @@ public final class StoredMap<K, V> {
     }
   }
 
+  /** The entry as this code reads it: its key, and then its value in that version. */
+  byte[] reread(byte[] key, byte[] stored, int version) {
+    byte[] keyAgain = keys.encode(prefix, keys.decode(key, prefix.length));
+    byte[] valueAgain = CanonicalJson.write("", values, value(stored), version);
+    return ByteBuffer.allocate(keyAgain.length + valueAgain.length)
+        .put(keyAgain)
+        .put(valueAgain)
+        .array();
+  }
+
   /** Whether the key has a value. */
   public boolean containsKey(K key) {
     return scope.store.length(keys.encode(prefix, key)) >= 0;

@@ -56,6 +56,11 @@ public final class Timers<K> {
         : Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
   }
 
+  /** The timer's key as this code reads it. */
+  byte[] reread(byte[] timer) {
+    return keys.encode(prefix, keys.decode(timer, prefix.length));
+  }
+
   @SuppressWarnings("unchecked") // the codec was made for K
   void fire(byte[] timer) {
     action.accept((K) keys.decode(timer, prefix.length));

@@ -9,6 +9,7 @@ import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.SortedStore;
 import dev.lockstep.api.StoredService;
+import dev.lockstep.api.StoredValues;
 import dev.lockstep.api.TimedService;
 import dev.lockstep.api.VersionedService;
 import java.lang.reflect.Field;
@@ -45,12 +46,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public abstract class TypedService extends StoredService
-    implements VersionedService, TimedService, Replier, DirectQueries {
+    implements VersionedService, TimedService, Replier, DirectQueries, StoredValues {
   private static final long RETRY_MICROS = TimeUnit.MINUTES.toMicros(1);
   private static final int TIMERS_PER_SCAN = 1024;
 
   private final SortedMap<String, TypedMethod> methods;
   private final Map<String, Timers<?>> timers = new HashMap<>();
+  private final Map<String, StoredMap<?, ?>> maps = new HashMap<>();
   private final Scope scope;
   private int newestVersion;
 
@@ -101,7 +103,10 @@ public abstract class TypedService extends StoredService
 
   /** Declares a map, for a final field. Its name stays the same for the life of the group. */
   protected final <K, V> StoredMap<K, V> map(String name, Class<K> key, Class<V> value) {
-    return new StoredMap<>(scope, name, key, codec(value, "the value of the map '" + name + "'"));
+    StoredMap<K, V> declared =
+        new StoredMap<>(scope, name, key, codec(value, "the value of the map '" + name + "'"));
+    maps.put(name, declared);
+    return declared;
   }
 
   /**
@@ -261,6 +266,18 @@ public abstract class TypedService extends StoredService
   protected final void onStoreRestored(SortedStore restored) {
     scope.dropCaches();
     scope.shapes.check(restored, version());
+  }
+
+  @Override
+  public final byte @Nullable [] reread(byte[] key, byte[] value, int serviceVersion) {
+    if (key[0] != StoreLayout.ENTRY.ordinal()) {
+      return null;
+    }
+    StoredMap<?, ?> map = maps.get(StoreLayout.nameIn(key));
+    Timers<?> timer = timers.get(StoreLayout.nameIn(key));
+    return map != null
+        ? map.reread(key, value, serviceVersion)
+        : timer == null ? null : timer.reread(key);
   }
 
   @Override
