@@ -41,6 +41,7 @@ public final class MessageContext {
    *     batch to batch, within the group's clock bound of real time
    * @param nonceSeed from which {@link MessageContext#random} follows
    * @param serviceVersion see {@link MessageContext#serviceVersion}
+   * @param rulesVersion see {@link MessageContext#rulesVersion}
    */
   public record BatchContext(
       long instance,
@@ -48,7 +49,19 @@ public final class MessageContext {
       int leader,
       long timestampMicros,
       long nonceSeed,
-      int serviceVersion) {
+      int serviceVersion,
+      int rulesVersion) {
+    /** Under version 1 of the group's rules. */
+    public BatchContext(
+        long instance,
+        long regency,
+        int leader,
+        long timestampMicros,
+        long nonceSeed,
+        int serviceVersion) {
+      this(instance, regency, leader, timestampMicros, nonceSeed, serviceVersion, 1);
+    }
+
     /** Under version 1 of the service. */
     public BatchContext(
         long instance, long regency, int leader, long timestampMicros, long nonceSeed) {
@@ -57,7 +70,14 @@ public final class MessageContext {
 
     /** The same under another version of the service. */
     public BatchContext withServiceVersion(int version) {
-      return new BatchContext(instance, regency, leader, timestampMicros, nonceSeed, version);
+      return new BatchContext(
+          instance, regency, leader, timestampMicros, nonceSeed, version, rulesVersion);
+    }
+
+    /** The same under another version of the group's rules. */
+    public BatchContext withRulesVersion(int version) {
+      return new BatchContext(
+          instance, regency, leader, timestampMicros, nonceSeed, serviceVersion, version);
     }
   }
 
@@ -123,6 +143,14 @@ public final class MessageContext {
    */
   public int serviceVersion() {
     return batch.serviceVersion();
+  }
+
+  /**
+   * The version of the group's rules under which the command was ordered, from 1. Lockstep's base
+   * classes use it to keep the results of old commands. A replay gives the same.
+   */
+  public int rulesVersion() {
+    return batch.rulesVersion();
   }
 
   /** Position of the command in its batch, from 0. */

@@ -310,7 +310,8 @@ public record ClusterConfig(
   public View view() {
     return ClusterRules.firstView(mode, faults, window, limits, members)
         .managedBy(managers)
-        .withRulesVersion(ReservedParameters.rulesVersion(parameters))
+        .withRulesVersion(
+            Math.min(RulesVersion.NEWEST, ReservedParameters.rulesVersion(parameters)))
         .raisedTo(Extensions.ofService(ReservedParameters.serviceVersion(parameters)));
   }
 

@@ -137,7 +137,7 @@ final class ClusterFile {
 
   /** Reads what {@link #write(Member)} wrote; some of them may be in one file. */
   static List<Owner> readOwners(Path file) throws IOException {
-    Section top = Section.read(file, RulesVersion.THIRD);
+    Section top = Section.read(file, RulesVersion.NEWEST);
     List<Owner> owners = new ArrayList<>();
     for (Section replica : top.sections("replicas")) {
       boolean hasKey = replica.has(Owner.MANAGER_KEY);

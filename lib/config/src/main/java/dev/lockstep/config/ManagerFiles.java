@@ -98,7 +98,7 @@ public final class ManagerFiles {
       }
     }
     Path file = Path.of(source);
-    Section top = Section.read(file, RulesVersion.THIRD);
+    Section top = Section.read(file, RulesVersion.NEWEST);
     if (!top.has("replicas")) {
       Bytes key = top.parsed(Owner.MANAGER_KEY, ClusterFile::publicKey).raw();
       top.end();

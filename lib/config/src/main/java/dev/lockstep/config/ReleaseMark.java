@@ -45,6 +45,6 @@ public final class ReleaseMark {
 
   /** The newest rules for which the file is marked; less than 2 if it has no mark. */
   public static int version(Path file) throws IOException {
-    return YamlDocument.read(file, RulesVersion.THIRD).path(YamlDocument.VERSION).asInt();
+    return YamlDocument.read(file, RulesVersion.NEWEST).path(YamlDocument.VERSION).asInt();
   }
 }

@@ -33,7 +33,7 @@ record ReplicaFile(Path cluster, ReplicaSettings settings) {
 
   /** Paths in the file are relative to the folder that it is in. */
   static ReplicaFile read(Path file) throws IOException {
-    Section top = Section.read(file, RulesVersion.THIRD);
+    Section top = Section.read(file, RulesVersion.NEWEST);
     Path cluster = top.path("cluster");
     int id = top.integer("id");
     Path data = top.path("data");

@@ -1,6 +1,7 @@
 package dev.lockstep.config;
 
 import dev.lockstep.protocol.replica.ReplicaConfig;
+import dev.lockstep.protocol.view.RulesVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -228,6 +229,10 @@ public record ReplicaSettings(
     Rule.require(
         cluster.everybody().anyMatch(member -> member.id() == id),
         "id is " + id + " but must be that of a replica of cluster " + cluster.name());
+    int rules = ReservedParameters.rulesVersion(cluster.parameters());
+    Rule.require(
+        rules <= RulesVersion.NEWEST,
+        "the group runs under rules version " + rules + ", which needs a later release");
     int request = cluster.limits().requestBytes();
     room("budgets.peer-bytes", budgets.peerBytes(), request);
   }

@@ -20,8 +20,14 @@ public final class ReservedParameters {
    */
   public static final String RULES = "lockstep.rules";
 
-  /** The first view's version from 3 on. Clients of release 0.4 refuse that in {@link #RULES}. */
+  /** Is 3 from that version on. Clients of release 0.4 refuse that in {@link #RULES}. */
   public static final String LATER_RULES = "lockstep.later-rules";
+
+  /**
+   * The first view's version from 4 on, which clients of release 0.5 refuse in {@link
+   * #LATER_RULES}. Only a replica refuses a version here that it does not know.
+   */
+  public static final String RULES_VERSION = "lockstep.rules-version";
 
   /** The service's version in the first view. It is absent for version 1. */
   public static final String SERVICE_VERSION = "lockstep.service-version";
@@ -63,6 +69,7 @@ public final class ReservedParameters {
     SortedMap<String, String> rest = new TreeMap<>(parameters);
     rest.remove(RULES);
     rest.remove(LATER_RULES);
+    rest.remove(RULES_VERSION);
     rest.remove(SERVICE_VERSION);
     rest.remove(QUOTA);
     rest.remove(STORE);
@@ -75,9 +82,10 @@ public final class ReservedParameters {
     return bytes == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(bytes));
   }
 
+  /** The first view's version, which this release may not know. */
   static int rulesVersion(Map<String, String> parameters) {
     if (parameters.containsKey(LATER_RULES)) {
-      return RulesVersion.THIRD;
+      return Integer.parseInt(parameters.getOrDefault(RULES_VERSION, "3"));
     }
     return parameters.containsKey(RULES) ? RulesVersion.SECOND : RulesVersion.FIRST;
   }
@@ -87,10 +95,11 @@ public final class ReservedParameters {
   }
 
   static void setRulesVersion(Map<String, String> parameters, int version) {
-    Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.THIRD);
+    Rule.range("the rules version", version, RulesVersion.FIRST, RulesVersion.NEWEST);
     parameters.compute(RULES, (key, old) -> version == RulesVersion.FIRST ? null : "2");
+    parameters.compute(LATER_RULES, (key, old) -> version < RulesVersion.THIRD ? null : "3");
     parameters.compute(
-        LATER_RULES, (key, old) -> version < RulesVersion.THIRD ? null : "" + version);
+        RULES_VERSION, (key, old) -> version < RulesVersion.FOURTH ? null : "" + version);
   }
 
   static void check(Map<String, String> parameters) {
@@ -105,6 +114,10 @@ public final class ReservedParameters {
     Rule.require(
         parameters.containsKey(RULES) || !parameters.containsKey(LATER_RULES),
         LATER_RULES + " needs " + RULES);
+    String newer = parameters.get(RULES_VERSION);
+    Rule.require(
+        newer == null || (newer.matches("[4-9]|[1-9][0-9]") && parameters.containsKey(LATER_RULES)),
+        RULES_VERSION + " must be a number from 4, and needs " + LATER_RULES);
     String service = parameters.getOrDefault(SERVICE_VERSION, "1");
     Rule.require(
         service.matches("[1-9][0-9]{0,8}"),

@@ -106,7 +106,8 @@ final class BatchExecution {
         delivery.leader(),
         delivery.timestampMicros(),
         delivery.nonceSeed().a(),
-        delivery.view() == null ? 1 : delivery.view().serviceVersion());
+        delivery.view() == null ? 1 : delivery.view().serviceVersion(),
+        delivery.view() == null ? 1 : delivery.view().rulesVersion());
   }
 
   /** Does all that is left. */

@@ -89,7 +89,9 @@ final class GroupContacts {
   }
 
   private void admitPeersOf(View view) {
-    if (view.rulesVersion() >= RulesVersion.THIRD) {
+    if (view.rulesVersion() >= RulesVersion.FOURTH) {
+      links.require(WireVersions.FOURTH_RULES);
+    } else if (view.rulesVersion() == RulesVersion.THIRD) {
       links.require(WireVersions.THIRD_RULES);
     } else if (view.rulesVersion() > RulesVersion.FIRST) {
       links.requireUpgradedPeers();

@@ -219,7 +219,8 @@ final class CheckedService<S extends Executable & Recoverable> {
             read.leader(),
             read.timestampMicros(),
             0,
-            read.serviceVersion());
+            read.serviceVersion(),
+            read.rulesVersion());
     Result ordered =
         execute(
             copy.service,

@@ -80,7 +80,7 @@ public final class LocalCluster<S extends Executable & Recoverable> implements A
     ClusterConfig.Builder cluster =
         ClusterConfig.builder("local")
             .local(keys)
-            .rulesVersion(RulesVersion.THIRD)
+            .rulesVersion(RulesVersion.NEWEST)
             .managers(managers, managers.size())
             .mode(settings.mode)
             .faults(settings.faults)

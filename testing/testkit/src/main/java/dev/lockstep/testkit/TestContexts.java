@@ -6,6 +6,7 @@ import dev.lockstep.api.MessageContext.BatchContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.VersionedService;
+import dev.lockstep.protocol.view.RulesVersion;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -29,7 +30,7 @@ public final class TestContexts {
 
   private final InstantSource clock;
   private final SplittableRandom seeds = new SplittableRandom(0);
-  private BatchContext last = new BatchContext(0, 0, 0, 0, 0);
+  private BatchContext last = new BatchContext(0, 0, 0, 0, 0).withRulesVersion(RulesVersion.NEWEST);
   private long sequence;
 
   /** With a {@link TestClock} that nobody advances. */
@@ -72,7 +73,8 @@ public final class TestContexts {
             0,
             Math.max(now, last.timestampMicros() + 1),
             seeds.nextLong(),
-            last.serviceVersion());
+            last.serviceVersion(),
+            last.rulesVersion());
     List<MessageContext> contexts = new ArrayList<>();
     for (UUID client : clients) {
       contexts.add(new MessageContext(last, client, SESSION, ++sequence, contexts.size()));

@@ -335,7 +335,8 @@ public class InitCommand implements Callable<Integer>, UnsupportedOptions {
       }
     }
     if (named.containsKey(ReservedParameters.RULES)
-        || named.containsKey(ReservedParameters.LATER_RULES)) {
+        || named.containsKey(ReservedParameters.LATER_RULES)
+        || named.containsKey(ReservedParameters.RULES_VERSION)) {
       throw bad("--parameter cannot name " + ReservedParameters.RULES + "; use --rules");
     }
     if (named.containsKey(ReservedParameters.STORE)) {

@@ -14,14 +14,18 @@ public record WireVersions(int oldest, int newest) {
   /**
    * Between replicas. Version 7 has the bytes of version 6, and says that its speaker knows rules
    * version 2. Version 8 says the same of rules version 3, and adds the comparison of effects.
+   * Version 9 says it of rules version 4.
    */
-  public static final WireVersions PEERS = new WireVersions(SUPPORTED.oldest, 8);
+  public static final WireVersions PEERS = new WireVersions(SUPPORTED.oldest, 9);
 
   /** Between the replicas of a group under rules version 2. */
   public static final WireVersions UPGRADED_PEERS = new WireVersions(7, PEERS.newest);
 
   /** Between replicas that know rules version 3 and compare effects. */
   public static final WireVersions THIRD_RULES = new WireVersions(8, PEERS.newest);
+
+  /** Between the replicas of a group under rules version 4. */
+  public static final WireVersions FOURTH_RULES = new WireVersions(9, PEERS.newest);
 
   public boolean contains(int version) {
     return version >= oldest && version <= newest;

@@ -108,6 +108,13 @@ public record Extensions(Map<Key, Integer> values) {
     return values.getOrDefault(key, key.unstated);
   }
 
+  /** States what either states, with the higher value. */
+  Extensions and(Extensions other) {
+    Map<Key, Integer> both = new TreeMap<>(values);
+    other.values.forEach((key, value) -> both.merge(key, value, Math::max));
+    return new Extensions(both);
+  }
+
   /** A view's list in which each value is at least the one stated here. */
   List<Bytes> raise(List<Bytes> entries) {
     List<Bytes> next = entries;
@@ -138,7 +145,7 @@ public record Extensions(Map<Key, Integer> values) {
       values.put(in.oneOf(Key.values(), "extension"), in.i32());
     }
     Extensions read = new Extensions(values);
-    if (read.get(Key.RULES) != RulesVersion.THIRD) {
+    if (read.get(Key.RULES) < RulesVersion.THIRD || read.get(Key.RULES) > RulesVersion.NEWEST) {
       throw in.refuse("extensions for rules version " + read.get(Key.RULES));
     }
     return read;

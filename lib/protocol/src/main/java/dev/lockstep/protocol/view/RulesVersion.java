@@ -17,19 +17,22 @@ public final class RulesVersion {
   /** The rules of release f31d5d4a. */
   public static final int SECOND = 2;
 
-  /**
-   * The newest rules that this release knows. They add versions of the service, and idempotency
-   * keys.
-   */
+  /** The rules of release 509a1a35. They add versions of the service, and idempotency keys. */
   public static final int THIRD = 3;
+
+  /** A failed migration leaves the earlier version in force, and typed services do bounded work. */
+  public static final int FOURTH = 4;
+
+  /** The newest rules that this release knows. */
+  public static final int NEWEST = FOURTH;
 
   private RulesVersion() {}
 
   /** The entries of {@link View#revoked} for a view that has at least this version. */
   public static List<Bytes> marked(List<Bytes> revoked, int version) {
-    if (version < FIRST || version > THIRD) {
+    if (version < FIRST || version > NEWEST) {
       throw new IllegalArgumentException(
-          "the version of the rules is " + version + " but must be " + FIRST + " to " + THIRD);
+          "the version of the rules is " + version + " but must be " + FIRST + " to " + NEWEST);
     }
     return new Extensions(Map.of(Extensions.Key.RULES, version)).raise(revoked);
   }

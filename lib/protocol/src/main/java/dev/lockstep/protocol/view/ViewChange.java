@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  * @param revoked identities of clients and authorities, all together
  * @param leaderOrder all members in the order in which they lead; empty to keep the order
  * @param upgradesRules whether the group switches to {@link RulesVersion#SECOND}
- * @param extensions the values that it raises, under {@link RulesVersion#THIRD}
+ * @param extensions the values that it raises, from {@link RulesVersion#THIRD} on
  */
 public record ViewChange(
     int base,
@@ -200,21 +200,31 @@ public record ViewChange(
   }
 
   /**
-   * The service switches to this version, the rules to {@link RulesVersion#THIRD}, both for good.
+   * The service switches to this version, the rules at least to {@link RulesVersion#THIRD}, both
+   * for good.
    */
   public ViewChange withServiceVersion(int version) {
     if (version <= Extensions.Key.SERVICE.in(revoked)) {
       throw new IllegalArgumentException(
           "the service runs version " + serviceVersion() + ", and can only switch to a later one");
     }
-    return upgraded(Extensions.ofService(version));
+    return upgraded(extensions.and(Extensions.ofService(version)));
   }
 
   /** The group switches to {@link RulesVersion#THIRD}, and cannot go back. */
   public ViewChange withThirdRules() {
-    return extensions.values().isEmpty()
-        ? upgraded(new Extensions(Map.of(Extensions.Key.RULES, RulesVersion.THIRD)))
-        : this;
+    return withRules(RulesVersion.THIRD);
+  }
+
+  /** The group switches to this {@link RulesVersion}, from the second on, and cannot go back. */
+  public ViewChange withRules(int version) {
+    if (version < RulesVersion.SECOND || version > RulesVersion.NEWEST) {
+      throw new IllegalArgumentException("there is no switch to rules version " + version);
+    }
+    return upgraded(
+        version == RulesVersion.SECOND
+            ? extensions
+            : extensions.and(new Extensions(Map.of(Extensions.Key.RULES, version))));
   }
 
   private ViewChange upgraded(Extensions to) {

@@ -256,7 +256,7 @@ final class Changes {
       case 2 -> same.without(leaver(view));
       case 3, 6, 7 -> same.withLeader(any(view.members()).replica());
       case 4 -> liars.isEmpty() ? same : same.withRevoked(liar());
-      case 8 -> same.withUpgradedRules();
+      case 8 -> same.withRules(Math.min(RulesVersion.NEWEST, view.rulesVersion() + 1));
       case 5 -> view.learners().isEmpty() ? same : same.without(any(view.learners()).replica());
       default ->
           same.withLimits(

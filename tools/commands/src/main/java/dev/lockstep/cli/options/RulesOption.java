@@ -14,9 +14,9 @@ import picocli.CommandLine.Option;
 public final class RulesOption {
   @Option(
       names = "--rules",
-      paramLabel = "1|2|3",
+      paramLabel = "1|2|3|4",
       description =
-          "The version of the group's rules. Replicas of release 0.4 need 2, and earlier ones 1 (default: 3 where possible).")
+          "The version of the group's rules. Replicas of release 0.5 need 3, those of 0.4 need 2, and earlier ones 1 (default: 4 where possible).")
   private @Nullable Integer version;
 
   /** Made by picocli. */
@@ -24,10 +24,10 @@ public final class RulesOption {
 
   /** The version for a group with the replicas of these public files. */
   public int version(List<Path> publicFiles) throws IOException {
-    if (version != null && (version < RulesVersion.FIRST || version > RulesVersion.THIRD)) {
-      throw new IOException("--rules is " + version + " but must be 1, 2 or 3");
+    if (version != null && (version < RulesVersion.FIRST || version > RulesVersion.NEWEST)) {
+      throw new IOException("--rules is " + version + " but must be 1, 2, 3 or 4");
     }
-    int newest = RulesVersion.THIRD;
+    int newest = RulesVersion.NEWEST;
     for (Path file : publicFiles) {
       newest = Math.min(newest, Math.max(RulesVersion.FIRST, ReleaseMark.version(file)));
       if (version != null && version > newest) {

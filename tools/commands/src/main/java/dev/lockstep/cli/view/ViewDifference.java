@@ -6,6 +6,7 @@ import dev.lockstep.config.Units;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.bytes.Encoder;
 import dev.lockstep.protocol.message.ClientId;
+import dev.lockstep.protocol.view.Extensions;
 import dev.lockstep.protocol.view.LeasePolicy;
 import dev.lockstep.protocol.view.Limits;
 import dev.lockstep.protocol.view.View;
@@ -156,8 +157,9 @@ public final class ViewDifference {
                             : before.limits().policy().tunedUntilMicros()));
     if (after.serviceVersion() > shown.serviceVersion()) {
       shown = shown.withServiceVersion(after.serviceVersion());
-    } else if (!after.extensions().values().isEmpty()) {
-      shown = shown.withThirdRules();
+    }
+    if (!after.extensions().values().isEmpty()) {
+      shown = shown.withRules(after.extensions().get(Extensions.Key.RULES));
     }
     if (!(after.upgradesRules() ? shown.withUpgradedRules() : shown).equals(after)) {
       lines.add("- " + before);

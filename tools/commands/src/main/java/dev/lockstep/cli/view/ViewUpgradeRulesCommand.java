@@ -2,7 +2,6 @@ package dev.lockstep.cli.view;
 
 import dev.lockstep.launch.GroupSession;
 import dev.lockstep.protocol.view.RulesVersion;
-import dev.lockstep.protocol.view.ViewChange;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
@@ -16,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
     description = {
       "Switch the group to a later version of the rules. This cannot be undone.",
       "From version 2 on, the managers of the current view, not the founders, set quotas and access"
-          + " rules. Version 3 keeps idempotency keys in the group. All members and learners must run this release; clients need not."
+          + " rules. Version 3 keeps idempotency keys in the group. Version 4 keeps a service running when its migration fails, and gives typed services a quota. All members and learners must run this release; clients need not."
     },
     mixinStandardHelpOptions = true)
 @NullMarked
@@ -25,7 +24,7 @@ public final class ViewUpgradeRulesCommand implements Callable<Integer> {
 
   @Option(
       names = "--to",
-      paramLabel = "2|3",
+      paramLabel = "2|3|4",
       defaultValue = "2",
       description = "The version (default: ${DEFAULT-VALUE}).")
   private int version;
@@ -35,19 +34,18 @@ public final class ViewUpgradeRulesCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (version != RulesVersion.SECOND && version != RulesVersion.THIRD) {
-      throw new IOException("--to is " + version + " but must be 2 or 3");
+    if (version < RulesVersion.SECOND || version > RulesVersion.NEWEST) {
+      throw new IOException("--to is " + version + " but must be 2, 3 or 4");
     }
     try (GroupSession group = view.open()) {
       if (group.manager().view().rulesVersion() < version) {
-        group.change(
-            version == RulesVersion.SECOND
-                ? ViewChange::withUpgradedRules
-                : ViewChange::withThirdRules);
+        group.change(change -> change.withRules(version));
       }
       group.say("The group runs under rules version %d.", group.manager().view().rulesVersion());
-      if (group.manager().view().rulesVersion() == RulesVersion.SECOND) {
-        group.say("Once no replica runs release 0.4, --to 3 switches to version 3.");
+      if (group.manager().view().rulesVersion() < RulesVersion.NEWEST) {
+        group.say(
+            "Once all replicas run this release, --to %d switches to version %<d.",
+            RulesVersion.NEWEST);
       }
       return 0;
     }

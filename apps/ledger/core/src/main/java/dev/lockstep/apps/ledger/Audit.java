@@ -135,11 +135,13 @@ public final class Audit {
     }
   }
 
-  /** An entry does not hold the version, because the certified views say it. */
+  /** An entry does not hold the versions, because the certified views say them. */
   private MessageContext contextOf(Entry entry) {
     MessageContext at = entry.context();
     return new MessageContext(
-        at.batch().withServiceVersion(version),
+        at.batch()
+            .withServiceVersion(version)
+            .withRulesVersion(views.viewAt(at.instance()).rulesVersion()),
         at.client(),
         at.session(),
         at.sequence(),
