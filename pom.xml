@@ -45,6 +45,7 @@
     <module>lib/network</module>
     <module>lib/services</module>
     <module>lib/typed</module>
+    <module>lib/gate</module>
     <module>lib/replica</module>
     <module>lib/client</module>
     <module>lib/rocksdb</module>
@@ -204,6 +205,11 @@
       <dependency>
         <groupId>dev.lockstep</groupId>
         <artifactId>lockstep-typed</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.lockstep</groupId>
+        <artifactId>lockstep-gate</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -510,6 +516,11 @@
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-analysis</artifactId>
         <version>${asm.version}</version>
       </dependency>
       <dependency>

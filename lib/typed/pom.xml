@@ -29,5 +29,18 @@
       <artifactId>lockstep-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Libraries that services call, for the tests of the gate. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <version>33.8.0-jre</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-lang3</artifactId>
+      <version>3.21.0</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -1,0 +1,140 @@
+package dev.lockstep.gate;
+
+import dev.lockstep.api.Deterministic;
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.ServiceWrapper;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.objectweb.asm.Type;
+
+/**
+ * Checks the bytecode that a service's methods can reach for clocks, randomness, hash order, the
+ * machine's defaults, I/O, threads, state outside checkpoints and missing classes. It runs none of
+ * that code. {@link Deterministic} accepts a place.
+ */
+@NullMarked
+public final class ServiceGate {
+  private static final int MOST_SHOWN = 10;
+
+  private static final ClassValue<List<Finding>> FINDINGS =
+      new ClassValue<>() {
+        @Override
+        protected List<Finding> computeValue(Class<?> service) {
+          return analyze(service);
+        }
+      };
+
+  private ServiceGate() {}
+
+  /** All findings in a class, those that reach data first. */
+  public static List<Finding> check(Class<?> service) {
+    return FINDINGS.get(service);
+  }
+
+  /** The same for a service and those that it wraps. Lockstep's own services are left out. */
+  public static List<Finding> check(Executable service) {
+    List<Finding> all = new ArrayList<>();
+    if (!isBuiltIn(service.getClass())) {
+      all.addAll(check(service.getClass()));
+    }
+    if (service instanceof ServiceWrapper wrapper) {
+      all.addAll(check(wrapper.inner()));
+    }
+    return all;
+  }
+
+  /**
+   * Whether it is one of Lockstep's services, which keep their results by versions of their rules.
+   */
+  public static boolean isBuiltIn(Class<?> service) {
+    return service.getName().startsWith("dev.lockstep.");
+  }
+
+  /** The message that refuses a service for the findings that reach data, if there are any. */
+  public static Optional<String> refusal(List<Finding> findings) {
+    return describe(findings.stream().filter(Finding::reachesData).toList());
+  }
+
+  static Optional<String> describe(List<Finding> findings) {
+    if (findings.isEmpty()) {
+      return Optional.empty();
+    }
+    StringBuilder text = new StringBuilder("the service's code can give replicas different data:");
+    findings.stream().limit(MOST_SHOWN).forEach(each -> text.append("\n  ").append(each.text()));
+    if (findings.size() > MOST_SHOWN) {
+      text.append("\n  and ").append(findings.size() - MOST_SHOWN).append(" more");
+    }
+    return Optional.of(
+        text + "\nCorrect that, or mark a method or field that is harmless with @Deterministic");
+  }
+
+  private static List<Finding> analyze(@Nullable Class<?> service) {
+    if (service == null || service.getClassLoader() == null) {
+      return List.of();
+    }
+    String name = Type.getInternalName(service);
+    Classes classes = new Classes(service.getClassLoader(), name);
+    Analysis analysis = new Analysis(classes, name);
+    Entries entries = new Entries(analysis);
+    Source unread = null;
+    try {
+      if (classes.node(name) == null) {
+        return analyze(service.getSuperclass()); // a generated proxy
+      }
+      interpret(analysis, entries);
+    } catch (RuntimeException | StackOverflowError e) {
+      // Code that the JVM runs must be able to start, such as that of a newer compiler.
+      Throwable cause = e;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      String why = cause instanceof Budget.Spent ? cause.getMessage() : cause.toString();
+      unread =
+          new Source(Hazard.UNREAD, new Site(name, 0), "because of " + why + ", the service", null);
+    }
+    analysis.budget.lift();
+    entries.collectResults();
+    return findingsOf(analysis, unread);
+  }
+
+  private static void interpret(Analysis analysis, Entries entries) {
+    HiddenState state = new HiddenState(analysis);
+    entries.call();
+    do {
+      analysis.finish();
+      entries.writeSnapshots();
+      analysis.finish();
+    } while (state.mark());
+  }
+
+  private static List<Finding> findingsOf(Analysis analysis, @Nullable Source unread) {
+    Map<List<Object>, Finding> byPlace = new LinkedHashMap<>();
+    Comparator<Source> inOrder =
+        Comparator.<Source, String>comparing(each -> each.site().file())
+            .thenComparing(each -> each.site().line());
+    analysis.reaching.stream()
+        .filter(each -> each.hazard() != Hazard.OWN_FOLDER)
+        .sorted(inOrder)
+        .forEach(
+            each ->
+                byPlace.putIfAbsent(
+                    List.of(each.site(), each.hazard()), new Finding(each.sentence(), true)));
+    Stream.concat(
+            analysis.found.stream()
+                .filter(each -> each.hazard().mattersAnywhere() && each.library() == null)
+                .sorted(inOrder),
+            Stream.ofNullable(unread))
+        .forEach(
+            each ->
+                byPlace.putIfAbsent(
+                    List.of(each.site(), each.hazard()), new Finding(each.sentence(), false)));
+    return List.copyOf(byPlace.values());
+  }
+}

@@ -1,0 +1,20 @@
+package dev.lockstep.gate;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One occurrence of a hazard.
+ *
+ * @param site in the author's own code
+ * @param what the method or field
+ * @param library where it happens, if that is in a library which the site calls
+ */
+@NullMarked
+record Source(Hazard hazard, Site site, String what, @Nullable Site library) {
+  String sentence() {
+    return "%s: %s%s %s; %s"
+        .formatted(
+            site, what, library == null ? "" : " in " + library, hazard.fault, hazard.remedy);
+  }
+}

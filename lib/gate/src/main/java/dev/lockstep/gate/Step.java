@@ -1,0 +1,63 @@
+package dev.lockstep.gate;
+
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.objectweb.asm.tree.AbstractInsnNode;
+
+/**
+ * One instruction of an activation.
+ *
+ * @param context that of the activation, unless the instruction hands a function to Lockstep
+ * @param cause further hazards on which it depends whether that function runs
+ */
+@NullMarked
+record Step(
+    Activation activation, AbstractInsnNode instruction, Context context, Set<Source> cause) {
+  Step(Activation activation, AbstractInsnNode instruction) {
+    this(activation, instruction, activation.context, Set.of());
+  }
+
+  Code code() {
+    return activation.code;
+  }
+
+  Context.Phase phase() {
+    return context.phase();
+  }
+
+  Step in(Context other) {
+    return new Step(activation, instruction, other, cause);
+  }
+
+  Step causedBy(Set<Source> more) {
+    return new Step(activation, instruction, context, Flow.union(cause, more));
+  }
+
+  /** What decides within its method whether it runs. */
+  Set<Source> control() {
+    return activation.control.isEmpty()
+        ? Set.of()
+        : activation.control.getOrDefault(code().indexOf(instruction), Set.of());
+  }
+
+  /** All that decides whether it runs. */
+  Set<Source> guard() {
+    return Flow.union(Flow.union(control(), activation.guard), cause);
+  }
+
+  /** The context of a method that it calls. */
+  Context callee() {
+    return code().isOwn
+        ? new Context(phase(), context.isJudged(), site(), instruction, context.anchor())
+        : new Context(phase(), context.isJudged(), context.site(), context.anchor(), instruction);
+  }
+
+  /** The line of the author's own code that leads here. */
+  Site site() {
+    return code().isOwn ? code().siteOf(instruction) : context.site();
+  }
+
+  Source source(Hazard hazard, String what) {
+    return new Source(hazard, site(), what, code().isOwn ? null : code().siteOf(instruction));
+  }
+}

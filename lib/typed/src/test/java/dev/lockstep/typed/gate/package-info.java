@@ -1,0 +1,2 @@
+/** Tries the gate on services as people write them. */
+package dev.lockstep.typed.gate;
