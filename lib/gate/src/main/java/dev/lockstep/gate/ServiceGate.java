@@ -72,7 +72,8 @@ public final class ServiceGate {
       text.append("\n  and ").append(findings.size() - MOST_SHOWN).append(" more");
     }
     return Optional.of(
-        text + "\nCorrect that, or mark a method or field that is harmless with @Deterministic");
+        text
+            + "\nCorrect that, or mark a method or field that is harmless with @Deterministic. The option --accept-findings runs the code as it is");
   }
 
   private static List<Finding> analyze(@Nullable Class<?> service) {
@@ -123,18 +124,14 @@ public final class ServiceGate {
         .filter(each -> each.hazard() != Hazard.OWN_FOLDER)
         .sorted(inOrder)
         .forEach(
-            each ->
-                byPlace.putIfAbsent(
-                    List.of(each.site(), each.hazard()), new Finding(each.sentence(), true)));
+            each -> byPlace.putIfAbsent(List.of(each.site(), each.hazard()), each.finding(true)));
     Stream.concat(
             analysis.found.stream()
                 .filter(each -> each.hazard().mattersAnywhere() && each.library() == null)
                 .sorted(inOrder),
             Stream.ofNullable(unread))
         .forEach(
-            each ->
-                byPlace.putIfAbsent(
-                    List.of(each.site(), each.hazard()), new Finding(each.sentence(), false)));
+            each -> byPlace.putIfAbsent(List.of(each.site(), each.hazard()), each.finding(false)));
     return List.copyOf(byPlace.values());
   }
 }

@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 record Source(Hazard hazard, Site site, String what, @Nullable Site library) {
-  String sentence() {
-    return "%s: %s%s %s; %s"
-        .formatted(
-            site, what, library == null ? "" : " in " + library, hazard.fault, hazard.remedy);
+  Finding finding(boolean reachesData) {
+    String place = library == null ? "" : " in " + library;
+    return new Finding(
+        "%s: %s%s %s; %s".formatted(site, what, place, hazard.fault, hazard.remedy),
+        reachesData,
+        hazard == Hazard.MISSING);
   }
 }

@@ -11,6 +11,7 @@ import dev.lockstep.network.wire.HealthQuery;
 import dev.lockstep.network.wire.ProgressQuery;
 import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.network.wire.ServiceRange;
+import dev.lockstep.network.wire.VersionsQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.message.ClientId;
 import dev.lockstep.protocol.message.Message;
@@ -110,6 +111,7 @@ final class DirectQueryServer {
               || asks(query, HealthQuery.QUESTION)
               || asks(query, ProgressQuery.QUESTION)
               || asks(query, ServiceRange.QUESTION)
+              || asks(query, VersionsQuery.QUESTION)
           ? null
           : "its service answers no direct queries";
     } else if (!(service instanceof Attesting)) {
@@ -147,6 +149,9 @@ final class DirectQueryServer {
         finish(
             new DirectQuery.Answer(DirectQuery.Status.ANSWERED, watch.versions().range().encode()));
         return;
+      } else if (asks(query, VersionsQuery.QUESTION)) {
+        finish(new DirectQuery.Answer(DirectQuery.Status.ANSWERED, watch.inForce().get().encode()));
+        return;
       }
       if (core.status().isTentative()) {
         finish(DirectQuery.Answer.later());
@@ -182,7 +187,7 @@ final class DirectQueryServer {
           payload = answered == null ? new byte[0] : answered;
         }
       } catch (Throwable e) {
-        failures.onException(context, e);
+        failures.onReadException(context, e);
         return DirectQuery.Answer.refused("its service threw " + e.getClass().getName());
       }
       int limit = DirectQueries.MAX_ANSWER_BYTES;

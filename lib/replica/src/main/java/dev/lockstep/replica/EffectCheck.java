@@ -2,6 +2,8 @@ package dev.lockstep.replica;
 
 import dev.lockstep.api.Attesting;
 import dev.lockstep.api.Executable;
+import dev.lockstep.api.StoredValues;
+import dev.lockstep.gate.ServiceGate;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.EffectDigest;
 import dev.lockstep.storage.EffectFiles;
@@ -48,8 +50,10 @@ final class EffectCheck {
   private boolean hasAccepted;
   private final Executable service;
   private final boolean isNewCode;
+  private final boolean isUnchanged;
+  private final CodeFindings.@Nullable Past past;
 
-  /** The state that other code had at its last stop, until the execution gets there. */
+  /** The state at the last stop, until the execution gets there. */
   private @Nullable EffectRecord earlierState;
 
   /**
@@ -77,9 +81,16 @@ final class EffectCheck {
     acceptsChanges = ServiceCode.text(code).equalsIgnoreCase(acceptedCode);
     this.service = service;
     EffectRecord newest = files.newest();
-    isNewCode = newest != null && newest.firstCode() != code;
-    EffectRecord state = FieldState.isKeptBy(service) ? files.readState() : null;
-    earlierState = state == null || state.isFrom(code) ? null : state;
+    isUnchanged = newest != null && newest.firstCode() == code;
+    long formerly = newest == null || isUnchanged ? code : ServiceCode.withoutLibraries(service);
+    isNewCode = newest != null && !isUnchanged && newest.firstCode() != formerly;
+    past =
+        newest == null
+            ? null
+            : newest.isFrom(code) || newest.isFrom(formerly)
+                ? CodeFindings.Past.RAN_HERE
+                : CodeFindings.Past.NEW;
+    earlierState = FieldState.isKeptBy(service) ? files.readState() : null;
   }
 
   /**
@@ -117,12 +128,18 @@ final class EffectCheck {
         && before.digest().store() == now.store()) {
       OptionalLong sum = FieldState.checksum(service, SUM_IN_REPLAY);
       boolean isSigned = before.signed() && !signsOnlyReplies;
-      if (!sum.equals(OptionalLong.of(before.digest().writes())) && (isSigned || !acceptsChanges)) {
-        throw stop(
-            "the history up to instance "
-                + now.instance()
-                + " gives other snapshot bytes than before, and the service's code has changed. "
-                + remedy(isSigned));
+      String finding =
+          "the history up to instance "
+              + now.instance()
+              + " gives other snapshot bytes than before";
+      if (sum.equals(OptionalLong.of(before.digest().writes()))) {
+        recordState(now, sum.getAsLong());
+        return;
+      } else if (before.isFrom(code)) {
+        sum.ifPresent(any -> warn(finding));
+        return;
+      } else if (isSigned || !acceptsChanges) {
+        throw stop(finding + ", and the service's code has changed. " + remedy(isSigned));
       }
       sum.ifPresent(each -> recordState(now, each));
     } else if (isLast && FieldState.isKeptBy(service)) {
@@ -148,6 +165,39 @@ final class EffectCheck {
     return isNewCode;
   }
 
+  /** Whether exactly this code, with its libraries, executed the latest instance first. */
+  boolean isUnchanged() {
+    return isUnchanged;
+  }
+
+  /** Empty without digests. */
+  Optional<CodeFindings.Past> past() {
+    return Optional.ofNullable(past);
+  }
+
+  /** Whether the operator lets this code change results. */
+  boolean acceptsChanges() {
+    return acceptsChanges;
+  }
+
+  /**
+   * A fingerprint does not show everything, such as the JDK or an embedded service's libraries. So
+   * no start changes stored data unasked, unless that data is known to be wrong already.
+   */
+  private boolean mustBeKept(List<String> differing) {
+    Executable own = ServiceReplica.innermost(service);
+    return divergedAt == 0
+        && !ServiceGate.isBuiltIn(own.getClass())
+        && (own instanceof StoredValues || differing.contains("writes"));
+  }
+
+  private void warn(String finding) {
+    if (differences.getAndIncrement() == 0) {
+      warning = finding + ", with the same code: the service is not deterministic";
+      LOG.warn("replica {}: {}", self, warning);
+    }
+  }
+
   private void compare(EffectRecord before, EffectDigest now) throws IOException {
     List<String> differing = before.digest().differences(now);
     if (differing.isEmpty()) {
@@ -169,13 +219,15 @@ final class EffectCheck {
             + String.join(" and ", differing)
             + " than at its first execution";
     boolean isSigned = before.signed() && (!signsOnlyReplies || differing.contains("replies"));
-    if (before.isFrom(code)) {
-      if (differences.getAndIncrement() == 0) {
-        warning = finding + ", with the same code: the service is not deterministic";
-        LOG.warn("replica {}: {}", self, warning);
-      }
+    if (before.isFrom(code) && !mustBeKept(differing)) {
+      warn(finding);
     } else if (isSigned || !acceptsChanges) {
-      throw stop(finding + ", and the service's code has changed. " + remedy(isSigned));
+      throw stop(
+          finding
+              + (before.isFrom(code)
+                  ? ": the service is not deterministic, or a library or the JDK has changed. "
+                  : ", and the service's code has changed. ")
+              + remedy(isSigned));
     } else {
       files.write(new EffectRecord(now, signs, code, code));
       if (!hasAccepted) {
@@ -196,8 +248,12 @@ final class EffectCheck {
         + " the earlier code, or make this code keep the results of old commands: what is new needs a new version of the service. "
         + (isSigned
             ? "The group signs its results, so a change cannot be accepted"
-            : "To change the past on purpose, stop the group and start it with --accept-changed-results "
-                + ServiceCode.text(code));
+            : howToAccept());
+  }
+
+  String howToAccept() {
+    return "To change the past on purpose, stop the group and start it with --accept-changed-results "
+        + code();
   }
 
   private Stopped stop(String reason) {

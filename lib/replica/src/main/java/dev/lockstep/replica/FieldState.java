@@ -4,6 +4,7 @@ import dev.lockstep.api.Executable;
 import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.StoredService;
+import dev.lockstep.gate.ServiceGate;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +31,7 @@ final class FieldState {
     Executable own = ServiceReplica.innermost(service);
     return own instanceof Recoverable
         && !(own instanceof StoredService)
-        && !ServiceCode.isBuiltIn(own.getClass());
+        && !ServiceGate.isBuiltIn(own.getClass());
   }
 
   /** Empty if the snapshot fails or takes longer than the limit. On the executing thread. */

@@ -64,6 +64,8 @@ public final class HistoryReplay {
   private final Path data;
   private @Nullable Function<ServiceHost, ? extends Executable> earlier;
   private LongConsumer progress = instance -> {};
+  private boolean acceptsFindings;
+  private int latestVersion = Integer.MAX_VALUE;
 
   private HistoryReplay(
       ClusterConfig cluster, List<CertifiedView> views, ReplicaSettings settings, Path data) {
@@ -117,10 +119,23 @@ public final class HistoryReplay {
 
   /**
    * The code that made the history. It runs first if it keeps state in fields, whose snapshots are
-   * then compared, or if digests are missing, as in data of release 0.4.
+   * then compared, or if digests are missing, as in data of release 0.4. New code must read each
+   * stored value as this code does.
    */
   public HistoryReplay earlierCode(Function<ServiceHost, ? extends Executable> service) {
     earlier = service;
+    return this;
+  }
+
+  /** See {@link ServiceReplica.Builder#acceptFindings}. */
+  public HistoryReplay acceptFindings() {
+    acceptsFindings = true;
+    return this;
+  }
+
+  /** Tries no migration beyond this version. */
+  public HistoryReplay migratingUpTo(int version) {
+    latestVersion = version;
     return this;
   }
 
@@ -131,7 +146,8 @@ public final class HistoryReplay {
   }
 
   /**
-   * Executes the history, and then the migrations to the code's newest version.
+   * Checks the bytecode of new code, executes the history, reads all stored values, and then runs
+   * the migrations to the code's newest version.
    *
    * @param service makes a service that is {@link Recoverable} too, with its wrappers
    * @param scratch an empty folder for the copy, which is the caller's to delete
@@ -151,8 +167,9 @@ public final class HistoryReplay {
     // The earlier code has not got past its newest digest, and the next command may be why.
     EffectRecord newest = newestRecord(copy);
     long executed = newest == null ? last : newest.digest().instance();
-    OfflineReplica before = earlier != null && executed > start ? offline(earlier, copy) : null;
+    OfflineReplica before = earlier == null ? null : offline(earlier, copy);
     if (before != null
+        && executed > start
         && (before.keepsStateInFields()
             || countRecords(copy, start, executed) < executed - start)) {
       before.run(executed, OfflineReplica.Ending.NOTHING, progress);
@@ -162,6 +179,10 @@ public final class HistoryReplay {
     }
     long compared = countRecords(copy, start, last);
     OfflineReplica replica = offline(service, copy);
+    if (before != null) {
+      replica.compareWith(before, newest);
+    }
+    replica.migrateUpTo(latestVersion);
     replica.run(last, OfflineReplica.Ending.MIGRATION, progress);
     return new Result(start, last, compared, replica.refusal(), replica.warning());
   }
@@ -218,13 +239,14 @@ public final class HistoryReplay {
 
   private OfflineReplica offline(Function<ServiceHost, ? extends Executable> service, Path copy)
       throws IOException {
-    return new OfflineReplica(
+    ServiceReplica.Builder builder =
         ServiceReplica.hosting(
             cluster,
             settings.toBuilder().data(copy, Durability.MEMORY).build(),
             ReplicaCredentials.generate("replay"),
-            host -> (Executable & Recoverable) service.apply(host)),
-        DivergenceMarks.read(data).first());
+            host -> (Executable & Recoverable) service.apply(host));
+    builder.acceptsFindings = acceptsFindings;
+    return new OfflineReplica(builder, DivergenceMarks.read(data).first());
   }
 
   private static @Nullable EffectRecord newestRecord(Path folder) throws IOException {

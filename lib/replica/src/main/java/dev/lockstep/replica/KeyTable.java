@@ -246,16 +246,6 @@ final class KeyTable {
     }
   }
 
-  /** The same for a transferred state. Returns false if the bytes are no table. */
-  boolean install(byte[] encoded) {
-    try {
-      restore(encoded);
-      return true;
-    } catch (DecodeException e) {
-      return false;
-    }
-  }
-
   private static UUID uuid(Decoder in) throws DecodeException {
     return new UUID(in.i64(), in.i64());
   }

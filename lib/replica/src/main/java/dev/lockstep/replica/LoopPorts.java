@@ -308,9 +308,15 @@ final class LoopPorts implements Actions {
     } catch (DecodeException e) {
       throw new IllegalStateException("the core installs what it could not read", e);
     }
-    int version = protocol.runningOrNull().inspect().viewAt(checkpoint.instance()).serviceVersion();
+    View view = protocol.runningOrNull().inspect().viewAt(checkpoint.instance());
     toExecute.add(
-        new ServiceWork.Install(checkpoint.instance(), time, version, keys, checkpoints.foreign()));
+        new ServiceWork.Install(
+            checkpoint.instance(),
+            time,
+            view.serviceVersion(),
+            view.rulesVersion(),
+            keys,
+            checkpoints.foreign()));
   }
 
   @Override

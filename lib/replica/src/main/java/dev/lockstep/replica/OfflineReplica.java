@@ -2,6 +2,8 @@ package dev.lockstep.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.lockstep.api.Executable;
+import dev.lockstep.api.StoredValues;
 import dev.lockstep.protocol.bytes.Digest;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.Delivery;
@@ -13,6 +15,7 @@ import dev.lockstep.storage.CheckpointManifest;
 import dev.lockstep.storage.CheckpointReader;
 import dev.lockstep.storage.CheckpointStore;
 import dev.lockstep.storage.CommandMarker;
+import dev.lockstep.storage.EffectRecord;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.List;
@@ -37,7 +40,7 @@ final class OfflineReplica {
   /** What follows the last instance. */
   enum Ending {
     NOTHING,
-    /** The state is taken to the code's newest version. */
+    /** The stored values are read, and the state is taken to a later version. */
     MIGRATION,
     CHECKPOINT
   }
@@ -50,6 +53,8 @@ final class OfflineReplica {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private Optional<String> warning = Optional.empty();
   private Runnable atEnd = () -> {};
+  private @Nullable StoredValues earlierValues;
+  private int latestVersion = Integer.MAX_VALUE;
 
   OfflineReplica(ServiceReplica.Builder given, long divergedAt) {
     this.divergedAt = divergedAt;
@@ -64,6 +69,21 @@ final class OfflineReplica {
 
   boolean keepsStateInFields() {
     return FieldState.isKeptBy(given.service);
+  }
+
+  /** The stored values must be read as this replica's code does, if that code made the history. */
+  void compareWith(OfflineReplica earlier, @Nullable EffectRecord newest) throws IOException {
+    Executable code = earlier.given.service;
+    if (newest == null
+        || newest.isFrom(ServiceCode.of(code))
+        || newest.isFrom(ServiceCode.withoutLibraries(code))) {
+      earlierValues = ValueCheck.of(code);
+    }
+  }
+
+  /** It migrates no further than this. */
+  void migrateUpTo(int version) {
+    latestVersion = version;
   }
 
   Optional<String> warning() {
@@ -89,6 +109,14 @@ final class OfflineReplica {
               null,
               divergedAt,
               failure::complete);
+      if (ending == Ending.MIGRATION) {
+        new CodeFindings(given)
+            .refusal(check.past().orElse(CodeFindings.Past.UNKNOWN))
+            .ifPresent(failure::complete);
+        if (failure.isDone()) {
+          return;
+        }
+      }
       CheckpointStore checkpoints = ReplicaStorage.checkpoints(given.cluster, given.settings);
       StoredState stored = ReplicaStorage.state(given, checkpoints);
       CheckpointThread segments =
@@ -129,7 +157,7 @@ final class OfflineReplica {
         ServiceVersions versions = new ServiceVersions(given.service, failure::complete);
         // It explains a checkpoint that cannot be read, too.
         versions.refusal(self, given.cluster, found).ifPresent(failure::obtrudeValue);
-        executor.startIn(versions, ServiceVersions.of(start, given.cluster.view()));
+        executor.startIn(versions, ServiceVersions.viewOf(start, given.cluster.view()));
         OfflineCore core =
             new OfflineCore(
                 given.cluster, given.settings, given.credentials, found, stored != null);
@@ -150,15 +178,16 @@ final class OfflineReplica {
                   self, last, checkpoints, segments, new ReadBack(null), failure::complete),
               executor,
               core);
-        } else if (ending == Ending.MIGRATION
-            && versions.range().newest() > 1
-            && !failure.isDone()) {
-          View switched = core.view().raisedTo(Extensions.ofService(versions.range().newest()));
-          executor.hand(
-              List.of(
-                  new ServiceWork.Batch(
-                      new Delivery(next, 0, Digest.ZERO, 0, 0, List.of(), switched))));
-          await(1, executed -> {}, watch);
+        } else if (ending == Ending.MIGRATION && !failure.isDone()) {
+          if (!check.isUnchanged()) {
+            checkValues(stored, earlierValues, executor);
+          }
+          migrate(
+              core.view(),
+              Math.min(latestVersion, versions.range().newest()),
+              next,
+              executor,
+              watch);
         }
         warning = check.warning();
         if (failure.isDone()) {
@@ -173,6 +202,32 @@ final class OfflineReplica {
         if (stored != null && segments.hasEnded() && !executor.executing().isAlive()) {
           stored.index().close();
         }
+      }
+    }
+  }
+
+  private void checkValues(
+      @Nullable StoredState stored, @Nullable StoredValues earlier, ServiceExecutor executor) {
+    StoredValues values = ValueCheck.of(given.service);
+    if (stored != null && values != null && !failure.isDone()) {
+      new ValueCheck(values, earlier, executor.inForce.get().inForce())
+          .run(stored.store())
+          .ifPresent(failure::complete);
+    }
+  }
+
+  private void migrate(
+      View view, int version, long instance, ServiceExecutor executor, CommandWatch watch)
+      throws InterruptedException {
+    if (version > view.serviceVersion() && !failure.isDone()) {
+      View switched = view.raisedTo(Extensions.ofService(version));
+      executor.hand(
+          List.of(
+              new ServiceWork.Batch(
+                  new Delivery(instance, 0, Digest.ZERO, 0, 0, List.of(), switched))));
+      await(1, executed -> {}, watch);
+      if (executor.inForce.get().isHeld()) {
+        failure.complete(executor.inForce.failure() + "; correct it");
       }
     }
   }

@@ -96,6 +96,11 @@ final class OwnCheckpoint {
     return closedSnapshot;
   }
 
+  /** Whether the checkpoint thread still has the snapshot, and will close it. */
+  boolean usesSnapshot() {
+    return !closedSnapshot && !thread.isEnding();
+  }
+
   private boolean isUnwanted() {
     return givenUp || thread.isEnding();
   }

@@ -47,7 +47,7 @@ final class ReadExecution {
           ? single.executeUnordered(command, context)
           : ((BatchExecutable) service).executeUnordered(command, context);
     } catch (Throwable e) {
-      failures.onException(context, e);
+      failures.onReadException(context, e);
       threw.put(index, e.getClass().getName());
       return null;
     }

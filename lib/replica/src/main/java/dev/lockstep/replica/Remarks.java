@@ -35,6 +35,7 @@ record Remarks(
     certificates.warnings().forEach(text -> all.add(Code.CERTIFICATE_EXPIRING.because(text)));
     store.warnings().forEach(text -> all.add(Code.STORE_TOO_LARGE.because(text)));
     service.warnings().forEach(text -> all.add(Code.RESULTS_VARY.because(text)));
+    service.codeWarnings().forEach(text -> all.add(Code.SERVICE_WARNING.because(text)));
     try {
       if (given.innermost() instanceof StateSize state) {
         Health.ofQuota(state, given.cluster.view().limits().requestBytes()).ifPresent(all::add);

@@ -1,5 +1,6 @@
 package dev.lockstep.replica;
 
+import static dev.lockstep.gate.ServiceGate.isBuiltIn;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,6 +10,8 @@ import dev.lockstep.storage.Checksums;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.MalformedURLException;
+import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -19,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -28,12 +32,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.ZipException;
-import java.util.zip.ZipFile;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fingerprint by which a replica tells a new version of a service from a restart. It leaves out
@@ -49,17 +56,37 @@ final class ServiceCode {
 
   /** Of a service and its wrappers. */
   static long of(Executable service) throws IOException {
-    if (service instanceof ServiceWrapper wrapper && ownClassPath(service.getClass()).length == 0) {
-      return of(wrapper.inner()) + (isBuiltIn(service.getClass()) ? 0 : of(service.getClass()));
+    return of(service, true);
+  }
+
+  /** As release 0.5 made it, which left out the libraries that a jar's manifest names. */
+  static long withoutLibraries(Executable service) throws IOException {
+    return of(service, false);
+  }
+
+  private static long of(Executable service, boolean withLibraries) throws IOException {
+    Class<?> type = service.getClass();
+    if (service instanceof ServiceWrapper wrapper && ownClassPath(type).length == 0) {
+      return of(wrapper.inner(), withLibraries) + (isBuiltIn(type) ? 0 : of(type));
     }
-    return of(service.getClass());
+    return of(type, withLibraries);
   }
 
   static long of(Class<?> type) throws IOException {
+    return of(type, true);
+  }
+
+  private static long of(Class<?> type, boolean withLibraries) throws IOException {
     SortedMap<String, Long> files = new TreeMap<>();
     ClassLoader loader = type.getClassLoader();
-    for (URL place : ownClassPath(type)) {
-      addPlace(place, files);
+    Set<String> seen = new HashSet<>();
+    Deque<URL> places = new ArrayDeque<>(List.of(ownClassPath(type)));
+    while (!places.isEmpty()) {
+      URL place = places.remove();
+      List<URL> libraries = seen.add(place.toString()) ? addPlace(place, files) : List.of();
+      for (int i = libraries.size() - 1; withLibraries && i >= 0; i--) {
+        places.addFirst(libraries.get(i)); // in the order of the loader's search
+      }
     }
     if (files.isEmpty() && loader != null && !isBuiltIn(type)) {
       addReachable(type, loader, files);
@@ -86,29 +113,41 @@ final class ServiceCode {
     return HexFormat.of().toHexDigits(fingerprint);
   }
 
-  /** These keep their results across releases by the versions of their rules. */
-  static boolean isBuiltIn(Class<?> type) {
-    return type.getName().startsWith("dev.lockstep.");
-  }
-
-  private static void addPlace(URL url, Map<String, Long> files) throws IOException {
+  /** Returns the libraries that a jar's manifest names. */
+  private static List<URL> addPlace(URL url, Map<String, Long> files) throws IOException {
     if (!url.getProtocol().equals("file")) {
-      return;
+      return List.of();
     }
     try {
-      Path place = Path.of(url.toURI());
+      Path place = Path.of(new URI(url.toString().replace(" ", "%20")));
       if (Files.isDirectory(place)) {
         addFolder(place, files);
       } else if (Files.isReadable(place)) {
-        try (ZipFile jar = new ZipFile(place.toFile())) {
+        try (JarFile jar = new JarFile(place.toFile(), false)) {
           jar.stream()
               .filter(entry -> !IGNORED.matcher(entry.getName()).matches())
               .forEach(entry -> files.putIfAbsent(entry.getName(), entry.getCrc()));
+          return librariesOf(url, jar.getManifest());
         }
       }
     } catch (ZipException | URISyntaxException | IllegalArgumentException notAJar) {
       // A class path may name anything, and the service must still start.
     }
+    return List.of();
+  }
+
+  private static List<URL> librariesOf(URL jar, @Nullable Manifest manifest) {
+    String named =
+        manifest == null ? null : manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+    List<URL> libraries = new ArrayList<>();
+    for (String each : named == null ? new String[0] : named.strip().split("\\s+")) {
+      try {
+        libraries.add(new URL(jar, each));
+      } catch (MalformedURLException e) {
+        // The loader skips it too.
+      }
+    }
+    return libraries;
   }
 
   /** Only classes count, because a folder such as "." may hold logs and data too. */

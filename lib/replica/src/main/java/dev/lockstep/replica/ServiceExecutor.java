@@ -10,6 +10,7 @@ import dev.lockstep.protocol.bytes.DecodeException;
 import dev.lockstep.protocol.message.ServiceResult;
 import dev.lockstep.protocol.port.Delivery;
 import dev.lockstep.protocol.replica.checkpoint.HostPart;
+import dev.lockstep.protocol.view.View;
 import dev.lockstep.replica.ServiceWork.Batch;
 import dev.lockstep.replica.ServiceWork.Begun;
 import dev.lockstep.replica.ServiceWork.Executed;
@@ -104,6 +105,8 @@ final class ServiceExecutor {
 
   private final TentativeBatches tentative;
   private final KeyTable keys = new KeyTable();
+  final VersionInForce inForce = new VersionInForce();
+  private final MigrationUndo migrationUndo;
   private final Thread thread;
   private volatile Thread executing;
   private Consumer<Delivery> beforeBatch = delivery -> {};
@@ -145,6 +148,7 @@ final class ServiceExecutor {
             && service instanceof SingleExecutable single
             && single.isQuick();
     tentative = new TentativeBatches(state);
+    migrationUndo = new MigrationUndo(state);
     effects = new EffectDigests(service, null, digest -> {});
     versions = new ServiceVersions(service, onFatal);
     timer = new ServiceTimer(service, () -> {});
@@ -175,12 +179,15 @@ final class ServiceExecutor {
     marker = commands;
   }
 
-  /**
-   * Names the version of the state from which it starts. After the restore, and before any batch.
-   */
-  void startIn(ServiceVersions known, int serviceVersion) {
+  /** Names the view of the state from which it starts. After the restore, and before any batch. */
+  void startIn(ServiceVersions known, View view) {
     versions = known;
-    last = last.withServiceVersion(serviceVersion);
+    startIn(view.serviceVersion(), view.rulesVersion());
+  }
+
+  private void startIn(int serviceVersion, int rulesVersion) {
+    inForce.startIn(serviceVersion);
+    last = last.withServiceVersion(inForce.get().inForce()).withRulesVersion(rulesVersion);
   }
 
   /** The thread that runs the service now: its own, or the protocol loop. */
@@ -360,13 +367,17 @@ final class ServiceExecutor {
 
   private void begin(Restore restore) {
     try {
-      keys.restore(HostPart.in(restore.checkpoint().manifest().head()));
+      restoreHostPart(HostPart.in(restore.checkpoint().manifest().head()));
       StartCheckpoint.load(restore.checkpoint(), state);
       startAfter(restore.checkpoint().manifest().instance(), restore.timeMicros());
       restore.done().complete(null);
     } catch (IOException | DecodeException | RuntimeException | Error e) {
       restore.done().completeExceptionally(e);
     }
+  }
+
+  private void restoreHostPart(byte[] encoded) throws DecodeException {
+    keys.restore(inForce.restore(encoded));
   }
 
   /** What reads are told of the last batch; who led is known again after the next one. */
@@ -377,7 +388,8 @@ final class ServiceExecutor {
   private void fix(OwnCheckpoint taking) {
     try {
       effects.onCheckpoint(taking);
-      taking.setHostPart(keys.fix());
+      migrationUndo.onCheckpoint(taking);
+      taking.setHostPart(inForce.fix(taking.instance(), keys.fix()));
       taking.onFixed(tentative.deliveredState());
     } catch (Throwable e) {
       LOG.error(
@@ -396,6 +408,7 @@ final class ServiceExecutor {
       last = tentative.rollBack(rollBack.instance());
       effects.rollBack(rollBack.instance());
       keys.rollBack(rollBack.instance());
+      inForce.rollBack(rollBack.instance());
       return rollBack;
     } else if (work instanceof Begun begun) {
       return delivered(effects.end(begun.execution().finish()));
@@ -408,9 +421,14 @@ final class ServiceExecutor {
           state instanceof StoredState stored
               ? install.from().restoreStore(stored)
               : install.from().restore(state::restore);
+      try {
+        restoreHostPart(install.hostPart().array());
+      } catch (DecodeException forged) {
+        installed = false;
+      }
       startAfter(install.instance(), install.timeMicros());
-      last = last.withServiceVersion(install.serviceVersion());
-      return new Installed(install.instance(), installed && keys.install(install.keys().array()));
+      startIn(install.serviceVersion(), install.rulesVersion());
+      return new Installed(install.instance(), installed);
     }
     throw new IllegalArgumentException("nothing that has a result: " + work);
   }
@@ -445,9 +463,10 @@ final class ServiceExecutor {
   private BatchExecution begin(Delivery delivery) {
     beforeBatch.accept(delivery);
     effects.begin(delivery);
-    int before = last.serviceVersion();
     last = BatchExecution.contextOf(delivery);
-    versions.enter(before, last, thrown.isVerified(), marker);
+    last =
+        last.withServiceVersion(
+            versions.enter(inForce, last, thrown.isVerified(), marker, migrationUndo));
     if (service instanceof ViewFollower follower) {
       follower.enter(delivery.view());
     }

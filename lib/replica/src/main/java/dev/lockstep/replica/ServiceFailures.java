@@ -42,6 +42,22 @@ final class ServiceFailures {
     if (!ownDoing && (e instanceof VirtualMachineError || e instanceof LinkageError)) {
       throw (Error) e;
     }
+    report(context, e);
+  }
+
+  /**
+   * A read changes nothing, so whatever it throws fails only that read.
+   *
+   * @throws InternalError if the store's disk has failed
+   */
+  void onReadException(MessageContext context, Throwable e) {
+    if (e instanceof InternalError failedDisk) {
+      throw failedDisk;
+    }
+    report(context, e);
+  }
+
+  private void report(MessageContext context, Throwable e) {
     counters.serviceException();
     BiConsumer<MessageContext, Throwable> instead = diversion;
     if (instead != null) {

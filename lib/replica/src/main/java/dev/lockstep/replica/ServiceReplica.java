@@ -132,6 +132,7 @@ public final class ServiceReplica implements AutoCloseable {
     InstantSource clock = InstantSource.system();
     MeterRegistry meters;
     String acceptedCode;
+    boolean acceptsFindings;
     private ReplicaDirectory directory;
 
     private Builder(
@@ -236,6 +237,15 @@ public final class ServiceReplica implements AutoCloseable {
     }
 
     /**
+     * Starts new code although the check of its bytecode finds that replicas could get different
+     * data. The findings remain as warnings. Prefer {@link dev.lockstep.api.Deterministic}.
+     */
+    public Builder acceptFindings() {
+      acceptsFindings = true;
+      return this;
+    }
+
+    /**
      * Says that this replica has never run: for one that keeps nothing on disk, when its group is
      * made. Nobody else can know. Without it such a replica counts as one that forgot its votes
      * (RULES 27): it learns from the others before it votes again, else it could contradict itself.
@@ -283,8 +293,8 @@ public final class ServiceReplica implements AutoCloseable {
     /**
      * Starts the replica: it listens, and takes part as soon as enough others do.
      *
-     * @throws IOException if an address cannot be bound, the log cannot be opened, or new code
-     *     changes the results of commands in the log
+     * @throws IOException if an address cannot be bound, the log cannot be opened, or new code is
+     *     not deterministic or changes stored values or the results of commands in the log
      */
     public ServiceReplica start() throws IOException {
       ReplicaAssembly parts;

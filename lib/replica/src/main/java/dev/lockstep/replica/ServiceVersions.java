@@ -1,15 +1,19 @@
 package dev.lockstep.replica;
 
+import dev.lockstep.api.Attesting;
 import dev.lockstep.api.Executable;
 import dev.lockstep.api.MessageContext;
+import dev.lockstep.api.Snapshot;
 import dev.lockstep.api.VersionedService;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.network.wire.ServiceRange;
+import dev.lockstep.network.wire.VersionsQuery;
 import dev.lockstep.protocol.port.Checkpoint;
 import dev.lockstep.protocol.port.StartState;
 import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.view.Domains;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.storage.CheckpointViews;
 import dev.lockstep.storage.CommandMarker;
@@ -32,7 +36,22 @@ import org.slf4j.LoggerFactory;
 final class ServiceVersions {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceVersions.class);
 
+  /** Takes back what a failed migration has changed. */
+  interface Undo {
+    Snapshot snapshot();
+
+    /** Returns false if it cannot. */
+    boolean revert(Snapshot earlier);
+  }
+
   private final VersionedService service;
+
+  /**
+   * Whether a failed migration is undone. An audit of signed results has only the corrected code,
+   * so it could not repeat the failure.
+   */
+  private final boolean mayGoOn;
+
   private final ServiceRange range;
   private final Consumer<String> onFatal;
 
@@ -41,6 +60,7 @@ final class ServiceVersions {
     service = VersionedService.of(executable);
     range = new ServiceRange(service.oldestVersion(), service.version());
     this.onFatal = onFatal;
+    mayGoOn = !(executable instanceof Attesting) && hasMigration(service);
     if (range.oldest() < 1 || range.oldest() > range.newest()) {
       throw new IllegalArgumentException(
           "the service's oldestVersion() is %d and its version() %d, but versions count upwards from 1"
@@ -48,21 +68,26 @@ final class ServiceVersions {
     }
   }
 
+  private static boolean hasMigration(VersionedService service) {
+    return Stream.of(service.getClass().getMethods())
+        .anyMatch(
+            each ->
+                each.getName().equals("onUpgrade")
+                    && each.getDeclaringClass() != VersionedService.class);
+  }
+
   ServiceRange range() {
     return range;
   }
 
-  /**
-   * The version of a checkpoint's state, or of the group's first state if there is no checkpoint.
-   */
-  static int of(@Nullable Checkpoint checkpoint, View first) throws IOException {
-    return (checkpoint == null ? first : CheckpointViews.last(checkpoint.head(), first))
-        .serviceVersion();
+  /** The view of a checkpoint's state, or of the group's first state if there is no checkpoint. */
+  static View viewOf(@Nullable Checkpoint checkpoint, View first) throws IOException {
+    return checkpoint == null ? first : CheckpointViews.last(checkpoint.head(), first);
   }
 
   /** Why this code cannot continue from what a start has found, if it cannot. */
   Optional<String> refusal(int self, ClusterConfig cluster, StartState found) throws IOException {
-    int first = of(found.checkpoint(), cluster.view());
+    int first = viewOf(found.checkpoint(), cluster.view()).serviceVersion();
     int newest = first;
     for (Domains.Restored restore : cluster.restored()) {
       newest = Math.max(newest, restore.view() == null ? 1 : restore.view().serviceVersion());
@@ -90,30 +115,58 @@ final class ServiceVersions {
   }
 
   /**
-   * Prepares a state of version {@code from} for a batch. On the executing thread.
+   * Prepares the state for a batch, and returns the version under which that is executed. On the
+   * executing thread.
    *
+   * @param batch has the version of its view
    * @param verified false for a state that may be forged, and so must not stop the replica
    * @throws EffectCheck.Stopped if the batch must not be executed
    */
-  void enter(int from, MessageContext.BatchContext batch, boolean verified, CommandMarker marker) {
+  int enter(
+      VersionInForce versions,
+      MessageContext.BatchContext batch,
+      boolean verified,
+      CommandMarker marker,
+      Undo undo) {
+    VersionsQuery before = versions.get();
     int to = batch.serviceVersion();
-    if (!range.contains(from) || !range.contains(to)) {
-      stopIf(verified, lacks(range.contains(to) ? from : to));
-      return;
+    int done = before.inForce();
+    if (!range.contains(done) || !range.contains(to)) {
+      stopIf(verified, lacks(range.contains(to) ? done : to));
+      done = to;
+    } else if (to == before.ofView()) {
+      return done;
     }
-    for (int done = from; done < to; done++) {
+    boolean goesOn = mayGoOn && batch.rulesVersion() >= RulesVersion.FOURTH;
+    String failure = "";
+    while (done < to && failure.isEmpty()) {
       marker.enter(new MessageContext(batch, new UUID(0, 0), 0, 0, RunningCommand.UPGRADE), 1);
-      try {
-        service.onUpgrade(done + 1);
-      } catch (Exception | AssertionError | StackOverflowError e) {
+      try (Snapshot earlier = goesOn ? undo.snapshot() : null) {
+        failure = migrate(done + 1, batch.instance());
         marker.leave();
-        LOG.debug("onUpgrade({}) threw", done + 1, e);
-        stopIf(
-            verified,
-            "the service's onUpgrade(%d) fails at instance %d with %s%s; correct it"
-                .formatted(done + 1, batch.instance(), e, origin(e)));
+        if (failure.isEmpty()) {
+          done++;
+        } else if (earlier != null && undo.revert(earlier)) {
+          LOG.warn("{}; version {} stays in force", failure, done);
+        } else {
+          stopIf(verified, failure + "; correct it");
+          done = to;
+        }
       }
-      marker.leave();
+    }
+    versions.set(batch.instance(), to, Math.min(done, to), failure);
+    return Math.min(done, to);
+  }
+
+  /** Returns why it failed, or nothing. */
+  private String migrate(int version, long instance) {
+    try {
+      service.onUpgrade(version);
+      return "";
+    } catch (Exception | AssertionError | StackOverflowError e) {
+      LOG.debug("onUpgrade({}) threw", version, e);
+      return "the service's onUpgrade(%d) fails at instance %d with %s%s"
+          .formatted(version, instance, e, origin(e));
     }
   }
 

@@ -1,8 +1,10 @@
 package dev.lockstep.replica;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.lockstep.api.StoredValues;
 import dev.lockstep.config.ReplicaSettings;
 import dev.lockstep.protocol.port.StartState;
+import dev.lockstep.protocol.record.Record;
 import dev.lockstep.protocol.replica.Replica;
 import dev.lockstep.storage.CommandMarker;
 import dev.lockstep.storage.EffectDigest;
@@ -32,6 +34,9 @@ final class ServiceWatch {
   private final ServiceExecutor executor;
   private final ServiceVersions versions;
   private final DivergenceWatch divergence;
+  private final CodeFindings findings;
+  private final @Nullable StoredState stored;
+  private final @Nullable StoredValues values;
   private final boolean isUpgraded;
   private volatile long lastExecuted;
   private volatile boolean ended;
@@ -45,6 +50,9 @@ final class ServiceWatch {
       Consumer<String> onFatal)
       throws IOException {
     this.executor = executor;
+    this.stored = stored;
+    values = ValueCheck.of(given.service);
+    findings = new CodeFindings(given);
     versions = new ServiceVersions(given.service, onFatal);
     divergence = new DivergenceWatch(given.settings, given.service);
     check =
@@ -100,22 +108,60 @@ final class ServiceWatch {
   void startFrom(
       ServiceReplica.Builder given, StartState found, Replica core, ScheduledExecutorService loop)
       throws IOException {
-    Optional<String> refusal = versions.refusal(given.settings.id(), given.cluster, found);
+    Optional<String> refusal =
+        versions
+            .refusal(given.settings.id(), given.cluster, found)
+            .or(() -> findings.refusal(past(given, found)));
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
+    findings.begin();
     if (isUpgraded) {
       core.onUpgraded();
     }
-    executor.startIn(versions, ServiceVersions.of(found.checkpoint(), given.cluster.view()));
+    executor.startIn(versions, ServiceVersions.viewOf(found.checkpoint(), given.cluster.view()));
     divergence.begin(core, found.checkpoint() == null ? 0 : found.checkpoint().instance(), loop);
   }
 
-  /** The code has reproduced the log. */
+  private CodeFindings.Past past(ServiceReplica.Builder given, StartState found) {
+    boolean isFounding =
+        found.kind() != StartState.Kind.LOST
+            && found.checkpoint() == null
+            && found.records().stream().noneMatch(each -> each instanceof Record.Decided)
+            && given.cluster.restored().isEmpty()
+            && given.cluster.view().contains(given.settings.id());
+    return check
+        .flatMap(EffectCheck::past)
+        .orElse(isFounding ? CodeFindings.Past.NEW : CodeFindings.Past.UNKNOWN);
+  }
+
+  /**
+   * The code has reproduced the log.
+   *
+   * @throws IOException if it is new, and reads a stored value otherwise
+   */
   void onReplayed() throws IOException {
-    if (check.filter(EffectCheck::isNewCode).isPresent()) {
-      divergence.onNewCode();
+    EffectCheck ofNewCode = check.filter(EffectCheck::isNewCode).orElse(null);
+    if (ofNewCode == null) {
+      return;
     }
+    if (stored != null && values != null && !ofNewCode.acceptsChanges()) {
+      Optional<String> fault =
+          new ValueCheck(values, null, inForce().get().inForce()).run(stored.store());
+      if (fault.isPresent()) {
+        throw new IOException(fault.get() + ". " + ofNewCode.howToAccept());
+      }
+    }
+    divergence.onNewCode();
+  }
+
+  VersionInForce inForce() {
+    return executor.inForce;
+  }
+
+  /** What is wrong with the service's code or its version. Any thread. */
+  List<String> codeWarnings() {
+    return Stream.concat(inForce().warning().stream(), findings.warnings().stream()).toList();
   }
 
   /** How long the present command or read has run. Any thread. */
@@ -136,7 +182,8 @@ final class ServiceWatch {
     json.putObject("code")
         .put("fingerprint", check.map(EffectCheck::code).orElse(null))
         .put("oldestVersion", versions.range().oldest())
-        .put("version", versions.range().newest());
+        .put("version", versions.range().newest())
+        .put("versionInForce", inForce().get().inForce());
     divergence.addTo(json);
   }
 

@@ -40,7 +40,12 @@ final class ServiceWork {
 
   /** The state of others is to be taken up; it is of this instance and ordered time. */
   record Install(
-      long instance, long timeMicros, int serviceVersion, Bytes keys, ForeignCheckpoint from)
+      long instance,
+      long timeMicros,
+      int serviceVersion,
+      int rulesVersion,
+      Bytes hostPart,
+      ForeignCheckpoint from)
       implements Work {}
 
   /** The state that was installed last has been verified. */

@@ -114,9 +114,7 @@ final class TentativeBatches {
     }
     Entry first = entries.removeLast();
     try {
-      if (!first.forRollback.revert()) {
-        reload(first.forRollback);
-      }
+      revert(state, first.forRollback);
     } catch (IOException e) {
       throw new UncheckedIOException("instance " + instance + " cannot be rolled back", e);
     } finally {
@@ -125,8 +123,11 @@ final class TentativeBatches {
     return first.before;
   }
 
-  /** Through a file, because the heap need not have room for a second copy of the state. */
-  private void reload(Snapshot snapshot) throws IOException {
+  /** Through a file if need be, because the heap need not have room for a second state. */
+  static void revert(Recoverable state, Snapshot snapshot) throws IOException {
+    if (snapshot.revert()) {
+      return;
+    }
     Path file = Files.createTempFile("lockstep-rollback", null);
     try {
       try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {

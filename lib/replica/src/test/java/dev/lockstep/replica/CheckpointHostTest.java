@@ -449,7 +449,7 @@ class CheckpointHostTest {
     Request read = new Request(Request.Kind.UNORDERED, client, 0, 1, Bytes.EMPTY, Bytes.EMPTY);
     executor.submit(
         List.of(
-            new ServiceWork.Install(4, TIME, 1, Bytes.EMPTY, behind.foreign()),
+            new ServiceWork.Install(4, TIME, 1, 1, Bytes.EMPTY, behind.foreign()),
             new ServiceWork.Query(client, read, 0)));
     MessageContext seen = reads.take();
     assertThat(seen.instance()).isEqualTo(4);

@@ -2,6 +2,7 @@ package dev.lockstep.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.lockstep.api.KeyedCommand;
 import dev.lockstep.config.ClusterConfig;
@@ -95,7 +96,8 @@ class KeyTableTest {
     assertThat(table.fix().get()).isEqualTo(delivered);
     table.rollBack(2);
     assertThat(table.fix().get()).isEqualTo(delivered);
-    assertThat(table.install(Arrays.copyOf(delivered, delivered.length - 1))).isFalse();
+    assertThatThrownBy(() -> table.restore(Arrays.copyOf(delivered, delivered.length - 1)))
+        .isInstanceOf(DecodeException.class);
   }
 
   @Test

@@ -22,9 +22,11 @@ class UnverifiedUpgradeTest {
     List<String> stops = new ArrayList<>();
     ServiceVersions versions = new ServiceVersions(new Failing(), stops::add);
     MessageContext.BatchContext batch = new MessageContext.BatchContext(9, 0, 0, 0, 0, version);
-    versions.enter(1, batch, false, CommandMarker.inMemory());
+    ServiceVersions.Undo undo = null; // the rules of this batch undo nothing
+    versions.enter(new VersionInForce(), batch, false, CommandMarker.inMemory(), undo);
     assertThat(stops).isEmpty();
-    assertThatThrownBy(() -> versions.enter(1, batch, true, CommandMarker.inMemory()))
+    assertThatThrownBy(
+            () -> versions.enter(new VersionInForce(), batch, true, CommandMarker.inMemory(), undo))
         .isInstanceOf(EffectCheck.Stopped.class);
     assertThat(stops).hasSize(1);
   }

@@ -6,6 +6,7 @@ import dev.lockstep.api.MessageContext.BatchContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.SingleExecutable;
 import dev.lockstep.api.VersionedService;
+import dev.lockstep.gate.ServiceGate;
 import dev.lockstep.protocol.view.RulesVersion;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -100,8 +101,15 @@ public final class TestContexts {
   /**
    * Calls a service directly. Each call is a new batch at the clock's time, so a deadline that has
    * passed fires first. The service's exceptions reach the test.
+   *
+   * @throws AssertionError if a replica would refuse the service's code at its first start
    */
   public Invoker invoker(SingleExecutable service, UUID client, Replier.Outbox pushes) {
+    ServiceGate.refusal(ServiceGate.check(service))
+        .ifPresent(
+            text -> {
+              throw new AssertionError(text);
+            });
     return new DirectInvoker(this, service, client, pushes);
   }
 }

@@ -16,6 +16,7 @@ import dev.lockstep.crypto.ManagerKey;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.client.ClientConfig.Timing;
 import dev.lockstep.protocol.rules.ViewChangeRule;
+import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.Signed;
 import dev.lockstep.protocol.view.View;
 import dev.lockstep.protocol.view.ViewChange;
@@ -254,7 +255,10 @@ public final class GroupSession implements AutoCloseable {
     requireFit(base, next, up);
     if (next.serviceVersion() > base.serviceVersion()) {
       new DeployedVersions(this).require(next.serviceVersion(), assumesUpgraded);
-    } else if (!assumesUpgraded) {
+    }
+    if (!assumesUpgraded
+        && (next.serviceVersion() == base.serviceVersion()
+            || next.rulesVersion() > RulesVersion.THIRD)) {
       UpgradeCheck.run(this, base, wanted);
     }
     listener.check(this, wanted);

@@ -2,6 +2,7 @@ package dev.lockstep.launch;
 
 import dev.lockstep.network.wire.RulesQuery;
 import dev.lockstep.network.wire.ServiceRange;
+import dev.lockstep.network.wire.VersionsQuery;
 import dev.lockstep.protocol.bytes.Bytes;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
@@ -34,9 +35,18 @@ final class UpgradeCheck {
             base,
             RulesQuery.QUESTION,
             answer -> Arrays.equals(answer, RulesQuery.ANSWER.array()));
-      } else {
+      } else if (change.rulesVersion() == RulesVersion.THIRD) {
         require(
             group, base, ServiceRange.QUESTION, answer -> ServiceRange.decode(answer).isPresent());
+      } else {
+        require(
+            group,
+            base,
+            VersionsQuery.QUESTION,
+            answer ->
+                VersionsQuery.decode(answer)
+                    .filter(each -> each.newestRules() >= change.rulesVersion())
+                    .isPresent());
       }
     } else if (base.rulesVersion() == RulesVersion.FIRST
         && !change.isKnownToAllReleases()

@@ -5,12 +5,15 @@ import dev.lockstep.api.Recoverable;
 import dev.lockstep.api.ServiceHost;
 import dev.lockstep.api.StateSize;
 import dev.lockstep.cli.Applications;
+import dev.lockstep.cli.CommandFailure;
 import dev.lockstep.cli.GroupExtension;
 import dev.lockstep.cli.LocalReplica;
 import dev.lockstep.config.ClusterConfig;
 import dev.lockstep.config.ReplicaDirectory;
 import dev.lockstep.config.ReservedParameters;
 import dev.lockstep.config.ServiceRecord;
+import dev.lockstep.gate.Finding;
+import dev.lockstep.gate.ServiceGate;
 import dev.lockstep.launch.ReplicaProcesses;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.replica.HistoryReplay;
@@ -20,6 +23,7 @@ import dev.lockstep.services.Services;
 import dev.lockstep.services.command.QuotaService;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,9 +38,14 @@ import org.jspecify.annotations.NullMarked;
  * The service that one replica is to run, as {@link ServiceOptions} chose it.
  *
  * @param isChange whether the operator allowed it to differ from the recorded one
+ * @param acceptsFindings whether the operator allowed it to fail the check of its bytecode
  */
 @NullMarked
-public record ChosenService(ServiceRecord named, boolean isChange) {
+public record ChosenService(ServiceRecord named, boolean isChange, boolean acceptsFindings) {
+  public ChosenService(ServiceRecord named, boolean isChange) {
+    this(named, isChange, false);
+  }
+
   /** The entries of a class path. */
   static List<Path> places(String classpath) {
     return Pattern.compile(Pattern.quote(File.pathSeparator))
@@ -74,6 +83,9 @@ public record ChosenService(ServiceRecord named, boolean isChange) {
     if (isChange) {
       arguments.add("--change-service");
     }
+    if (acceptsFindings) {
+      arguments.add(ServiceOptions.ACCEPT_FINDINGS);
+    }
     return new ReplicaProcesses.Command(arguments, className(named.service()));
   }
 
@@ -89,6 +101,29 @@ public record ChosenService(ServiceRecord named, boolean isChange) {
       } catch (IllegalArgumentException e) {
         throw new IOException(e.getMessage(), e);
       }
+    }
+  }
+
+  /** Whether it is the user's code, and not one of Lockstep's services. */
+  boolean isOwn() {
+    return !className(named.service()).startsWith("dev.lockstep.");
+  }
+
+  /** Checks the bytecode before a first start, as each replica will, and prints the warnings. */
+  void requireDeterministic(PrintWriter out) throws IOException {
+    if (!isOwn()) {
+      return;
+    }
+    try (URLClassLoader loader = loader()) {
+      List<Finding> findings = ServiceGate.check(Class.forName(named.service(), false, loader));
+      Optional<String> refusal = ServiceGate.refusal(findings);
+      if (refusal.isPresent() && !acceptsFindings) {
+        throw new CommandFailure("nothing was started: " + refusal.get());
+      }
+      findings.forEach(each -> out.println("WARNING: " + each.text() + "."));
+      out.flush();
+    } catch (ClassNotFoundException e) {
+      throw new IOException("there is no class " + named.service(), e);
     }
   }
 

@@ -78,6 +78,9 @@ public final class CodeTrial {
       PrintWriter out)
       throws IOException, InterruptedException {
     GroupExtension extension = Applications.extension(history.cluster());
+    if (chosen.acceptsFindings()) {
+      history.acceptFindings();
+    }
     earlier.ifPresent(code -> history.earlierCode(host -> extension.wrap(host, code.create(host))));
     return inScratch(
         history,

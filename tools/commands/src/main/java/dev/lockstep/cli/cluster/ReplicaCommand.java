@@ -114,6 +114,9 @@ public final class ReplicaCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
     changed.code().ifPresent(builder::acceptChangedResults);
+    if (chosen.acceptsFindings()) {
+      builder.acceptFindings();
+    }
     Path data = opened.settings().data().orElseThrow(); // replica.yaml always names one
     Optional<ServiceRecord> before = ServiceRecord.read(data);
     if (before.equals(Optional.of(chosen.named())) || ReplicaLog.isInUse(data)) {

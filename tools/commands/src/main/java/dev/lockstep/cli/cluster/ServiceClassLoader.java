@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads what {@code --classpath} names. Lockstep's classes and libraries come first, except for a
@@ -78,6 +79,14 @@ public final class ServiceClassLoader extends URLClassLoader {
       }
       return findResource(file) != null ? findClass(name) : copyOfBundled(name, file);
     }
+  }
+
+  /** The bytes of a class come from where the class does. */
+  @Override
+  public @Nullable URL getResource(String name) {
+    String dotted = name.replace('/', '.');
+    URL own = ownPackages.stream().anyMatch(dotted::startsWith) ? findResource(name) : null;
+    return own == null ? super.getResource(name) : own;
   }
 
   /**

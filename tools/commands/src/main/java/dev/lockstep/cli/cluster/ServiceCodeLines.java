@@ -22,6 +22,7 @@ public final class ServiceCodeLines {
   public static List<String> of(List<? extends JsonNode> rows, boolean canSwitch) {
     Map<String, List<Integer>> replicasByCode = new LinkedHashMap<>();
     int inForce = 1;
+    int ofView = 1;
     boolean hasVersions = false;
     int common = Integer.MAX_VALUE;
     for (JsonNode row : rows) {
@@ -31,7 +32,9 @@ public final class ServiceCodeLines {
       }
       ServiceRange range =
           new ServiceRange(code.path("oldestVersion").asInt(), code.path("version").asInt());
-      inForce = Math.max(inForce, row.path("serviceVersion").asInt());
+      ofView = Math.max(ofView, row.path("serviceVersion").asInt());
+      inForce =
+          Math.max(inForce, code.path("versionInForce").asInt(row.path("serviceVersion").asInt()));
       common = Math.min(common, range.newest());
       hasVersions |= range.newest() > 1;
       if (!row.path("service").asText().startsWith("dev.lockstep.")) {
@@ -50,7 +53,7 @@ public final class ServiceCodeLines {
           "The service runs version %d%s."
               .formatted(
                   inForce,
-                  common > inForce
+                  common > ofView
                       ? "; 'lockstep view upgrade-service DIR' switches to version " + common
                       : ""));
     }

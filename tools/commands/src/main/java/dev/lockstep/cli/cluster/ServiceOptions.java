@@ -17,6 +17,8 @@ import picocli.CommandLine.ParameterException;
 
 /** The options that say what is replicated, and what applies when they are left out. */
 public final class ServiceOptions {
+  static final String ACCEPT_FINDINGS = "--accept-findings";
+
   private static final String FOR_NEW_GROUPS = "map";
 
   @Option(
@@ -39,6 +41,13 @@ public final class ServiceOptions {
           "Run --service although the data belongs to another one, for instance after its class was"
               + " renamed. It must read the old checkpoints and commands, or the data is lost.")
   private boolean change;
+
+  @Option(
+      names = ACCEPT_FINDINGS,
+      description =
+          "Run new code although the check of its bytecode finds that replicas could get different"
+              + " data. Prefer to mark harmless places with @Deterministic.")
+  private boolean acceptsFindings;
 
   /** Made by picocli. */
   ServiceOptions() {}
@@ -97,7 +106,12 @@ public final class ServiceOptions {
   /** For a group with {@link NodeProcesses}, whose service is not the operator's choice. */
   static void refuseAll(CommandSpec command) {
     for (String option :
-        List.of("--service", "--classpath", "--change-service", "--accept-changed-results")) {
+        List.of(
+            "--service",
+            "--classpath",
+            "--change-service",
+            "--accept-changed-results",
+            ACCEPT_FINDINGS)) {
       if (command.commandLine().getParseResult().hasMatchedOption(option)) {
         throw new ParameterException(
             command.commandLine(),
@@ -156,7 +170,9 @@ public final class ServiceOptions {
   private ChosenService chosen(String name, String recordedClasspath) {
     String places = classpath == null ? recordedClasspath : ChosenService.absolute(classpath);
     return new ChosenService(
-        new ServiceRecord(name, ChosenService.isBuiltIn(name) ? "" : places), change);
+        new ServiceRecord(name, ChosenService.isBuiltIn(name) ? "" : places),
+        change,
+        acceptsFindings);
   }
 
   /** A built-in service has one name, also when it is given by its class. */

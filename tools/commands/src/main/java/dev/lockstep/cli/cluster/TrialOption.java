@@ -15,13 +15,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Option;
 
-/** The picocli mixin of the commands that try changed service code before they deploy it. */
+/** The picocli mixin of the commands that try service code before it runs. */
 @NullMarked
-final class TrialOption {
+public final class TrialOption {
   @Option(
       names = "--no-replay",
       description =
-          "Do not try changed service code on a copy of the history first. Each replica still checks its digests when it starts.")
+          "Do not try the service's code on a copy of the history first. Each replica still checks its digests when it starts.")
   private boolean skips;
 
   /** Made by picocli. */
@@ -29,6 +29,8 @@ final class TrialOption {
 
   /**
    * Throws {@link CommandFailure} if one of these replicas would not start with its chosen service.
+   * A replica that is down loses nothing by finding that out itself, so for it only changed code is
+   * tried.
    */
   void require(
       List<LocalReplica> replicas, Function<LocalReplica, ChosenService> choice, PrintWriter out)
@@ -36,35 +38,65 @@ final class TrialOption {
     if (skips) {
       return;
     }
-    List<LocalReplica> changing = new ArrayList<>();
+    List<LocalReplica> tried = new ArrayList<>();
+    List<LocalReplica> unchanged = new ArrayList<>();
     for (LocalReplica replica : replicas) {
-      if (replica.data().filter(data -> !DivergedData.isMarked(data)).isPresent()
-          && changes(replica, choice.apply(replica), out)) {
-        changing.add(replica);
+      if (replica.data().filter(data -> !DivergedData.isMarked(data)).isPresent()) {
+        if (changes(replica, choice.apply(replica), out)) {
+          tried.add(replica);
+        } else if (choice.apply(replica).isOwn() && replica.process().isPresent()) {
+          unchanged.add(replica);
+        }
       }
     }
-    for (LocalReplica replica : CodeTrial.representatives(changing)) {
-      HistoryReplay history = HistoryReplay.of(replica.folder());
-      ChosenService chosen = choice.apply(replica);
-      HistoryReplay.Result result;
-      try {
-        result =
-            CodeTrial.run(
-                history, chosen, CodeTrial.recorded(history, chosen), replica.folder(), out);
-      } catch (IOException e) {
-        throw new CommandFailure(
-            "nothing was changed, because the new code cannot be tried (--no-replay skips that): "
-                + e.getMessage());
-      }
-      if (result.refusal().isPresent()) {
-        throw new CommandFailure("nothing was changed: " + result.refusal().get());
-      }
-      out.println(
-          result
-              .warning()
-              .map(text -> "WARNING: " + text + ".")
-              .orElse(CodeTrial.describe(result)));
+    for (LocalReplica replica : CodeTrial.representatives(tried.isEmpty() ? unchanged : tried)) {
+      // A migration that is deployed already is a matter for its switch.
+      run(replica, choice.apply(replica), tried.isEmpty() ? 1 : Integer.MAX_VALUE, out);
     }
+  }
+
+  /** The same for the migration that the local replicas' code makes up to this version. */
+  public void requireMigration(List<LocalReplica> replicas, int version, PrintWriter out)
+      throws IOException, InterruptedException {
+    List<LocalReplica> sound = new ArrayList<>();
+    for (LocalReplica replica : skips ? List.<LocalReplica>of() : replicas) {
+      if (replica.isInUse() && !replica.divergence().isFound()) {
+        sound.add(replica);
+      }
+    }
+    List<LocalReplica> tried = CodeTrial.representatives(sound);
+    if (tried.isEmpty()) {
+      return;
+    }
+    LocalReplica newest = tried.get(tried.size() - 1);
+    Optional<ChosenService> running =
+        newest
+            .service()
+            .map(named -> new ChosenService(named, false, true))
+            .filter(ChosenService::isOwn);
+    if (running.isPresent()) {
+      run(newest, running.get(), version, out);
+    }
+  }
+
+  private static void run(LocalReplica replica, ChosenService chosen, int version, PrintWriter out)
+      throws IOException, InterruptedException {
+    HistoryReplay history = HistoryReplay.of(replica.folder()).migratingUpTo(version);
+    HistoryReplay.Result result;
+    try {
+      result =
+          CodeTrial.run(
+              history, chosen, CodeTrial.recorded(history, chosen), replica.folder(), out);
+    } catch (IOException e) {
+      throw new CommandFailure(
+          "nothing was changed, because the new code cannot be tried (--no-replay skips that): "
+              + e.getMessage());
+    }
+    if (result.refusal().isPresent()) {
+      throw new CommandFailure("nothing was changed: " + result.refusal().get());
+    }
+    out.println(
+        result.warning().map(text -> "WARNING: " + text + ".").orElse(CodeTrial.describe(result)));
     out.flush();
   }
 

@@ -92,6 +92,13 @@ public final class UpCommand implements Callable<Integer> {
         }
       }
     }
+    boolean isFounding = !starting.isEmpty();
+    for (LocalReplica replica : replicas) {
+      isFounding &= replica.isNew();
+    }
+    if (isFounding) {
+      chosen.get(starting.get(0).id()).requireDeterministic(spec.commandLine().getOut());
+    }
     changed.requireSameStart(replicas);
     if (changed.code().isEmpty()) {
       trial.require(starting, replica -> chosen.get(replica.id()), spec.commandLine().getOut());
@@ -105,6 +112,9 @@ public final class UpCommand implements Callable<Integer> {
       service.warnOfDefault(replica, spec.commandLine().getOut());
     }
     boolean all = BackgroundProcesses.up(processes, timeout, spec.commandLine().getOut());
+    if (all && isFounding && chosen.get(starting.get(0).id()).isOwn()) {
+      FirstVersion.adopt(folder.open(), starting, timeout, spec.commandLine().getOut());
+    }
     if (all) {
       for (Application application : Applications.all()) {
         application.afterUp(folder.open(), spec.commandLine().getOut());

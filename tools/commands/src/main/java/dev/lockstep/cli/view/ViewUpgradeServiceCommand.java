@@ -1,8 +1,11 @@
 package dev.lockstep.cli.view;
 
 import dev.lockstep.cli.CommandFailure;
+import dev.lockstep.cli.LocalReplicas;
+import dev.lockstep.cli.cluster.TrialOption;
 import dev.lockstep.launch.DeployedVersions;
 import dev.lockstep.launch.GroupSession;
+import dev.lockstep.launch.SwitchOutcome;
 import dev.lockstep.protocol.view.RulesVersion;
 import dev.lockstep.protocol.view.View;
 import java.io.IOException;
@@ -10,16 +13,19 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** The {@code lockstep view upgrade-service} command. */
 @Command(
     name = "upgrade-service",
     description = {
       "Switch the service to a later version, at one instance. This cannot be undone.",
-      "First deploy code that implements VersionedService to all members and learners. The first switch"
-          + " also takes the group to version 3 of the rules, which replicas of 0.4 cannot follow."
+      "First deploy code that implements VersionedService to all members and learners. Where a replica is in"
+          + " DIR, the migration is tried on a copy of its state first. The first switch also takes the group to version 3 of the rules, which replicas of 0.4 cannot follow."
     },
     mixinStandardHelpOptions = true)
 @NullMarked
@@ -32,6 +38,10 @@ final class ViewUpgradeServiceCommand implements Callable<Integer> {
       description = "The version (default: the newest that is deployed).")
   private @Nullable Integer version;
 
+  @Mixin private TrialOption trial;
+
+  @Spec private CommandSpec spec;
+
   /** Made by picocli. */
   ViewUpgradeServiceCommand() {}
 
@@ -41,6 +51,7 @@ final class ViewUpgradeServiceCommand implements Callable<Integer> {
       View now = group.manager().view();
       int wanted = version == null ? new DeployedVersions(group).newest() : version;
       if (wanted == now.serviceVersion()) {
+        SwitchOutcome.require(group);
         group.say(
             "The service already runs version %d%s.",
             wanted, version == null ? ", and no replica that answers has a later one" : "");
@@ -49,8 +60,13 @@ final class ViewUpgradeServiceCommand implements Callable<Integer> {
         throw new CommandFailure(
             "the group runs under rules version 1; run 'lockstep view upgrade-rules DIR' first");
       }
+      if (wanted > now.serviceVersion()) {
+        trial.requireMigration(
+            LocalReplicas.ifAny(view.directory()), wanted, spec.commandLine().getOut());
+      }
       group.change(change -> change.withServiceVersion(wanted));
       if (!group.isProposing()) {
+        SwitchOutcome.require(group);
         group.say("The service runs version %d.", wanted);
       }
       return 0;

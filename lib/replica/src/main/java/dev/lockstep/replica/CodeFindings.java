@@ -1,0 +1,74 @@
+package dev.lockstep.replica;
+
+import dev.lockstep.gate.Finding;
+import dev.lockstep.gate.ServiceGate;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the {@link ServiceGate} at a start. Code that is new to the group is refused for a
+ * finding that reaches data. Code that the group runs already must be able to restart, so it gets
+ * warnings.
+ */
+@NullMarked
+final class CodeFindings {
+  private static final Logger LOG = LoggerFactory.getLogger(CodeFindings.class);
+  private static final int MOST_WARNINGS = 3;
+
+  /** What a replica knows of its code's past. */
+  enum Past {
+    /** The group has no data yet, or other code made it. */
+    NEW,
+    /** The replica has executed instances with this code. */
+    RAN_HERE,
+    /** The group has a history, of which this replica has no digests. */
+    UNKNOWN
+  }
+
+  private final ServiceReplica.Builder given;
+  private volatile List<String> warnings = List.of();
+
+  CodeFindings(ServiceReplica.Builder given) {
+    this.given = given;
+  }
+
+  /** Why the code must not start, if it must not. */
+  Optional<String> refusal(Past past) {
+    if (past == Past.RAN_HERE || given.acceptsFindings) {
+      return Optional.empty();
+    }
+    List<Finding> findings = ServiceGate.check(given.service);
+    return ServiceGate.refusal(
+        findings.stream().filter(each -> past == Past.NEW || each.isMissingCode()).toList());
+  }
+
+  /** Collects the warnings on a thread of its own, because a restart should not wait for them. */
+  void begin() {
+    if (!ServiceGate.isBuiltIn(given.innermost().getClass())) {
+      Thread thread = new Thread(this::warn, "lockstep-gate-" + given.settings.id());
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private void warn() {
+    List<String> all = ServiceGate.check(given.service).stream().map(Finding::text).toList();
+    all.forEach(text -> LOG.warn("replica {}: {}", given.settings.id(), text));
+    warnings =
+        all.size() <= MOST_WARNINGS
+            ? all
+            : Stream.concat(
+                    all.stream().limit(MOST_WARNINGS),
+                    Stream.of("its log names " + (all.size() - MOST_WARNINGS) + " more places"))
+                .toList();
+  }
+
+  /** Any thread. */
+  List<String> warnings() {
+    return warnings;
+  }
+}
