@@ -12,9 +12,21 @@ import org.jspecify.annotations.NullMarked;
 public abstract class StoredService implements Service, StateSize {
   private final SortedStore store;
   private final SortedStore readOnly;
+  private final boolean undoesItself;
 
   /** Takes the host's store. */
   protected StoredService(ServiceHost host) {
+    this(host, false);
+  }
+
+  /**
+   * For a base class that calls {@link SortedStore#atomically} itself.
+   *
+   * @param undoesItself whether {@link #execute} leaves no writes behind when it throws, so that it
+   *     needs no transaction around it
+   */
+  protected StoredService(ServiceHost host, boolean undoesItself) {
+    this.undoesItself = undoesItself;
     store = host.store();
     readOnly = new ReadOnlyStore(store);
   }
@@ -32,7 +44,9 @@ public abstract class StoredService implements Service, StateSize {
 
   @Override
   public final byte[] executeOrdered(byte[] command, MessageContext context) {
-    return store.atomically(() -> execute(command, context, store));
+    return undoesItself
+        ? execute(command, context, store)
+        : store.atomically(() -> execute(command, context, store));
   }
 
   @Override
@@ -57,8 +71,16 @@ public abstract class StoredService implements Service, StateSize {
    */
   protected void onStoreRestored(SortedStore restored) {}
 
+  /**
+   * The newest version that this code's types mention. {@link VersionedService#of} counts it if
+   * {@link VersionedService#version} is lower, because the newer parts would never be stored.
+   */
+  protected int newestVersionInTypes() {
+    return 1;
+  }
+
   @Override
-  public final long stateBytes() {
+  public long stateBytes() {
     return store.bytes();
   }
 }

@@ -38,11 +38,14 @@ public interface VersionedService {
 
   /**
    * The service itself, the first versioned one that it {@linkplain ServiceWrapper wraps}, or else
-   * version 1.
+   * version 1. The version of a {@link StoredService} is at least the newest one in its types.
    */
   static VersionedService of(Executable service) {
     if (service instanceof VersionedService versioned) {
-      return versioned;
+      return service instanceof StoredService stored
+              && stored.newestVersionInTypes() > versioned.version()
+          ? new RaisedVersion(versioned, stored.newestVersionInTypes())
+          : versioned;
     }
     return service instanceof ServiceWrapper wrapper ? of(wrapper.inner()) : () -> 1;
   }

@@ -1,0 +1,17 @@
+package dev.lockstep.api;
+
+import org.jspecify.annotations.NullMarked;
+
+/** A service that can execute a later version than it says. */
+@NullMarked
+record RaisedVersion(VersionedService service, int version) implements VersionedService {
+  @Override
+  public int oldestVersion() {
+    return service.oldestVersion();
+  }
+
+  @Override
+  public void onUpgrade(int next) {
+    service.onUpgrade(next);
+  }
+}
