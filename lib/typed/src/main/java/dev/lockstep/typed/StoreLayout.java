@@ -17,12 +17,19 @@ import org.jspecify.annotations.Nullable;
 enum StoreLayout {
   /** Then an i32 version. The value is the lines of {@link Shapes}. */
   SHAPE,
-  /** Then the key of a map's entry, or of a timer. The value is JSON, or the timer's i64 time. */
+  /**
+   * Then the key of a map's entry or of a timer, or an event's i64 position. The value is JSON, or
+   * the timer's i64 time.
+   */
   ENTRY,
-  /** The value is the i64 size of a map. */
+  /** The value is the i64 size of a map, or the last removed and the last position of a log. */
   SIZE,
   /** With the empty name. Then a timer's i64 time, and the whole key of its entry. */
-  QUEUE;
+  QUEUE,
+  /** With the empty name. The value is the i64 time of the last batch, if it left timers due. */
+  BACKLOG,
+  /** With the empty name. The value is how often the quota was set, and the quota, both i64. */
+  QUOTA;
 
   byte[] prefix(String name) {
     return ((char) ordinal() + name + "\0").getBytes(UTF_8);
@@ -43,6 +50,10 @@ enum StoreLayout {
 
   static byte[] bytes(long number) {
     return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+  }
+
+  static byte[] bytes(long first, long second) {
+    return ByteBuffer.allocate(2 * Long.BYTES).putLong(first).putLong(second).array();
   }
 
   /** The first key of the name's range, or null. */

@@ -12,12 +12,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TimerQueue {
   private static final byte[] PREFIX = StoreLayout.QUEUE.prefix("");
+  private static final byte[] BACKLOG = StoreLayout.BACKLOG.prefix("");
   private static final long UNKNOWN = -1;
+  private static final long NO_BACKLOG = 0;
 
   private final SortedStore store;
 
   /** A cache. */
   private long next = UNKNOWN;
+
+  /** A cache of {@link StoreLayout#BACKLOG}. */
+  private long backlog = UNKNOWN;
 
   TimerQueue(SortedStore store) {
     this.store = store;
@@ -25,6 +30,32 @@ final class TimerQueue {
 
   void dropCache() {
     next = UNKNOWN;
+    backlog = UNKNOWN;
+  }
+
+  /** Whether timers were still due when the last batch had fired its portion. */
+  boolean hasBacklog() {
+    if (backlog == UNKNOWN) {
+      byte[] stored = store.get(BACKLOG);
+      backlog = stored == null ? NO_BACKLOG : ByteBuffer.wrap(stored).getLong();
+    }
+    return backlog != NO_BACKLOG;
+  }
+
+  /** Whether the timer is one of those. */
+  boolean isOverdue(byte[] timer) {
+    return hasBacklog() && timeOf(timer) <= backlog;
+  }
+
+  /** The batch of this time has fired its portion. */
+  void endPortion(long micros) {
+    if (nextMicros() <= micros) {
+      store.put(BACKLOG, StoreLayout.bytes(micros));
+      backlog = micros;
+    } else if (hasBacklog()) {
+      store.delete(BACKLOG);
+      backlog = NO_BACKLOG;
+    }
   }
 
   long nextMicros() {
@@ -70,7 +101,8 @@ final class TimerQueue {
     return true;
   }
 
-  private static byte[] queued(long micros, byte[] timer) {
+  /** Sorts as the timers fire. */
+  static byte[] queued(long micros, byte[] timer) {
     return ByteBuffer.allocate(PREFIX.length + Long.BYTES + timer.length)
         .put(PREFIX)
         .putLong(micros)

@@ -37,20 +37,22 @@ public final class Timers<K> {
     long micros =
         TimeUnit.MICROSECONDS.convert(
             Duration.ofSeconds(time.getEpochSecond(), time.getNano() + 999L));
-    scope.timers.set(
-        keys.encode(prefix, key),
-        Math.min(Math.max(micros, scope.nextMicros()), TimedService.NEVER - 1));
+    byte[] timer = keys.encode(prefix, key);
+    scope.meetsOverdue(timer);
+    scope.timers.set(timer, Math.min(Math.max(micros, scope.nextMicros()), TimedService.NEVER - 1));
   }
 
   /** Removes the key's timer, and returns whether it had one. */
   public boolean cancel(K key) {
     scope.writing(name);
-    return scope.timers.cancel(keys.encode(prefix, key));
+    byte[] timer = keys.encode(prefix, key);
+    return !scope.meetsOverdue(timer) && scope.timers.cancel(timer);
   }
 
-  /** When the key's timer fires; empty if it has fired or was never set. */
+  /** When the key's timer fires. For a call it is empty if that time has come, or there is none. */
   public Optional<Instant> get(K key) {
-    long micros = scope.timers.timeOf(keys.encode(prefix, key));
+    byte[] timer = keys.encode(prefix, key);
+    long micros = scope.meetsOverdue(timer) ? TimedService.NEVER : scope.timers.timeOf(timer);
     return micros == TimedService.NEVER
         ? Optional.empty()
         : Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));

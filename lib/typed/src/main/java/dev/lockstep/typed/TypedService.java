@@ -1,9 +1,8 @@
 package dev.lockstep.typed;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.lockstep.api.ClientIdentity;
 import dev.lockstep.api.DirectQueries;
+import dev.lockstep.api.ManagedService;
 import dev.lockstep.api.MessageContext;
 import dev.lockstep.api.Replier;
 import dev.lockstep.api.ServiceHost;
@@ -19,19 +18,21 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The base of a service that implements a plain interface. Each call is all or nothing: if it
- * throws, its writes, timers and pushes are undone. The code must be deterministic, and keep all
- * state in its {@linkplain #map maps}.
+ * throws, its writes, timers, events and pushes are undone. The code must be deterministic, and
+ * keep all state in its {@linkplain #map maps}.
  *
  * <pre>{@code
  * public final class TallyService extends TypedService implements Tally {
@@ -46,14 +47,18 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public abstract class TypedService extends StoredService
-    implements VersionedService, TimedService, Replier, DirectQueries, StoredValues {
-  private static final long RETRY_MICROS = TimeUnit.MINUTES.toMicros(1);
-  private static final int TIMERS_PER_SCAN = 1024;
-
+    implements VersionedService,
+        TimedService,
+        Replier,
+        DirectQueries,
+        StoredValues,
+        ManagedService {
   private final SortedMap<String, TypedMethod> methods;
-  private final Map<String, Timers<?>> timers = new HashMap<>();
   private final Map<String, StoredMap<?, ?>> maps = new HashMap<>();
   private final Scope scope;
+  private final TimerFiring timers;
+  private final EventLogs logs;
+  private final TypedQuota quota;
   private int newestVersion;
 
   /**
@@ -62,13 +67,19 @@ public abstract class TypedService extends StoredService
    * @throws IllegalArgumentException naming the method, field or type that cannot be replicated
    */
   protected TypedService(ServiceHost host, Class<?> api) {
-    super(host);
+    super(host, true);
     methods = TypedMethod.allOf(api);
     checkClass(getClass(), api);
     scope = new Scope(host.store());
+    timers = new TimerFiring(scope);
+    logs = new EventLogs(this, scope);
+    quota = new TypedQuota(scope.store);
     scope.shapes.declare(
         Shapes.METHODS,
-        (version, lines) -> methods.values().forEach(each -> each.describe(version, lines)));
+        (version, lines) -> {
+          methods.values().forEach(each -> each.describe(version, lines));
+          logs.describe(version).forEach(each -> lines.add(each.name() + ": event log"));
+        });
     newestVersion = methods.values().stream().mapToInt(TypedMethod::newestVersion).max().orElse(1);
   }
 
@@ -110,19 +121,38 @@ public abstract class TypedService extends StoredService
   }
 
   /**
-   * Declares timers, for a final field. The action runs before any command whose time has reached
-   * the timer's, and is all or nothing too. If it throws anything but a {@link RefusedException},
-   * it is tried again a minute later.
+   * Declares timers, for a final field. The action is all or nothing too. If it throws anything but
+   * a {@link RefusedException}, it is tried again a minute later.
+   *
+   * <p>Each batch fires up to 500 due timers before its commands. If more are due, a command that
+   * gets, sets or cancels one of the others still finds that its action has run.
    */
   protected final <K> Timers<K> timers(String name, Class<K> key, Consumer<K> action) {
     Timers<K> declared = new Timers<>(scope, name, key, action);
-    timers.put(name, declared);
+    timers.add(name, declared);
     return declared;
   }
 
   /** Declares pushes, for a final field. */
   protected final <M> Topic<M> topic(String name, Class<M> message) {
     return new Topic<>(scope, name, codec(message, "the topic '" + name + "'"));
+  }
+
+  /**
+   * Declares an event log, for a final field. Its name stays the same for the life of the group. If
+   * a later version brings the log, mark the field with {@link Since}.
+   *
+   * @param keep how many of the latest events stay; {@link Long#MAX_VALUE} leaves all removal to
+   *     {@link EventLog#trim}
+   * @param mayRead whether a client may read the events. It runs like a {@link Read} method, for
+   *     each page
+   */
+  protected <E> EventLog<E> eventLog(
+      String name, Class<E> event, long keep, Predicate<ClientIdentity> mayRead) {
+    EventLog<E> declared =
+        new EventLog<>(scope, name, codec(event, "the event log '" + name + "'"), keep);
+    logs.add(name, declared, mayRead);
+    return declared;
   }
 
   private Codec codec(Class<?> type, String where) {
@@ -133,7 +163,7 @@ public abstract class TypedService extends StoredService
 
   /** The authenticated caller. In a timer it is an identity that nobody has. */
   protected final ClientIdentity caller() {
-    return new ClientIdentity(scope.context().client());
+    return new ClientIdentity(scope.caller());
   }
 
   /** The group's time. */
@@ -144,6 +174,29 @@ public abstract class TypedService extends StoredService
   /** See {@link MessageContext#random}. */
   protected final Random random() {
     return scope.random();
+  }
+
+  /**
+   * A new id, in place of {@link UUID#randomUUID}. It is the same on all replicas. The leader can
+   * predict it, so it is no secret.
+   */
+  protected UUID randomUuid() {
+    return scope.randomUuid();
+  }
+
+  /**
+   * Runs one step of a call, all or nothing. If it throws, its writes, timers, events and pushes
+   * are undone, and those of the rest of the call stay.
+   *
+   * @return the step's refusal, or empty if it succeeded. Any other exception is thrown on
+   */
+  protected Optional<RefusedException> attempt(Runnable step) {
+    try {
+      scope.runAtomically(step);
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of(e);
+    }
   }
 
   /** The version by which this call must be executed. */
@@ -164,41 +217,64 @@ public abstract class TypedService extends StoredService
    */
   protected void migrate(int version) {}
 
-  /** The highest {@link Since}. Override it for a version that changes only behavior. */
+  /**
+   * The highest {@link Since}. Override it for a version that changes only behavior. A group goes
+   * by the larger of the two numbers.
+   */
   @Override
   public int version() {
-    return newestVersion;
+    return newestVersionInTypes();
+  }
+
+  @Override
+  protected int newestVersionInTypes() {
+    return Math.max(newestVersion, logs.newestVersion());
   }
 
   @Override
   public final void onUpgrade(int version) {
     scope.begin(null, version, false);
-    scope.writing(Shapes.METHODS);
-    migrate(version);
+    try {
+      scope.writing(Shapes.METHODS);
+      migrate(version);
+    } finally {
+      // The replica undoes a migration that fails.
+      scope.dropCaches();
+    }
   }
 
   @Override
   protected final byte[] execute(byte[] command, MessageContext context, SortedStore store) {
+    if (TypedQuota.isCommand(command, context)) {
+      scope.begin(context, context.serviceVersion(), true);
+      return quota.execute(command, context.isOrdered());
+    }
     int version = context.serviceVersion();
     String name = TypedCalls.firstWord(command);
+    int from = TypedCalls.after(name, command);
     TypedMethod method = methods.get(name);
     scope.begin(context, version, method == null || method.isRead());
     try {
-      if (method == null || method.since() > version) {
+      if (name.equals(EventLogs.READ) && logs.hasAny(version)) {
+        return logs.read(command, from);
+      } else if (method == null || method.since() > version) {
         throw new RefusedException(
             RefusedException.UNKNOWN_METHOD,
             "version " + version + " of the service has no method '" + Mismatch.shown(name) + "'");
+      } else if (method.isRead()) {
+        return method.call(this, command, from, version);
       }
       require(
-          method.isRead() || context.isOrdered(),
+          context.isOrdered(),
           "not-a-read",
           "this method changes the state, so it must be ordered");
-      return scope.atomically(
+      return timers.afterThoseItMeets(
           () -> {
-            if (!method.isRead()) {
-              scope.writing(Shapes.METHODS);
-            }
-            return method.call(this, command, TypedCalls.after(name, command), version);
+            long before = scope.bytesWithoutNewShapes();
+            scope.writing(Shapes.METHODS);
+            byte[] reply = method.call(this, command, from, version);
+            quota.requireRoom(scope.bytesWithoutNewShapes() - before);
+            return reply;
           });
     } catch (RefusedException e) {
       return TypedCalls.refusal(e);
@@ -216,56 +292,40 @@ public abstract class TypedService extends StoredService
     return scope.timers.nextMicros();
   }
 
-  /**
-   * Fires all timers that are due. It then throws the first failure, so that the replica logs it.
-   */
+  /** Fires timers that are due. It then throws the first failure, so that the replica logs it. */
   @Override
   public final void onDeadline(MessageContext context, Outbox outbox) {
-    long now = context.timestampMicros();
     scope.begin(context, context.serviceVersion(), false);
-    RuntimeException first = null;
-    while (nextDeadlineMicros() <= now) {
-      List<byte[]> due = scope.timers.due(now, TIMERS_PER_SCAN);
-      if (scope.timers.timeOf(due.get(0)) > now) {
-        throw new IllegalStateException("the queue of timers is forged");
-      }
-      for (byte[] timer : due) {
-        // An earlier one may have moved or cancelled it.
-        RuntimeException failure = scope.timers.timeOf(timer) <= now ? fire(timer, now) : null;
-        first = first == null ? failure : first;
-        scope.sendPushes(outbox);
-      }
-    }
-    if (first != null) {
-      throw first;
-    }
+    timers.fireDue(outbox);
   }
 
-  private @Nullable RuntimeException fire(byte[] timer, long now) {
-    scope.timers.cancel(timer);
-    try {
-      scope.atomically(
-          () -> {
-            requireNonNull(timers.get(StoreLayout.nameIn(timer))).fire(timer);
-            return true;
-          });
-      return null;
-    } catch (RefusedException e) {
-      return null;
-    } catch (RuntimeException | AssertionError | StackOverflowError e) {
-      scope.timers.set(timer, now + RETRY_MICROS);
-      return new IllegalStateException(
-          "one of the timers '"
-              + StoreLayout.nameIn(timer)
-              + "' failed, and is tried again in a minute",
-          e);
-    }
+  /** An override must call this, or the managers cannot set the quota. */
+  @Override
+  public void setApprovals(Approvals approvals) {
+    quota.setApprovals(approvals);
+  }
+
+  @Override
+  public void setFirstQuota(long bytes) {
+    quota.setFirst(bytes);
+  }
+
+  @Override
+  public OptionalLong quotaBytes() {
+    return quota.bytes();
+  }
+
+  /** With a quota, the size that counts towards it. Otherwise the length of keys and values. */
+  @Override
+  public final long stateBytes() {
+    return quota.bytes().isPresent() ? TypedQuota.used(scope.store) : super.stateBytes();
   }
 
   @Override
   protected final void onStoreRestored(SortedStore restored) {
     scope.dropCaches();
-    scope.shapes.check(restored, version());
+    quota.load();
+    scope.shapes.check(restored, VersionedService.of(this).version());
   }
 
   @Override
@@ -273,11 +333,13 @@ public abstract class TypedService extends StoredService
     if (key[0] != StoreLayout.ENTRY.ordinal()) {
       return null;
     }
-    StoredMap<?, ?> map = maps.get(StoreLayout.nameIn(key));
-    Timers<?> timer = timers.get(StoreLayout.nameIn(key));
-    return map != null
-        ? map.reread(key, value, serviceVersion)
-        : timer == null ? null : timer.reread(key);
+    String name = StoreLayout.nameIn(key);
+    StoredMap<?, ?> map = maps.get(name);
+    Timers<?> timer = timers.named(name);
+    if (map != null) {
+      return map.reread(key, value, serviceVersion);
+    }
+    return timer != null ? timer.reread(key) : logs.reread(name, value, serviceVersion);
   }
 
   @Override
@@ -289,7 +351,8 @@ public abstract class TypedService extends StoredService
                 methods.values().stream()
                     .filter(each -> each.since() <= version)
                     .map(each -> each.operation(version))
-                    .toList())
+                    .toList(),
+                logs.describe(version))
             .encode()
         : null;
   }

@@ -17,11 +17,18 @@ import org.jspecify.annotations.NullMarked;
 record DirectInvoker(
     TestContexts contexts, SingleExecutable service, UUID client, Replier.Outbox pushes)
     implements Invoker {
+  /** Ends the wait for a service that never removes a deadline. */
+  private static final int MAX_DEADLINE_BATCHES = 10_000;
+
+  /** As in an idle group, deadlines that remain get further batches. The call joins the last. */
   private MessageContext nextBatch() {
     MessageContext context = contexts.ordered(client);
-    if (service instanceof TimedService timed
-        && timed.nextDeadlineMicros() <= context.timestampMicros()) {
-      timed.onDeadline(TimedService.contextIn(context.batch()), pushes);
+    long now = context.timestampMicros();
+    if (service instanceof TimedService timed) {
+      for (int i = 0; i < MAX_DEADLINE_BATCHES && timed.nextDeadlineMicros() <= now; i++) {
+        context = i == 0 ? context : contexts.ordered(client);
+        timed.onDeadline(TimedService.contextIn(context.batch()), pushes);
+      }
     }
     return context;
   }

@@ -1,0 +1,145 @@
+package dev.lockstep.typed;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Events in the replicated state, which clients read from a position with an {@link EventReader}.
+ * See {@link TypedService#eventLog}.
+ *
+ * @param <E> usually a record
+ */
+@NullMarked
+public final class EventLog<E> {
+  /** The most JSON that one event may have. */
+  static final int MAX_EVENT_BYTES = 256 << 10;
+
+  /** More than one, so that a log shrinks if later code keeps fewer events. */
+  private static final int REMOVED_PER_APPEND = 2;
+
+  /** The log holds the positions after {@code removed}, up to {@code last}. */
+  private record Span(long removed, long last) {}
+
+  private final Scope scope;
+  private final String name;
+  private final byte[] prefix;
+  private final byte[] spanKey;
+  private final Codec events;
+  private final long keep;
+
+  EventLog(Scope scope, String name, Codec events, long keep) {
+    if (keep < 1) {
+      throw new IllegalArgumentException(
+          "the event log '" + name + "' must keep at least 1 event, not " + keep);
+    }
+    this.scope = scope;
+    this.name = name;
+    this.events = events;
+    this.keep = keep;
+    prefix = StoreLayout.ENTRY.prefix(name);
+    spanKey = StoreLayout.SIZE.prefix(name);
+    scope.declare(name, (version, lines) -> events.describe(name + " event", version, lines));
+  }
+
+  /**
+   * Adds an event of at most 256 KiB, and returns its position. Readers see it once the call has
+   * succeeded.
+   */
+  public long append(E event) {
+    scope.writing(name);
+    byte[] json = CanonicalJson.write("", events, event, scope.version());
+    if (json.length > MAX_EVENT_BYTES) {
+      throw new IllegalArgumentException(
+          "an event of '" + name + "' has " + json.length + " bytes; the limit is 256 KiB");
+    }
+    Span span = span();
+    long position = span.last + 1;
+    scope.store.put(key(position), json);
+    remove(new Span(span.removed, position), position - keep, REMOVED_PER_APPEND);
+    return position;
+  }
+
+  /**
+   * Removes the oldest events up to and with a position, but no more than the limit.
+   *
+   * @return how many it removed
+   */
+  public int trim(long position, int limit) {
+    scope.writing(name);
+    return remove(span(), position, limit);
+  }
+
+  private int remove(Span span, long upTo, int limit) {
+    int count = 0;
+    while (count < limit && span.removed + count < Math.min(upTo, span.last)) {
+      scope.store.delete(key(span.removed + ++count));
+    }
+    scope.store.put(spanKey, StoreLayout.bytes(span.removed + count, span.last));
+    return count;
+  }
+
+  /** The position of the oldest event that is kept; one more than {@link #last} if none is. */
+  public long first() {
+    return span().removed + 1;
+  }
+
+  /**
+   * The position of the latest event, or 0. A read that returns it together with some state tells a
+   * client where to go on from that state.
+   */
+  public long last() {
+    return span().last;
+  }
+
+  /** A copy of the events that are kept after a position, oldest first. */
+  public List<Event<E>> after(long position, int limit) {
+    List<Event<E>> found = new ArrayList<>();
+    if (limit > 0) {
+      scan(position, (at, json) -> found.add(new Event<>(at, value(json))) && found.size() < limit);
+    }
+    return List.copyOf(found);
+  }
+
+  /** Visits the positions and the JSON of those events, while the visitor returns true. */
+  void scan(long after, BiPredicate<Long, byte[]> visitor) {
+    Span span = span();
+    if (after < span.last) {
+      scope.store.scan(
+          key(Math.max(after, span.removed) + 1),
+          key(span.last + 1),
+          (key, json) -> visitor.test(ByteBuffer.wrap(key).getLong(prefix.length), json));
+    }
+  }
+
+  @SuppressWarnings("unchecked") // the codec was made for E
+  private E value(byte[] json) {
+    try {
+      return (E) CanonicalJson.read(json, 0, events, Codec.CLIENT);
+    } catch (Mismatch | RefusedException e) {
+      // As a refusal it would blame the caller, or end a timer without a word.
+      throw new IllegalStateException("this code cannot read an event of '" + name + "'", e);
+    }
+  }
+
+  /** The event as this code reads it, in that version. */
+  byte[] reread(byte[] json, int version) {
+    return CanonicalJson.write("", events, value(json), version);
+  }
+
+  ServiceDescription.Log description(int version) {
+    return new ServiceDescription.Log(name, "{" + events.schema(version) + "}");
+  }
+
+  private Span span() {
+    byte[] stored = scope.store.get(spanKey);
+    ByteBuffer in = ByteBuffer.wrap(stored == null ? StoreLayout.bytes(0, 0) : stored);
+    return new Span(in.getLong(), in.getLong());
+  }
+
+  private byte[] key(long position) {
+    return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(position).array();
+  }
+}

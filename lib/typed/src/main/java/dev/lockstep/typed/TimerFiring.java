@@ -1,0 +1,124 @@
+package dev.lockstep.typed;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.lockstep.api.Replier;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when the actions of a service's timers run, and runs them. */
+@NullMarked
+final class TimerFiring {
+  /** How many fire before the commands of one batch. Logs depend on this number. */
+  static final int PER_BATCH = 500;
+
+  /** Under earlier rules of the group, a batch fires all timers that are due. */
+  private static final int RULES_WITH_PORTIONS = 4;
+
+  private static final int PER_SCAN = 1024;
+  private static final long RETRY_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+  /** Undoes a command that came before a timer's action. */
+  private static final class TooEarly extends RuntimeException {
+    TooEarly() {
+      super(null, null, false, false);
+    }
+  }
+
+  private final Scope scope;
+  private final TimerQueue queue;
+  private final Map<String, Timers<?>> declared = new HashMap<>();
+
+  TimerFiring(Scope scope) {
+    this.scope = scope;
+    queue = scope.timers;
+  }
+
+  void add(String name, Timers<?> timers) {
+    declared.put(name, timers);
+  }
+
+  @Nullable Timers<?> named(String name) {
+    return declared.get(name);
+  }
+
+  /** Fires this batch's timers, and then throws the first failure. */
+  void fireDue(Replier.Outbox outbox) {
+    long now = scope.context().timestampMicros();
+    boolean isBounded = scope.context().rulesVersion() >= RULES_WITH_PORTIONS;
+    RuntimeException first = null;
+    while (queue.nextMicros() <= now) {
+      List<byte[]> due = queue.due(now, isBounded ? PER_BATCH : PER_SCAN);
+      if (queue.timeOf(due.get(0)) > now) {
+        throw new IllegalStateException("the queue of timers is forged");
+      }
+      for (byte[] timer : due) {
+        RuntimeException failure = fire(timer, now);
+        first = first == null ? failure : first;
+        scope.sendPushes(outbox);
+      }
+      if (isBounded) {
+        queue.endPortion(now);
+        break;
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  /**
+   * Executes a command, all or nothing. If it meets overdue timers, it is undone, they fire, and it
+   * runs again. Each round fires at least one, and no action can make another overdue.
+   *
+   * <p>If the command fails in the end, their actions are undone with it, and they stay due.
+   */
+  byte[] afterThoseItMeets(Supplier<byte[]> command) {
+    return scope.atomically(queue.hasBacklog() ? () -> repeat(command) : command);
+  }
+
+  private byte[] repeat(Supplier<byte[]> command) {
+    long now = scope.context().timestampMicros();
+    while (true) {
+      try {
+        return scope.atomically(
+            () -> {
+              byte[] reply = command.get();
+              if (scope.hasMetOverdue()) {
+                throw new TooEarly();
+              }
+              return reply;
+            });
+      } catch (RuntimeException | AssertionError e) {
+        if (!scope.hasMetOverdue()) {
+          throw e;
+        }
+        // An action that fails is set again, and the replica logs its next failure.
+        scope.takeOverdue().forEach(timer -> fire(timer, now));
+      }
+    }
+  }
+
+  private @Nullable RuntimeException fire(byte[] timer, long now) {
+    if (queue.timeOf(timer) > now) {
+      return null; // an earlier one has moved or cancelled it
+    }
+    queue.cancel(timer);
+    String name = StoreLayout.nameIn(timer);
+    try {
+      scope.runAsTimer(() -> requireNonNull(named(name)).fire(timer));
+      return null;
+    } catch (RefusedException e) {
+      return null;
+    } catch (RuntimeException | AssertionError | StackOverflowError e) {
+      queue.set(timer, now + RETRY_MICROS);
+      return new IllegalStateException(
+          "one of the timers '" + name + "' failed, and is tried again in a minute", e);
+    }
+  }
+}
