@@ -325,7 +325,7 @@ final class Dispatcher {
       }
       if (response.events != null && !isHead()) {
         streams++;
-        new Subscriber(loop, request).start(response.events, () -> streams--);
+        response.events.accept(new Subscriber(loop, request, () -> streams--));
         return;
       }
       if (!isCalling) {

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -22,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
 public final class OpenApi {
   private final ObjectNode root = JsonNodeFactory.instance.objectNode();
   private final Map<String, Class<?>> named = new HashMap<>();
+
+  /** Each sets a schema that came as text. They run last, so that records keep their names. */
+  private final List<Runnable> given = new ArrayList<>();
 
   private OpenApi() {}
 
@@ -57,6 +59,7 @@ public final class OpenApi {
     api.root.put("openapi", "3.0.3").putObject("info").put("title", title).put("version", version);
     api.root.putArray("security").addObject().putArray("token");
     all.forEach(route -> api.add(route.spec));
+    api.given.forEach(Runnable::run);
     api.root
         .withObject("/components/securitySchemes/token")
         .put("type", "http")
@@ -116,11 +119,14 @@ public final class OpenApi {
   }
 
   private void content(ObjectNode holder, Route.Content content) {
-    if (content.schema() != null) {
-      holder
-          .putObject("content")
-          .putObject(content.mediaType())
-          .putRawValue("schema", new RawValue(content.schema()));
+    String schema = content.schema();
+    if (schema != null) {
+      ObjectNode media = holder.putObject("content").putObject(content.mediaType());
+      given.add(
+          () ->
+              media.set(
+                  "schema",
+                  new NamedSchemas(root.withObject("/components/schemas")).hoist(schema)));
       return;
     }
     holder

@@ -2,7 +2,9 @@ package dev.lockstep.http;
 
 import dev.lockstep.api.CommandThrewException;
 import dev.lockstep.api.InvocationException;
+import dev.lockstep.typed.EventReader;
 import dev.lockstep.typed.RefusedException;
+import dev.lockstep.typed.TypedQuota;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -139,7 +141,9 @@ public final class Problem extends RuntimeException {
       case "forbidden" -> 403;
       case RefusedException.UNKNOWN_METHOD, "not-found" -> 404;
       case "conflict" -> 409;
+      case EventReader.TRIMMED -> 410;
       case RefusedException.SERVICE_THREW -> 500;
+      case TypedQuota.EXCEEDED -> 507;
       default -> 422;
     };
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +16,10 @@ public final class Response {
   final int status;
   final Map<String, String> headers;
   final byte[] body;
-  final @Nullable EventStream events;
+  final @Nullable Consumer<Subscriber> events;
 
   private Response(
-      int status, Map<String, String> headers, byte[] body, @Nullable EventStream events) {
+      int status, Map<String, String> headers, byte[] body, @Nullable Consumer<Subscriber> events) {
     this.status = status;
     this.headers = headers;
     this.body = body;
@@ -50,7 +51,18 @@ public final class Response {
 
   /** Sends the stream's events from now on, until the caller leaves. */
   public static Response events(EventStream stream) {
-    return new Response(200, Map.of("Content-Type", "text/event-stream"), NOTHING, stream);
+    return streaming(subscriber -> subscriber.listenTo(stream));
+  }
+
+  /**
+   * Sends the feed's events as fast as the caller reads them, until it leaves or the feed fails.
+   */
+  public static Response feed(EventFeed feed) {
+    return streaming(subscriber -> subscriber.follow(feed));
+  }
+
+  private static Response streaming(Consumer<Subscriber> events) {
+    return new Response(200, Map.of("Content-Type", "text/event-stream"), NOTHING, events);
   }
 
   public Response withStatus(int other) {

@@ -1,15 +1,18 @@
 package dev.lockstep.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 
-/** One connection that reads an {@link EventStream}. */
+/** One connection that reads an {@link EventStream} or an {@link EventFeed}. */
 @NullMarked
 final class Subscriber {
   private static final long UNREAD_BYTES_MAX = 1 << 20;
@@ -20,26 +23,84 @@ final class Subscriber {
   private final AtomicLong unread = new AtomicLong();
   private final AtomicBoolean isDropped = new AtomicBoolean();
 
-  Subscriber(Context loop, HttpServerRequest request) {
+  /** What the end of the stream has still to run. For the event loop only. */
+  private final List<Runnable> endings = new ArrayList<>();
+
+  Subscriber(Context loop, HttpServerRequest request, Runnable onEnd) {
     this.loop = loop;
     this.request = request;
+    endings.add(onEnd);
   }
 
   /** Call it on the event loop. */
-  void start(EventStream stream, Runnable onEnd) {
-    Runnable unsubscribe = stream.subscribe(this::send);
+  void listenTo(EventStream stream) {
+    endings.add(stream.subscribe(this::send));
+    open(stream.opening);
+  }
+
+  /** Call it on the event loop. */
+  void follow(EventFeed feed) {
+    open("");
+    pull(feed);
+  }
+
+  private void open(String opening) {
     long timer = loop.owner().setPeriodic(KEEP_ALIVE_MILLIS, id -> send(":\n\n".getBytes(UTF_8)));
+    endings.add(() -> loop.owner().cancelTimer(timer));
     request
         .response()
         .setChunked(true)
         .putHeader("X-Accel-Buffering", "no")
-        .closeHandler(
-            closed -> {
-              unsubscribe.run();
-              loop.owner().cancelTimer(timer);
-              onEnd.run();
-            });
-    request.response().write(": listening\n\n" + stream.opening);
+        .closeHandler(closed -> end());
+    request.response().write(": listening\n\n" + opening);
+  }
+
+  private void end() {
+    endings.forEach(Runnable::run);
+    endings.clear();
+  }
+
+  private void unlessEnded(Runnable step) {
+    loop.runOnContext(
+        now -> {
+          if (!endings.isEmpty()) {
+            step.run();
+          }
+        });
+  }
+
+  /** Asks for more only when the last events are sent, so a slow reader holds one portion. */
+  private void pull(EventFeed feed) {
+    completedFuture(feed)
+        .thenCompose(EventFeed::next)
+        .whenComplete(
+            (items, failure) ->
+                unlessEnded(
+                    () -> {
+                      if (failure != null) {
+                        fail(failure);
+                      } else if (items.isEmpty()) {
+                        pull(feed);
+                      } else {
+                        request.response().write(text(items)).onSuccess(sent -> pull(feed));
+                      }
+                    }));
+  }
+
+  private static String text(List<EventFeed.Item> items) {
+    StringBuilder text = new StringBuilder();
+    for (EventFeed.Item item : items) {
+      text.append("id: ").append(item.id()).append('\n');
+      item.data().lines().forEach(line -> text.append("data: ").append(line).append('\n'));
+      text.append('\n');
+    }
+    return text.toString();
+  }
+
+  private void fail(Throwable failure) {
+    end();
+    byte[] problem = Problem.of(failure, true).response().body;
+    request.response().end("event: problem\ndata: " + new String(problem, UTF_8).strip() + "\n\n");
   }
 
   private void send(byte[] event) {
@@ -50,8 +111,8 @@ final class Subscriber {
       isDropped.set(true);
       loop.runOnContext(now -> Connections.abort(request.connection()));
     } else {
-      loop.runOnContext(
-          now ->
+      unlessEnded(
+          () ->
               request
                   .response()
                   .write(Buffer.buffer(event))

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -310,6 +311,38 @@ class WebServerTest {
       assertThat(sent++).isLessThan(200);
       events.publish("push", "a".repeat(400_000));
     }
+  }
+
+  private Socket follow(EventFeed feed) throws Exception {
+    Socket listener = send(get("/read"));
+    held.take().complete(Response.feed(feed));
+    return listener;
+  }
+
+  @Test
+  void feedKeepsTextAsDataAndFreesItsPlaceWhenItFails() throws Exception {
+    CompletableFuture<List<EventFeed.Item>> second = new CompletableFuture<>();
+    Iterator<CompletableFuture<List<EventFeed.Item>>> portions =
+        List.of(completedFuture(List.of(new EventFeed.Item(7, "a\r\rid: 8"))), second).iterator();
+    Socket listener = follow(portions::next);
+    assertThat(readUntil(listener, "8\n\n")).endsWith("id: 7\ndata: a\ndata: \ndata: id: 8\n\n");
+    assertRefused(get("/events"), 429, "event streams");
+    second.completeExceptionally(Problem.badRequest("No\n\nmore."));
+    assertThat(readUntil(listener, "}\n\n")).contains("event: problem\ndata: {", "No\\n\\nmore.");
+    readUntil(send(get("/events")), ": listening");
+  }
+
+  @Test
+  void feedIsAskedNoFasterThanItsCallerReads() throws Exception {
+    AtomicInteger asked = new AtomicInteger();
+    String large = "a".repeat(16 << 20);
+    Socket listener =
+        follow(() -> completedFuture(List.of(new EventFeed.Item(asked.incrementAndGet(), large))));
+    readUntil(listener, "id: 1\n");
+    assertThat(ask(get("/echo/a"))).startsWith("HTTP/1.1 200");
+    assertThat(asked).hasValue(1);
+    listener.getInputStream().skipNBytes(large.length());
+    readUntil(listener, "id: 2\n");
   }
 
   @Test

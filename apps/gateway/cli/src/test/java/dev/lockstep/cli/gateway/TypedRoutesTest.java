@@ -52,8 +52,7 @@ class TypedRoutesTest extends GroupTest {
           .doesNotContain("overflow");
       assertThat(call(one, "pay", "{}")).startsWith("400").contains("'amount' is missing");
       assertThat(call(one, "reset", null)).startsWith("404").contains("version 1");
-      assertThat(
-              one.json("/openapi.json").at("/paths/~1v1~1service~1pay/post/requestBody").toString())
+      assertThat(one.json("/openapi.json").at("/components/schemas/Payment").toString())
           .contains("\"required\":[\"amount\"]");
       String token = Files.readString(group.path("g/client-bob/gateway.token")).strip();
       assertThat(
