@@ -66,7 +66,7 @@ record GatewayRoutes(Path folder, int commandBytes, boolean isServiceKnown, List
                 proxy.reportingExceptions(), !extension.equals(GroupExtension.NONE)));
     routes.add(ServiceRoutes.pushes(proxy));
     if (!service.startsWith("dev.lockstep.services.") && extension.service().isEmpty()) {
-      routes.add(TypedRoutes.of(proxy));
+      routes.addAll(TypedRoutes.of(proxy));
     }
     routes.addAll(
         of(
