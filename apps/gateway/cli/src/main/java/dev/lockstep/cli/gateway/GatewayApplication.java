@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/** Registers {@code lockstep gateway}, {@code lockstep console} and {@code lockstep call}. */
+/** Registers the commands {@code gateway}, {@code console}, {@code call} and {@code quota}. */
 @NullMarked
 public final class GatewayApplication implements Application {
   /** Called by {@link java.util.ServiceLoader}. */
@@ -27,7 +27,7 @@ public final class GatewayApplication implements Application {
 
   @Override
   public List<String> names() {
-    return List.of(name(), "console", "call");
+    return List.of(name(), "console", "call", "quota");
   }
 
   @Override
@@ -35,6 +35,7 @@ public final class GatewayApplication implements Application {
     return switch (name) {
       case "console" -> ConsoleCommand.class;
       case "call" -> CallCommand.class;
+      case "quota" -> TypedQuotaCommand.class;
       default -> command();
     };
   }
