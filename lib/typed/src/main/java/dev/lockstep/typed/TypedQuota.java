@@ -97,8 +97,11 @@ public final class TypedQuota {
     }
   }
 
+  /** A read enters no log, and has the rules of the last batch, of which there may be none. */
   static boolean isCommand(byte[] command, MessageContext context) {
-    return command.length >= 2 && command[0] == FORMAT && context.rulesVersion() >= FIRST_RULES;
+    return command.length >= 2
+        && command[0] == FORMAT
+        && (!context.isOrdered() || context.rulesVersion() >= FIRST_RULES);
   }
 
   byte[] execute(byte[] command, boolean isOrdered) {

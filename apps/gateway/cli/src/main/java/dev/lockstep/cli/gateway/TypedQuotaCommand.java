@@ -44,12 +44,20 @@ final class TypedQuotaCommand extends QuotaCommand {
     }
     QuotaClient client = new QuotaClient(proxy, TypedQuota.FORMAT);
     try {
-      client.usage();
-    } catch (ServiceException unknownMethod) {
+      client.usage(); // brings the proxy to the current view
+    } catch (ServiceException e) {
+      requireRules(proxy);
+      throw e;
+    }
+    requireRules(proxy);
+    return client;
+  }
+
+  private void requireRules(ServiceProxy proxy) {
+    if (proxy.view().rulesVersion() < TypedQuota.FIRST_RULES) {
       throw new CommandFailure(
           "A typed service has a quota from version %d of the group's rules on; run 'lockstep view upgrade-rules %s --to %1$d'"
               .formatted(TypedQuota.FIRST_RULES, directory()));
     }
-    return client;
   }
 }

@@ -108,7 +108,7 @@ class ShopTest extends GroupTest {
   @Test
   void newGroupHasItsFirstQuotaAndTheManagersChangeIt() throws Exception {
     start("--heap 64MiB");
-    assertThat(group.json("quota @g").get("quotaBytes").asLong()).isEqualTo(16 << 20);
+    assertThat(group.ok("quota @g --json")).contains("\"quota_bytes\" : " + (16 << 20));
     group.ok("quota @g 1KiB");
     group.ok("down @g");
     group.ok("up @g");
@@ -126,6 +126,7 @@ class ShopTest extends GroupTest {
     start("--rules 3");
     assertThat(group.refused("quota @g")).contains("upgrade-rules");
     group.ok("view upgrade-rules @g --to 4");
+    assertThat(group.ok("quota @g")).contains("Quota: none");
     group.ok("down @g");
     group.ok("up @g");
     assertThat(group.ok("quota @g")).contains("Quota: none");
