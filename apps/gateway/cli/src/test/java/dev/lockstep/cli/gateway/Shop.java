@@ -53,6 +53,9 @@ public interface Shop {
   BigDecimal sum(List<BigDecimal> terms);
 
   @Read
+  byte[] logo();
+
+  @Read
   long twice(long number);
 
   @Read
@@ -109,6 +112,11 @@ public interface Shop {
     @Override
     public BigDecimal sum(List<BigDecimal> terms) {
       return terms.stream().reduce(BigDecimal.ZERO, BigDecimal::add);
+    }
+
+    @Override
+    public byte[] logo() {
+      return new byte[] {1, -1};
     }
 
     @Override

@@ -42,6 +42,7 @@ public class Shopper {
     same(
         shop.serviceSum(new SumArgument().value(List.of(new BigDecimal("1E+3"), new BigDecimal("5E-7")))),
         new BigDecimal("1000.0000005"));
+    same(shop.serviceLogo(), "Af8=");
     same(shop.serviceTwice(new TwiceArgument().value(21L)), 42L);
     same(shop.eventsAdded(0L, null).getEvents(), List.of(new AddedEntry().position(1L).value(tea)));
     shop.serviceHide(null);

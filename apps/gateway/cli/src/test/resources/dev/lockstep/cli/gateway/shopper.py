@@ -20,6 +20,7 @@ assert shop.service_prices() == {"tea": 2.5}
 assert shop.service_greet(api.GreetArgument()) == "hello you"
 assert shop.service_shout(api.ShoutArgument(value='say "é"')) == 'say "é"!'
 assert shop.service_sum(api.SumArgument(value=[1000, 5e-7])) == 1000.0000005
+assert shop.service_logo() == "Af8="
 assert shop.service_twice(api.TwiceArgument(value=21)) == 42
 assert shop.events_added(after=0).events == [api.AddedEntry(position=1, value=tea)]
 shop.service_hide()

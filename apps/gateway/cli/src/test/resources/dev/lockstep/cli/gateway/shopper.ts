@@ -21,6 +21,7 @@ async function main() {
   same(await shop.serviceGreet({greetArgument: {}}), 'hello you');
   same(await shop.serviceShout({shoutArgument: {value: 'say "é"'}}), 'say "é"!');
   same(await shop.serviceSum({sumArgument: {value: [1000, 0.0000005]}}), 1000.0000005);
+  same(await shop.serviceLogo(), 'Af8=');
   same(await shop.serviceTwice({twiceArgument: {value: 21}}), 42);
   same((await shop.eventsAdded({after: 0})).events, [{position: 1, value: tea}]);
   await shop.serviceHide();

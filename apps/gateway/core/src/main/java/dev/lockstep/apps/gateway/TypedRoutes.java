@@ -21,6 +21,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TypedRoutes {
   private static final String PATH = "/v1/service/";
+  private static final String BYTES = "{\"type\":\"string\",\"format\":\"byte\"";
 
   private TypedRoutes() {}
 
@@ -61,7 +62,7 @@ public final class TypedRoutes {
             "service_" + name,
             method.isRead() ? "A read of the service." : "A command of the service.");
     argument.schema().ifPresent(route::acceptsJson);
-    method.result().ifPresent(route::returnsJson);
+    method.result().map(TypedRoutes::resultSchema).ifPresent(route::returnsJson);
     return (method.isRead() ? route.readOnly() : route)
         .keyedBy(request -> TypedCalls.normalForm(argument.command(request.body())))
         .async(
@@ -73,6 +74,14 @@ public final class TypedRoutes {
                           : request.calls(proxy).invokeOrderedAsync(command))
                   .thenApply(TypedRoutes::response);
             });
+  }
+
+  /** If a whole result has the format of bytes, Python's client returns the JSON text for it. */
+  private static String resultSchema(String schema) {
+    return schema.startsWith(BYTES)
+        ? "{\"type\":\"string\",\"description\":\"Bytes in base64.\""
+            + schema.substring(BYTES.length())
+        : schema;
   }
 
   /** The name of a schema that belongs to a method or a log, such as {@code BidArgument}. */
