@@ -59,6 +59,7 @@ class DocumentedApiTest {
           "report.LinePlot",
           "sql.bench.BarChart",
           // The page means something else of the same name.
+          "apps.etcd.store.EventReader",
           "fabric.RefusedException",
           "fabric.consortium.Outcome",
           "fabric.folder.Endpoints",
@@ -71,6 +72,7 @@ class DocumentedApiTest {
           "protocol.replica.kernel.Outbox",
           "protocol.replica.kernel.Timers",
           "sql.bench.Bank",
+          "sql.history.Event",
           "sql.history.Outcome");
 
   private static List<String> api;
