@@ -1,7 +1,5 @@
 package dev.lockstep.typed;
 
-import com.fasterxml.jackson.core.JsonParser;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +16,8 @@ interface Codec {
   /** Throws {@link Mismatch} for a value that could not be read back. */
   void write(Object value, StringBuilder out, int version);
 
-  /** Reads from the current token to the value's last one, or throws {@link Mismatch}. */
-  Object read(JsonParser in, int version) throws IOException;
+  /** Reads the next value, or throws {@link Mismatch}. */
+  Object read(JsonReader in, int version);
 
   /**
    * Adds one line for each part of the type. Services store these lines, so their form is fixed.

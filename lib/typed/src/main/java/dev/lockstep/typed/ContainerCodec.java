@@ -1,8 +1,5 @@
 package dev.lockstep.typed;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,8 +29,8 @@ interface ContainerCodec extends Codec {
     }
 
     @Override
-    public Object read(JsonParser in, int version) throws IOException {
-      return CanonicalJson.isNull(in) ? Optional.empty() : Optional.of(element.read(in, version));
+    public Object read(JsonReader in, int version) {
+      return in.takeNull() ? Optional.empty() : Optional.of(element.read(in, version));
     }
 
     @Override
@@ -65,17 +62,14 @@ interface ContainerCodec extends Codec {
     }
 
     @Override
-    public Object read(JsonParser in, int version) throws IOException {
-      if (!in.hasToken(JsonToken.START_ARRAY)) {
-        throw new Mismatch("must be a JSON array");
-      }
+    public Object read(JsonReader in, int version) {
       List<Object> all = new ArrayList<>();
-      try {
-        while (in.nextToken() != JsonToken.END_ARRAY) {
+      for (boolean more = in.firstElement(); more; more = in.nextElement()) {
+        try {
           all.add(element.read(in, version));
+        } catch (Mismatch e) {
+          throw e.in(Integer.toString(all.size()));
         }
-      } catch (Mismatch e) {
-        throw e.in(Integer.toString(all.size()));
       }
       return List.copyOf(all);
     }
@@ -111,16 +105,12 @@ interface ContainerCodec extends Codec {
     }
 
     @Override
-    public Object read(JsonParser in, int version) throws IOException {
-      if (!in.hasToken(JsonToken.START_OBJECT)) {
-        throw new Mismatch("must be a JSON object");
-      }
+    public Object read(JsonReader in, int version) {
       SortedMap<String, Object> all = new TreeMap<>();
-      while (in.nextToken() == JsonToken.FIELD_NAME) {
-        String key = in.currentName();
-        in.nextToken();
+      for (boolean more = in.firstField(); more; more = in.nextField()) {
+        String key = in.name();
         try {
-          if (all.put(CanonicalJson.wellFormed(key), element.read(in, version)) != null) {
+          if (all.put(key, element.read(in, version)) != null) {
             throw new Mismatch("is given twice");
           }
         } catch (Mismatch e) {

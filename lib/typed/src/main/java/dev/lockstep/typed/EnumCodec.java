@@ -1,8 +1,5 @@
 package dev.lockstep.typed;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,8 +41,8 @@ final class EnumCodec implements Codec {
   }
 
   @Override
-  public Object read(JsonParser in, int version) throws IOException {
-    return find(in.hasToken(JsonToken.VALUE_STRING) ? in.getText() : "", version);
+  public Object read(JsonReader in, int version) {
+    return find(in.kind() == JsonReader.Kind.STRING ? in.scalar() : "", version);
   }
 
   @Override

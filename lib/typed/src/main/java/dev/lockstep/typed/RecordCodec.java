@@ -2,9 +2,6 @@ package dev.lockstep.typed;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -82,14 +79,10 @@ final class RecordCodec implements Codec {
   }
 
   @Override
-  public Object read(JsonParser in, int version) throws IOException {
-    if (!in.hasToken(JsonToken.START_OBJECT)) {
-      throw new Mismatch("must be a JSON object");
-    }
+  public Object read(JsonReader in, int version) {
     Object[] values = new Object[sorted.size()];
-    while (in.nextToken() == JsonToken.FIELD_NAME) {
-      String name = in.currentName();
-      in.nextToken();
+    for (boolean more = in.firstField(); more; more = in.nextField()) {
+      String name = in.name();
       try {
         readField(byName.get(name), in, version, values);
       } catch (Mismatch e) {
@@ -110,10 +103,9 @@ final class RecordCodec implements Codec {
     }
   }
 
-  private static void readField(@Nullable Part part, JsonParser in, int version, Object[] values)
-      throws IOException {
+  private static void readField(@Nullable Part part, JsonReader in, int version, Object[] values) {
     if (part == null && version == CLIENT) {
-      in.skipChildren();
+      in.skip();
     } else if (part == null || part.since > version) {
       throw new Mismatch("is unknown in version " + version + " of the service");
     } else if (values[part.index] != null) {

@@ -1,9 +1,6 @@
 package dev.lockstep.typed;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.lockstep.api.ClientIdentity;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -16,7 +13,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +28,7 @@ record ScalarCodec(
     String name,
     String openApi,
     String expected,
-    Predicate<JsonToken> takes,
+    JsonReader.Kind kind,
     Function<String, Object> parser,
     BiConsumer<Object, StringBuilder> printer,
     @Nullable Object absent)
@@ -47,7 +43,7 @@ record ScalarCodec(
           "boolean",
           type("boolean", ""),
           "true or false",
-          JsonToken::isBoolean,
+          JsonReader.Kind.BOOLEAN,
           Boolean::valueOf,
           (value, out) -> out.append(value),
           false);
@@ -86,7 +82,7 @@ record ScalarCodec(
                   "decimal",
                   type("number", ""),
                   "a number like 12.50, with at most 100 digits on either side and no exponent",
-                  JsonToken::isNumeric,
+                  JsonReader.Kind.NUMBER,
                   text -> new BigDecimal(matching(DECIMAL_FORM, text)),
                   (value, out) ->
                       out.append(matching(DECIMAL_FORM, ((BigDecimal) value).toPlainString())),
@@ -139,7 +135,7 @@ record ScalarCodec(
         name,
         type("integer", "int" + bits),
         "a whole number of " + bits + " bits",
-        JsonToken.VALUE_NUMBER_INT::equals,
+        JsonReader.Kind.NUMBER,
         parser,
         (value, out) -> out.append(((Number) value).longValue()),
         zero);
@@ -156,7 +152,7 @@ record ScalarCodec(
         name,
         type("string", format),
         expected,
-        JsonToken.VALUE_STRING::equals,
+        JsonReader.Kind.STRING,
         parser,
         (value, out) -> CanonicalJson.quote(printer.apply(value), out),
         absent);
@@ -191,12 +187,12 @@ record ScalarCodec(
   }
 
   @Override
-  public Object read(JsonParser in, int version) throws IOException {
-    if (!in.hasCurrentToken() || !takes.test(in.currentToken())) {
+  public Object read(JsonReader in, int version) {
+    if (in.kind() != kind) {
       throw mismatch();
     }
     try {
-      return parser.apply(in.getText());
+      return parser.apply(in.scalar());
     } catch (IllegalArgumentException | DateTimeException e) {
       throw mismatch();
     }
